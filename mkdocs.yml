@@ -158,3 +158,4 @@ nav:
       - decisions/0089-pruned-networks-learn-again.md
       - decisions/0093-what-is-well-is-not-foreseen-to-fail.md
       - decisions/0096-full-robots-make-room.md
+      - decisions/0097-events-are-kept.md

@@ -420,7 +420,7 @@ def test_the_events_say_who_stopped_a_robot_and_when_by_the_team_s_time(
         moments.append(event.stamp.sec)
 
     with RosSession('listener', team_environment()) as session:
-        session.node.create_subscription(Event, TEAM_EVENTS, hear, qos.EVENTS)
+        session.node.create_subscription(Event, TEAM_EVENTS, hear, qos.NEW_EVENTS)
         for kind, order in {'robot_stopped': (), 'robot_released': ('--release',)}.items():
             with muster.begin('estop', 'g1_2', *order):
                 session.spin_until(lambda kind=kind: (kind, 'g1_2', account()) in told, 30)

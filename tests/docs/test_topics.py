@@ -76,7 +76,8 @@ def test_qualities_of_service_are_those_described() -> None:
         assert rows[name]['durability'] == durabilities[profile.durability]
         assert rows[name]['history'] == f'last {profile.depth}'
     used = documented('Topics of the team', 'Topics of a robot', 'Topics of a body')
-    assert {unquoted(row['QoS']) for row in used.values()} == set(profiles)
+    named = {unquoted(name) for row in used.values() for name in row['QoS'].split(', ')}
+    assert named == set(profiles)
 
 
 def test_every_kind_of_envelope_is_described_and_no_other() -> None:

@@ -38,7 +38,7 @@ def main(pipe: Connection, robots: list[RobotId]) -> None:
                 data = {'accepted': response.accepted, 'answered_by': robot}
                 note(REQUEST_ANSWERED, response.request_id, task_id=response.task_id, data=data)
 
-        observer = TeamObserver(session.node, robots)
+        observer = TeamObserver(session.node, robots, hears_past=True)
         observer.hear_records(pipe.send)
         observer.hear_responses(answered)
         requester = Requester(session.node, desk, sent)

@@ -133,7 +133,7 @@ class TeamRun:
         self.recorder = self._cleanup.enter_context(
             Recorder(plan.folder / 'events.jsonl', self.session.now)
         )
-        self.observer = TeamObserver(self.session.node, names)
+        self.observer = TeamObserver(self.session.node, names, hears_past=True)
         self.observer.hear_records(self.recorder.add)
         specs = process_specs(
             plan.team,

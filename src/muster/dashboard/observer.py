@@ -42,12 +42,16 @@ class TeamObserver:
     ----------
     node : the subscriptions are made on it; its callbacks must be spun by the caller.
     robots : robots to listen to from the start; others are added when the leader names them.
+    hears_past : also the events that robots told before they found this node; for whoever judges
+        a run from its beginning.
     """
 
     def __init__(
         self,
         node: Node,
         robots: Iterable[RobotId] = (),
+        *,
+        hears_past: bool = False,
     ) -> None:
         self.team: TeamView | None = None
         self.team_stamp = 0.0
@@ -70,9 +74,10 @@ class TeamObserver:
         self._on_record: list[Callable[[Record], None]] = []
         self._on_response: list[Callable[[Response, RobotId], None]] = []
         self._listening: set[RobotId | GroupId] = set()
+        events = qos.EVENTS if hears_past else qos.NEW_EVENTS
         topics: tuple[tuple[type, str, Callable[[Any], None], QoSProfile], ...] = (
             (ros.TeamStatus, names.TEAM_STATUS, self._hear_team, qos.STATE),
-            (ros.Event, names.TEAM_EVENTS, self._hear_event, qos.EVENTS),
+            (ros.Event, names.TEAM_EVENTS, self._hear_event, events),
             (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.ALERTS),
             (ros.TaskResponse, names.TASK_RESPONSES, self._hear_response, qos.REQUESTS),
         )

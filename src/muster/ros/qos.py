@@ -47,7 +47,11 @@ SQUAD = _best_effort(64)
 """Gossip: the next one makes up for a lost one."""
 REQUESTS = _reliable(2000)
 """Operators ask for a thousand things at once."""
-EVENTS = _reliable(1000)
+EVENTS = _reliable(1000, DurabilityPolicy.TRANSIENT_LOCAL)
+"""Kept by whoever told them: the middleware may take seconds to find a listener, even one that was
+there first."""
+NEW_EVENTS = _reliable(EVENTS.depth)
+"""For listeners who do not want what was told before they were found."""
 STATE = _reliable(1, DurabilityPolicy.TRANSIENT_LOCAL)
 """The newest value, also for those who come late."""
 ALERTS = _reliable(50, DurabilityPolicy.TRANSIENT_LOCAL)

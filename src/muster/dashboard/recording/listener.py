@@ -21,7 +21,7 @@ from rclpy.topic_endpoint_info import TopicEndpointInfo
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.channel import VOLATILE_DEPTH, Channel, message_class
 from muster.dashboard.recording.definitions import definition
-from muster.ros.names import in_team, of_team
+from muster.ros.names import TEAM_EVENTS, in_team, of_team
 
 TOLD = (
     r'/team/(status|tasks|task_changes|events|alerts|task_requests|task_responses)',
@@ -63,14 +63,16 @@ class Listener:
                 self._listen(topic, kinds[0], publishers)
 
     def _listen(self, topic: str, kind: str, publishers: list[TopicEndpointInfo]) -> None:
-        """Ask for what all publishers offer: asking for more would silence some."""
+        """Ask for what all publishers offer: asking for more would silence some. But not for past
+        events, which a recording would show as if they happened now."""
         channel = Channel(
             topic,
             kind,
             is_reliable=all(
                 one.qos_profile.reliability is ReliabilityPolicy.RELIABLE for one in publishers
             ),
-            is_latched=all(
+            is_latched=topic != TEAM_EVENTS
+            and all(
                 one.qos_profile.durability is DurabilityPolicy.TRANSIENT_LOCAL
                 for one in publishers
             ),
