@@ -3,33 +3,47 @@
 
 """Start a team in Gazebo: `ros2 launch muster gazebo.launch.py team:=warehouse`.
 
-The scene is made from the team's world file, and its topics are bridged. Needs `ros_gz_sim` and
-`ros_gz_bridge`. Bodies glide upright; they have no hands, so tasks that carry things fail.
+The scene is made from the team's world file, and its topics are bridged. Needs `gz sim` and
+`ros_gz_bridge`. Bodies glide upright; they have no hands, so tasks that carry things fail. When
+Gazebo ends, or anything between it and the robots, everything ends: nothing would stop a body.
 """
 
 import os
+import shutil
 import tempfile
 from pathlib import Path
 
-from launch import LaunchContext, LaunchDescription
+from launch import Action, LaunchContext, LaunchDescription
 from launch.actions import (
     DeclareLaunchArgument,
+    ExecuteProcess,
     IncludeLaunchDescription,
     OpaqueFunction,
+    Shutdown,
 )
 from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
 from launch_ros.actions import Node
-from launch_ros.substitutions import FindPackageShare
+from launch_ros.substitutions import ExecutableInPackage
 
+from muster.core.types import ConfigurationError
 from muster.runtime.process_specs import DISCOVERY_RANGES
+from muster.runtime.scenario_file import read_scenario
 from muster.runtime.share import find_config
 from muster.runtime.team_file import read_team
 from muster_sim.gazebo.bridge import bridge_config
 from muster_sim.gazebo.sdf import world_sdf
 
+READY_S = 120
+"""[s] that Gazebo and the robots may take to start, before a scenario is given up."""
 ARGUMENTS = (
     DeclareLaunchArgument(
         'team', default_value='warehouse', description='Team file, or name of one in config/teams.'
+    ),
+    DeclareLaunchArgument(
+        'scenario',
+        default_value='',
+        description='Scenario file, or name of one in config/scenarios: played to the team that '
+        'it names, after which everything ends.',
     ),
     DeclareLaunchArgument(
         'headless',
@@ -40,50 +54,49 @@ ARGUMENTS = (
 )
 
 
-def gazebo_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescription]:
-    """Gazebo with the scene, the bridge, what bodies need beside it, and the team."""
+def gazebo_and_robots(context: LaunchContext) -> list[Action]:
+    """Gazebo with the scene, the bridge, what bodies need beside it, the team, and its work."""
     given = {
         argument.name: LaunchConfiguration(argument.name).perform(context)
         for argument in ARGUMENTS
     }
-    here = ThisLaunchFileDir().perform(
-        context
-    )  # Not later: inside an included file it is another.
-    team_file = find_config(given['team'], 'teams')
+    if shutil.which('gz') is None:
+        raise ConfigurationError('gz is not on the PATH: install the ROS package ros_gz')
+    scenario = given['scenario']
+    if scenario:
+        team_file = read_scenario(find_config(scenario, 'scenarios')).team_file
+    else:
+        team_file = find_config(given['team'], 'teams')
     team, world = read_team(team_file)
-    names = [robot.name for robot in team.robots]
     folder = Path(tempfile.mkdtemp(prefix='muster_gazebo_'))
     scene, bridge = folder / f'{world.name}.sdf', folder / 'bridge.yaml'
     scene.write_text(world_sdf(world, team.robots), encoding='utf-8')
-    bridge.write_text(bridge_config(names), encoding='utf-8')
-    window = '-s ' if given['headless'] == 'true' else ''
-    environment = {}
-    if 'ROS_AUTOMATIC_DISCOVERY_RANGE' not in os.environ:
-        environment['ROS_AUTOMATIC_DISCOVERY_RANGE'] = DISCOVERY_RANGES[team.network]
-    simulated = [{'use_sim_time': True}]
-    return [
-        IncludeLaunchDescription(
-            [FindPackageShare('ros_gz_sim'), '/launch/gz_sim.launch.py'],
-            launch_arguments={
-                'gz_args': f'-r {window}{scene}',
-                'on_exit_shutdown': 'true',
-            }.items(),
-        ),
+    bridge.write_text(bridge_config(world, team.robots), encoding='utf-8')
+    window = ['-s'] if given['headless'] == 'true' else []
+    usual = {'ROS_DOMAIN_ID': '0', 'ROS_AUTOMATIC_DISCOVERY_RANGE': DISCOVERY_RANGES[team.network]}
+    options = {
+        'additional_env': {name: os.environ.get(name) or usual[name] for name in usual},
+        'output': 'both',
+        'on_exit': Shutdown(),
+    }
+    actions = [
+        # The launch file of ros_gz_sim starts it through a shell, which would end without it.
+        ExecuteProcess(cmd=['gz', 'sim', '-r', *window, str(scene)], **options),
         Node(
             package='ros_gz_bridge',
             executable='parameter_bridge',
             parameters=[{'config_file': str(bridge)}],
-            additional_env=environment,
+            **options,
         ),
         Node(
             package='muster_sim',
             executable='gazebo_bodies',
-            arguments=names,
-            parameters=simulated,
-            additional_env=environment,
+            arguments=['--team', str(team_file)],
+            parameters=[{'use_sim_time': True}],
+            **options,
         ),
         IncludeLaunchDescription(
-            f'{here}/team.launch.py',
+            [ThisLaunchFileDir(), '/team.launch.py'],
             launch_arguments={
                 'team': str(team_file),
                 'data': str(folder),
@@ -91,6 +104,11 @@ def gazebo_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescri
             }.items(),
         ),
     ]
+    if scenario:
+        muster = ExecutableInPackage(executable='muster', package='muster')
+        play = ['submit-all', scenario, '--faults', f'--wait-for-robots={READY_S}']
+        actions.append(ExecuteProcess(cmd=[muster, *play], **options))
+    return actions
 
 
 def generate_launch_description() -> LaunchDescription:

@@ -32,7 +32,7 @@ setup(
     entry_points={
         'console_scripts': [
             'muster_sim = muster_sim.main:main',
-            'gazebo_bodies = muster_sim.gazebo.bodies:main',
+            'gazebo_bodies = muster_sim.gazebo.main:main',
         ],
         'muster.commands': ['sim = muster_sim.commands:sim'],
         'muster.skills': [

@@ -146,7 +146,7 @@ def gazebo(team: str, output: Path) -> None:
 
     described, scene = read_team(find_config(team, 'teams'))
     _write(output / f'{scene.name}.sdf', world_sdf(scene, described.robots))
-    _write(output / 'bridge.yaml', bridge_config(robot.name for robot in described.robots))
+    _write(output / 'bridge.yaml', bridge_config(scene, described.robots))
 
 
 @sim.command()

@@ -15,7 +15,7 @@ from muster.runtime.failures import Failure, severity_of
 from muster.runtime.floor import Floor
 from muster.runtime.links import Links
 from muster.runtime.world_file import World
-from muster_sim.snapshot import Snapshot
+from muster_sim.snapshot import Whereabouts
 
 Pair = tuple[RobotId, RobotId]
 CUTS = frozenset({'partition', 'radio_range', 'occlusion'})
@@ -44,7 +44,7 @@ class Radio:
         self._present = [one for one in self._present if one[1].robot != robot]
         return mended
 
-    def links(self, state: Snapshot) -> Links:
+    def links(self, state: Whereabouts) -> Links:
         """What is wrong now, where everybody is now."""
         self._present = [one for one in self._present if state.time_s < one[0]]
         cut: set[Pair] = set()
@@ -64,7 +64,7 @@ class Radio:
             failures=self._begun,
         )
 
-    def told(self, wanted: Failure, state: Snapshot) -> str:
+    def told(self, wanted: Failure, state: Whereabouts) -> str:
         """Which links a failure cuts at present, for people; empty when it cuts none."""
         if wanted.failure == 'partition':
             side = (wanted.robot, *wanted.companions)
@@ -73,7 +73,7 @@ class Radio:
         severed = self.severed(wanted, state).items() if wanted.failure in CUTS else ()
         return ', '.join(f'{a} | {b} ({reason})' for (a, b), reason in severed)
 
-    def severed(self, wanted: Failure, state: Snapshot) -> dict[Pair, str]:
+    def severed(self, wanted: Failure, state: Whereabouts) -> dict[Pair, str]:
         """Links that a failure cuts at present, each with the reason."""
         if wanted.failure == 'partition':
             side = {wanted.robot, *wanted.companions}

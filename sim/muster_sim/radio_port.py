@@ -19,7 +19,7 @@ from muster.core.types import RobotId
 from muster.runtime.failures import Failure
 from muster.runtime.links import Links
 from muster_sim.radio import Radio
-from muster_sim.snapshot import Snapshot
+from muster_sim.snapshot import Whereabouts
 from muster_sim.verdict import Verdict, refusal
 
 LATCHED = QoSProfile(
@@ -41,14 +41,14 @@ class RadioPort:
         self._radio = radio
         self._publisher = node.create_publisher(String, 'links', LATCHED)
         self._said = Links()
-        self._state: Snapshot | None = None
+        self._state: Whereabouts | None = None
         self._due_s = 0.0
         self._troubled: dict[RobotId, set[RobotId]] = {}
         """Robots that have missed something of late, and of whom."""
         self._change = threading.Condition()
         node.create_subscription(Event, '/team/events', self._on_event, 1000, callback_group=group)
 
-    def tick(self, state: Snapshot) -> None:
+    def tick(self, state: Whereabouts) -> None:
         """Follow the robots, and say what has changed."""
         with self._change:
             self._state = state

@@ -17,7 +17,6 @@ import threading
 from pathlib import Path
 
 import rclpy
-from rclpy.executors import MultiThreadedExecutor
 from rclpy.experimental import EventsExecutor
 from rclpy.signals import SignalHandlerOptions
 
@@ -27,10 +26,7 @@ from muster_sim.physics_messages import Frame
 from muster_sim.service_node import ServiceNode
 from muster_sim.simulation_setup import FLEET, Setup
 from muster_sim.simulator_node import SimulatorNode
-
-POLL_S = 0.1
-"""[s] within which a thread notices that it should stop."""
-SERVICES_AT_ONCE = 4
+from muster_sim.waiters import POLL_S, serve
 
 
 class Simulation:
@@ -64,7 +60,7 @@ class Simulation:
         PhysicsEndedError
             if the physics process ended by itself.
         """
-        jobs = [self._publish, self._serve]
+        jobs = [self._publish, lambda: serve(self._services, self._stop)]
         cameras = self._node.cameras
         if cameras is not None:
             jobs.append(cameras.run)
@@ -115,23 +111,8 @@ class Simulation:
             self._reel = None
             self._node.get_logger().warning(f'the film ends here: {error.strerror}')
 
-    def _serve(self) -> None:
-        executor = _Waiters(num_threads=SERVICES_AT_ONCE)
-        executor.add_node(self._services)
-        while not self._stop.is_set():
-            executor.spin_once(timeout_sec=POLL_S)
-        executor.shutdown()
-
     def _lose(self, error: PhysicsEndedError) -> None:
         """Stop because the physics is gone, unless that is because everything stops."""
         if not self._stop.is_set():
             self._loss = error
             self._stop.set()
-
-
-class _Waiters(MultiThreadedExecutor):
-    """Ends after its callbacks: rclpy would take away first what these need to end."""
-
-    def shutdown(self, timeout_sec: float | None = None, *, wait_for_threads: bool = True) -> bool:
-        self._executor.shutdown(wait=wait_for_threads)
-        return super().shutdown(timeout_sec, wait_for_threads=wait_for_threads)

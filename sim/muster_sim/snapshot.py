@@ -24,12 +24,19 @@ BODY_ENDS_M = 0.55
 
 
 @dataclass(frozen=True)
-class Snapshot:
-    """The state of the world after a tick; row i is robot i. Velocities are in the base link
-    frames."""
+class Whereabouts:
+    """Where the robots are at one moment: as much as every simulator knows."""
 
     time_s: float
     position: Array
+    """(n, 3) [m] in the map frame."""
+
+
+@dataclass(frozen=True)
+class Snapshot(Whereabouts):
+    """The state of the world after a tick; row i is robot i. Velocities are in the base link
+    frames."""
+
     orientation: Array
     velocity: Array
     rotation_rate: Array

@@ -535,6 +535,17 @@ def test_the_work_of_a_scenario(start, tmp_path):
     assert answers == ['look: task_0001', 'walk: task_0002']
 
 
+@pytest.mark.slow
+def test_a_scenario_is_not_begun_without_its_robots_or_a_simulator_for_its_faults(start):
+    muster = start()
+    assert (
+        'not fit within 1 s: ' in muster('submit-all', 'partition', '--wait-for-robots=1').stderr
+    )
+    result = muster('submit-all', 'partition', '--faults')
+    assert 'no simulator was found' in result.stderr
+    assert 'task_0001' not in result.stderr
+
+
 def test_work_of_a_scenario_that_is_not_done_is_status_1(start):
     result = start('--ends-as', 'FAILED')('submit-all', 'steps')
     assert result.returncode == 1

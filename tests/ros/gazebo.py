@@ -1,8 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A running Gazebo, with its topics on ROS 2: what `ros_gz_sim` and `ros_gz_bridge` do where there
-are packages of them."""
+"""A running Gazebo, with its topics on ROS 2: what `ros_gz_bridge` does where there is a package
+of it."""
 
 from __future__ import annotations
 
@@ -42,17 +42,17 @@ class Gazebo:
 
     Attributes
     ----------
-    positions : [m] of the bodies by robot, as Gazebo has them: (x, y).
+    positions : [m] of the robots and people by name, as Gazebo has them: (x, y).
     """
 
     def __init__(self, node: Node, team_file: Path, folder: Path) -> None:
         team, world = read_team(team_file)
-        self.names = [robot.name for robot in team.robots]
+        self._team_file = team_file
         self.positions: dict[str, tuple[float, float]] = {}
         self._node = node
         self._scene = folder / 'scene.sdf'
         self._scene.write_text(world_sdf(world, team.robots), encoding='utf-8')
-        self._links = yaml.safe_load(bridge_config(self.names))
+        self._links = yaml.safe_load(bridge_config(world, team.robots))
         self._told: dict[str, Any] = {}
         self._log = folder / 'gazebo.log'
         self._processes: list[subprocess.Popen[str]] = []
@@ -108,9 +108,7 @@ class Gazebo:
         self._start(
             [
                 sys.executable,
-                '-c',
-                'from muster_sim.gazebo.bodies import main; main()',
-                *self.names,
+                *('-m', 'muster_sim.gazebo.main', '--team', str(self._team_file)),
                 *('--ros-args', '-p', 'use_sim_time:=true'),
             ],
             dict(os.environ),

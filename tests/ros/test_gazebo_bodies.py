@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator
+from pathlib import Path
 
 import pytest
 import rclpy
@@ -16,7 +17,9 @@ from rclpy.executors import SingleThreadedExecutor
 from rclpy.node import Node
 from rclpy.qos import qos_profile_sensor_data
 
+from muster.runtime.team_file import read_team
 from muster_sim.gazebo.bodies import GazeboBodies
+from muster_sim.gazebo.crowd import Crowd
 
 pytestmark = [pytest.mark.ros]
 PATIENCE_S = 90.0
@@ -52,10 +55,13 @@ class Peer(Node):
 
 
 @pytest.fixture
-def spin(domain: None) -> Iterator[tuple[Peer, Callable[[Callable[[], bool]], None]]]:
+def spin(
+    domain: None, team_file: Path
+) -> Iterator[tuple[Peer, Callable[[Callable[[], bool]], None]]]:
     rclpy.init()
     executor = SingleThreadedExecutor()
-    peer, bodies = Peer(), GazeboBodies(['r1', 'r2', 'r3'])
+    nobody = Crowd(read_team(team_file)[1])
+    peer, bodies = Peer(), GazeboBodies(('r1', 'r2', 'r3'), nobody, lambda robots: None)
     for node in (peer, bodies):
         executor.add_node(node)
 
@@ -79,11 +85,10 @@ def test_a_body_that_hears_nothing_any_more_stops(
 
     def walking() -> bool:
         peer.command.publish(_forward(0.5))
-        return bool(peer.moves)
+        return peer.moves[-2:] == [0.5, 0.5]
 
     until(walking)
-    assert set(peer.moves) == {0.5}
-    until(lambda: peer.moves[-1] == 0.0)
+    until(lambda: peer.moves[-3:] == [0.0] * 3)  # more than once, in case that one is lost
 
 
 def test_only_those_within_range_are_neighbours(

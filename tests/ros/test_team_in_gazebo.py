@@ -6,13 +6,18 @@
 from __future__ import annotations
 
 import math
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from gazebo import HOME, Gazebo
+from geometry_msgs.msg import PoseArray, Twist, Vector3
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
 from wire import RobotProcesses, Wire
+
+from muster.ros import qos
 
 pytestmark = [
     pytest.mark.ros,
@@ -23,6 +28,17 @@ pytestmark = [
 ]
 STARTS = {'r1': (0.0, 0.0), 'r2': (1.0, 0.0), 'r3': (2.0, 0.0)}
 EAST = (4.0, 0.0)
+SCENARIO = """
+title: A walk with trouble
+team: trio.yaml
+time_limit_s: 100
+tasks:
+  - {name: walk, at: 0, kind: go_to, stops: [east]}
+faults:
+  - {at: 1, target: leader, failure: partition, duration_s: 4}
+  - {at: 1, target: r1, failure: push}
+  - {at: 7, target: r1, failure: radio_range, severity: 0.4, duration_s: 2}
+"""
 
 
 @pytest.fixture
@@ -61,3 +77,65 @@ def test_a_walk_is_finished_by_another_when_its_robot_dies(
     assert second != first
     assert math.dist(gazebo.positions[second], EAST) < 0.5
     assert math.dist(gazebo.positions[first], EAST) > 0.5, 'its body went on without it'
+
+
+def test_a_scenario_is_played_with_the_faults_that_need_no_physics(
+    gazebo: Gazebo, robots: RobotProcesses, wire: Wire, tmp_path: Path
+) -> None:
+    scenario = tmp_path / 'trouble.yaml'
+    scenario.write_text(SCENARIO)
+    for robot in STARTS:
+        robots.start(robot, '-p', 'use_sim_time:=true')
+    muster = Path(sys.executable).with_name('muster')
+    command = [muster, 'submit-all', scenario, '--faults', '--wait-for-robots=60']
+    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as play:
+        try:
+            wire.until(lambda: play.poll() is not None, 'the end of the scenario', 170.0)
+        finally:
+            play.kill()
+        said = play.stderr.read()
+    assert 'partition bit r' in said
+    assert 'radio_range bit r1: r1 | r2 (' in said
+    assert 'push did not bite r1: push needs PyBullet' in said
+    assert (play.returncode, said.splitlines()[-1]) == (1, 'muster: did not bite: push of r1')
+    assert wire.kinds().count('leader_elected') > 1
+    assert min(math.dist(at, EAST) for at in gazebo.positions.values()) < 0.5
+
+
+def test_people_walk_are_sensed_and_turn_round_before_a_robot(
+    wire: Wire, team_file: Path, tmp_path: Path
+) -> None:
+    furnish(team_file, 'people: [{places: [west, east], rests_s: 0}]')
+    sensed: list[float] = []
+    wire.node.create_subscription(
+        PoseArray,
+        '/r3/neighbours',
+        lambda near: sensed.extend(one.position.x for one in near.poses if one.position.x > 2.0),
+        qos.SENSORS,
+    )
+    with Gazebo(wire.node, team_file, tmp_path) as gazebo:
+        wire.until(lambda: sensed and sensed[-1] < 3.1, 'somebody who walks up to r3')
+        wire.until(lambda: sensed[-1] > 3.5, 'who goes back')
+        assert min(sensed) > 2.7
+        assert gazebo.positions['r3'] == pytest.approx(STARTS['r3'], abs=0.01)
+
+
+def test_a_body_that_walks_into_something_low_does_not_tip_over(
+    wire: Wire, team_file: Path, tmp_path: Path
+) -> None:
+    furnish(team_file, 'boxes: [{name: bench, center: [0, 1.2], size: [1, 0.5, 0.5]}]')
+    command = wire.node.create_publisher(Twist, '/r1/cmd_vel', qos.COMMANDS)
+    wire.node.create_timer(0.05, lambda: command.publish(Twist(linear=Vector3(y=0.4))))
+    with Gazebo(wire.node, team_file, tmp_path) as gazebo:
+
+        def is_at_the_bench() -> bool:
+            return math.dist(gazebo.positions.get('r1', EAST), (0.0, 0.7)) < 0.05
+
+        wire.until(is_at_the_bench, 'it bumps')
+        assert wire.stays(is_at_the_bench, 3.0)
+
+
+def furnish(team_file: Path, line: str) -> None:
+    """Add to the team's world."""
+    hall = team_file.with_name('hall.yaml')
+    hall.write_text(f'{hall.read_text()}{line}\n')

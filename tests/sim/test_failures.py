@@ -14,17 +14,17 @@ import numpy as np
 import pytest
 
 from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
-from muster.runtime.failures import FAILURES, Failure, Lasts
+from muster.runtime.failures import FAILURES, MEND, Failure, Lasts
 from muster.runtime.floor import Floor
 from muster.runtime.skills import BodyView, Twist2D
 from muster.runtime.world_file import Box
 from muster_sim import conversions
-from muster_sim.computer_port import OF_COMPUTERS
+from muster_sim.failure_port import WITHOUT_PHYSICS
 from muster_sim.failures.injuries import Injuries
-from muster_sim.failures.registry import INJURIES, OF_BODIES
+from muster_sim.failures.registry import INJURIES
 from muster_sim.obstacles import OBSTACLES
 from muster_sim.passages import Passages
-from muster_sim.radio import OF_RADIO, Radio
+from muster_sim.radio import Radio
 from muster_sim.requests import Obstruct
 from muster_sim.sensors.suite import SensorSuite
 from muster_sim.simulation_setup import RobotStart, Setup
@@ -115,9 +115,7 @@ def test_a_failure_may_strike_before_anything_has_moved() -> None:
 
 
 def test_every_failure_of_the_table_belongs_to_somebody() -> None:
-    of_processes = {'process_kill', 'process_pause'}
-    around = OF_RADIO | OBSTACLES.keys() | OF_COMPUTERS.keys()
-    assert set(FAILURES) == OF_BODIES | around | of_processes
+    assert sorted(FAILURES) == sorted([*INJURIES, *OBSTACLES, *WITHOUT_PHYSICS, MEND])
 
 
 def test_who_stands_still_does_not_feel_everything() -> None:

@@ -50,7 +50,7 @@ def test_what_the_bridge_carries_is_what_the_bodies_publish_and_take(folder: Pat
 
 
 @pytest.mark.skipif(not GZ.exists(), reason=f'no {GZ}: see CONTRIBUTING.md')
-@pytest.mark.parametrize('team', ['warehouse', 'platform'])
+@pytest.mark.parametrize('team', ['warehouse', 'platform', 'lobby'])
 def test_the_scene_is_valid_sdformat(team: str, tmp_path: Path) -> None:
     result = CliRunner().invoke(cli, ['sim', 'gazebo', team, '-o', str(tmp_path)])
     assert result.exit_code == 0, result.output

@@ -14,7 +14,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
-from muster.runtime.failures import FAILURES, Failure, Lasts, offences
+from muster.runtime.failures import FAILURES, MEND, Failure, Lasts, offences
 from muster_sim.battery import Batteries
 from muster_sim.computers import Computers
 from muster_sim.failures.bodywork import Bodywork
@@ -62,9 +62,6 @@ INJURIES: Mapping[str, type[Injury]] = {
     'sensor_nan': SensorNan,
     'camera_blackout': CameraBlackout,
 }
-MEND = 'mend'
-OF_BODIES = frozenset({*INJURIES, MEND})
-"""Names in `muster.runtime.failures` that are the business of a simulated world."""
 LOAD_AT = np.array((-0.05, 0.15, 0.1))
 """[m] from the middle of the torso to where a load hangs: ahead, left, up."""
 

@@ -1,8 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What Gazebo does not do for a body: stop it when nobody commands it any more, and tell it who is
-near.
+"""What Gazebo does not do for a body: stop it when nobody commands it any more, tell it who is
+near, and steer it if it is a person.
 
 A body that went on after its robot's process has died would break the promise that an exclusive
 task is executed once (`lease_grace_s` counts on bodies that stop), so commands pass through here
@@ -12,20 +12,20 @@ and run out.
 from __future__ import annotations
 
 import math
-import sys
-from contextlib import suppress
+from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-import rclpy
-from geometry_msgs.msg import Pose, PoseArray, Twist
+import numpy as np
+from geometry_msgs.msg import Pose, PoseArray, Twist, Vector3
 from nav_msgs.msg import Odometry
-from rclpy.executors import ExternalShutdownException
 from rclpy.node import Node
 from rclpy.qos import qos_profile_sensor_data
-from rclpy.utilities import remove_ros_args
 
+from muster.core.types import Pose2D, RobotId
 from muster_sim.gazebo.bridge import GAZEBO_COMMAND
+from muster_sim.gazebo.crowd import Crowd
+from muster_sim.snapshot import Whereabouts
 
 COMMAND_TIMEOUT_S = 0.5
 SENSING_RANGE_M = 5.0
@@ -33,25 +33,31 @@ RATE_HZ = 20
 
 
 class GazeboBodies(Node):
-    """One node for all bodies."""
+    """One node for all bodies.
 
-    def __init__(self, robots: list[str]) -> None:
+    Parameters
+    ----------
+    on_look : told `RATE_HZ` times a simulated second where the robots are, once that is known.
+    """
+
+    def __init__(
+        self, robots: tuple[RobotId, ...], crowd: Crowd, on_look: Callable[[Whereabouts], None]
+    ) -> None:
         super().__init__('gazebo_bodies')
+        self._robots = robots
+        self._crowd = crowd
+        self._on_look = on_look
         self._commanded_at = dict.fromkeys(robots, -math.inf)
-        self._is_moving = dict.fromkeys(robots, False)
         self._poses: dict[str, Pose] = {}
         self._commands: dict[str, Any] = {}
         self._neighbours: dict[str, Any] = {}
-        for name in robots:
-            topics = (
-                (Twist, 'cmd_vel', self._on_command),
-                (Odometry, 'odom', self._on_odometry),
-            )
-            for kind, topic, callback in topics:
-                self.create_subscription(
-                    kind, f'/{name}/{topic}', partial(callback, name), qos_profile_sensor_data
-                )
+        for name in (*robots, *crowd.names):
+            hear = partial(self._on_odometry, name)
+            self.create_subscription(Odometry, f'/{name}/odom', hear, qos_profile_sensor_data)
             self._commands[name] = self.create_publisher(Twist, f'/{name}/{GAZEBO_COMMAND}', 1)
+        for name in robots:
+            obey = partial(self._on_command, name)
+            self.create_subscription(Twist, f'/{name}/cmd_vel', obey, qos_profile_sensor_data)
             self._neighbours[name] = self.create_publisher(
                 PoseArray, f'/{name}/neighbours', qos_profile_sensor_data
             )
@@ -59,7 +65,6 @@ class GazeboBodies(Node):
 
     def _on_command(self, name: str, message: Twist) -> None:
         self._commanded_at[name] = self._now()
-        self._is_moving[name] = True
         self._commands[name].publish(message)
 
     def _on_odometry(self, name: str, message: Odometry) -> None:
@@ -67,17 +72,30 @@ class GazeboBodies(Node):
 
     def _look_after(self) -> None:
         now = self._now()
-        for name, moving in self._is_moving.items():
-            if moving and now - self._commanded_at[name] > COMMAND_TIMEOUT_S:
-                self._is_moving[name] = False
+        for name, commanded_at in self._commanded_at.items():
+            # Again and again: Gazebo keeps the last velocity that has reached it.
+            if not 0.0 <= now - commanded_at <= COMMAND_TIMEOUT_S:
                 self._commands[name].publish(Twist())
         for name, publisher in self._neighbours.items():
             if name in self._poses:
                 publisher.publish(self._who_is_near(name))
+        if all(name in self._poses for name in self._robots):
+            points = (self._poses[name].position for name in self._robots)
+            robots = Whereabouts(now, np.array([(at.x, at.y, at.z) for at in points]))
+            self._steer_people(robots)
+            self._on_look(robots)
+
+    def _steer_people(self, robots: Whereabouts) -> None:
+        self._crowd.walk(robots.time_s, robots.position[:, :2])
+        for name in self._poses.keys() & self._crowd.names:
+            step = self._crowd.command(name, _on_the_floor(self._poses[name]))
+            message = Twist(linear=Vector3(x=step.vx, y=step.vy), angular=Vector3(z=step.wz))
+            self._commands[name].publish(message)
 
     def _who_is_near(self, name: str) -> PoseArray:
         message = PoseArray()
         message.header.frame_id = 'map'
+        message.header.stamp = self.get_clock().now().to_msg()
         me = self._poses[name].position
         message.poses = [
             pose
@@ -92,7 +110,7 @@ class GazeboBodies(Node):
         return self.get_clock().now().nanoseconds * 1e-9
 
 
-def main() -> None:
-    """Console entry: `gazebo_bodies ROBOT...`."""
-    with suppress(KeyboardInterrupt, ExternalShutdownException), rclpy.init():
-        rclpy.spin(GazeboBodies(remove_ros_args(sys.argv)[1:]))
+def _on_the_floor(pose: Pose) -> Pose2D:
+    """Of a body that is upright."""
+    turn = pose.orientation
+    return Pose2D(pose.position.x, pose.position.y, 2.0 * math.atan2(turn.z, turn.w))

@@ -9,14 +9,18 @@ from collections.abc import Iterable
 
 import yaml
 
+from muster.runtime.team_file import RobotEntry
+from muster.runtime.world_file import World
+from muster_sim.gazebo.crowd import people_of
+
 GAZEBO_COMMAND = 'gazebo/cmd_vel'
-"""In a robot's namespace: the commands that reach its body (see bodies.py)."""
+"""In the namespace of a robot or person: the commands that reach its body (see bodies.py)."""
 
 
-def bridge_config(robots: Iterable[str]) -> str:
+def bridge_config(world: World, robots: Iterable[RobotEntry]) -> str:
     """YAML for the parameter `config_file` of `parameter_bridge`."""
     links = [_link('/clock', '/clock', 'rosgraph_msgs/msg/Clock', 'gz.msgs.Clock', to_ros=True)]
-    for name in robots:
+    for name in (*(robot.name for robot in robots), *people_of(world)):
         links += [
             _link(
                 f'/{name}/{GAZEBO_COMMAND}',

@@ -9,15 +9,20 @@ import math
 import xml.etree.ElementTree as Xml
 from collections.abc import Iterable, Sequence
 
+from muster.core.types import Pose2D
 from muster.runtime.team_file import RobotEntry
 from muster.runtime.world_file import World
+from muster_sim.gazebo.crowd import Crowd
 
 SDF_VERSION = '1.9'
 STEP_S = 0.01
 ODOMETRY_HZ = 50
-BODY_RADIUS_M, BODY_HEIGHT_M = 0.25, 1.3
+BODY_RADIUS_M = 0.25
+HEIGHTS_M = {'robot': 1.3, 'person': 1.7}
 CLEARANCE_M = 0.02
 """[m] between a body and the floor: it glides."""
+UPRIGHT_KG_M2 = 1e6
+"""Moment of inertia of a body against tipping: nothing would right it after it has bumped."""
 COLORS = {
     'floor': '0.82 0.82 0.80 1',
     'wall': '0.60 0.62 0.66 1',
@@ -25,6 +30,7 @@ COLORS = {
     'stairs': '0.72 0.70 0.64 1',
     'parcel': '0.80 0.58 0.32 1',
     'robot': '0.20 0.20 0.24 1',
+    'person': '0.95 0.45 0.10 1',
     'nose': '0.95 0.60 0.10 1',
 }
 SYSTEMS = (
@@ -35,7 +41,8 @@ SYSTEMS = (
 
 
 def world_sdf(world: World, robots: Sequence[RobotEntry]) -> str:
-    """The whole scene, as text. Robots have the topics `/model/<name>/cmd_vel` and `odometry`."""
+    """The whole scene, as text. Robots and people have the topics `/model/<name>/cmd_vel` and
+    `odometry`."""
     root = Xml.Element('sdf', version=SDF_VERSION)
     scene = Xml.SubElement(root, 'world', name=world.name)
     physics = Xml.SubElement(scene, 'physics', name='default', type='ignored')
@@ -44,8 +51,10 @@ def world_sdf(world: World, robots: Sequence[RobotEntry]) -> str:
         Xml.SubElement(scene, 'plugin', filename=filename, name=name)
     sun = Xml.SubElement(scene, 'light', type='directional', name='sun')
     _texts(sun, cast_shadows='true', pose='0 0 10 0 0 0', direction='-0.5 0.1 -0.9')
-    for model in (*_still(world), *_loose(world), *map(_robot, robots)):
-        scene.append(model)
+    crowd = Crowd(world)
+    scene.extend((*_still(world), *_loose(world)))
+    scene.extend([_body(robot.name, Pose2D(*robot.start), 'robot') for robot in robots])
+    scene.extend([_body(name, crowd.pose(name), 'person') for name in crowd.names])
     Xml.indent(root)
     return Xml.tostring(root, encoding='unicode', xml_declaration=True) + '\n'
 
@@ -102,24 +111,24 @@ def _block(
     return model
 
 
-def _robot(robot: RobotEntry) -> Xml.Element:
+def _body(name: str, start: Pose2D, look: str) -> Xml.Element:
     """An upright body that moves as it is told, with a nose that shows where it looks."""
-    x, y, yaw = robot.start
-    model = Xml.Element('model', name=robot.name)
-    _texts(model, pose=_numbers(x, y, 0, 0, 0, yaw))
+    height = HEIGHTS_M[look]
+    model = Xml.Element('model', name=name)
+    _texts(model, pose=_numbers(start.x, start.y, 0, 0, 0, start.yaw))
     link = Xml.SubElement(model, 'link', name='base_link')
-    middle = _numbers(0, 0, BODY_HEIGHT_M / 2 + CLEARANCE_M, 0, 0, 0)
+    middle = _numbers(0, 0, height / 2 + CLEARANCE_M, 0, 0, 0)
     _texts(link, gravity='false')
-    _inertia(link, 35.0, (5.5, 5.5, 1.1), middle)
+    _inertia(link, 35.0, (UPRIGHT_KG_M2, UPRIGHT_KG_M2, 1.1), middle)
     for tag in ('collision', 'visual'):
         shape = Xml.SubElement(link, tag, name=tag)
         _texts(shape, pose=middle)
         cylinder = Xml.SubElement(Xml.SubElement(shape, 'geometry'), 'cylinder')
-        _texts(cylinder, radius=BODY_RADIUS_M, length=BODY_HEIGHT_M)
+        _texts(cylinder, radius=BODY_RADIUS_M, length=height)
         if tag == 'visual':
-            _paint(shape, 'robot')
+            _paint(shape, look)
     nose = Xml.SubElement(link, 'visual', name='nose')
-    _texts(nose, pose=_numbers(BODY_RADIUS_M, 0, BODY_HEIGHT_M - 0.1, 0, 0, 0))
+    _texts(nose, pose=_numbers(BODY_RADIUS_M, 0, height - 0.1, 0, 0, 0))
     _texts(Xml.SubElement(Xml.SubElement(nose, 'geometry'), 'box'), size='0.1 0.2 0.06')
     _paint(nose, 'nose')
     _plugin(model, 'velocity-control', 'VelocityControl')
@@ -128,7 +137,7 @@ def _robot(robot: RobotEntry) -> Xml.Element:
         'odometry-publisher',
         'OdometryPublisher',
         odom_frame='map',
-        robot_base_frame=f'{robot.name}/base_link',
+        robot_base_frame=f'{name}/base_link',
         odom_publish_frequency=ODOMETRY_HZ,
     )
     return model

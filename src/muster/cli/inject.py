@@ -16,8 +16,6 @@ from muster.cli.output import json_option, print_json
 from muster.core.types import ConfigurationError
 from muster.runtime.failures import FAILURES, KINDS, SENSORS, Failure, FailureKind, Lasts, offences
 
-SERVICE_S = 6.0
-"""[s] in which a simulator that is there is found."""
 OPTIONS = {'duration_s': '--duration', 'joints': '--joint', 'companions': '--with'}
 """Fields of a failure whose option has another name."""
 
@@ -122,15 +120,12 @@ def inject(
 
 
 def _inject(wanted: Failure, timeout: float, as_json: bool) -> None:
-    from muster.cli.requester import Bite, Injector
+    from muster.cli.requester import Bite
     from muster.cli.team_link import TeamLink, team_environment
 
     answers: list[Bite] = []
     with TeamLink(team_environment()) as link:
-        injector = Injector(link.session.node)
-        if not link.session.spin_until(lambda: injector.is_ready, SERVICE_S):
-            raise RefusedError('no simulator was found: failures are injected in simulation only')
-        injector.inject(wanted, answers.append)
+        link.find_simulator().inject(wanted, answers.append)
         started = time.monotonic()
         if not link.session.spin_until(lambda: bool(answers), timeout):
             raise OutcomeUnknownError(

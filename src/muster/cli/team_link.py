@@ -14,9 +14,9 @@ from types import TracebackType
 from muster.cli.exits import LeftAloneError, NoTeamError, OutcomeUnknownError, RefusedError
 from muster.cli.live_runs import team_environment as team_environment
 from muster.cli.request_desk import RequestDesk
-from muster.cli.requester import Requester
+from muster.cli.requester import Injector, Requester
 from muster.core.coordinator.views import TeamView
-from muster.core.types import Request, Response
+from muster.core.types import Request, Response, RobotId
 from muster.dashboard.observer import TeamObserver
 from muster.dashboard.ros_session import RosSession
 from muster.ros.names import TEAM_STATUS, team_namespace
@@ -95,6 +95,27 @@ class TeamLink:
             raise NoTeamError(f'ROS domain {self._domain}: {heard}{hint}')
         assert observer.team is not None
         return observer.team
+
+    def find_robots(self, robots: set[RobotId], timeout: float) -> None:
+        """Wait until the leader says that all of these are fit; NoTeamError names those who are
+        not after `timeout` seconds."""
+
+        def missing() -> set[RobotId]:
+            told = self.observer.team.robots if self.observer.team else ()
+            return robots - {one.robot for one in told if one.is_alive and one.is_fit}
+
+        if not self._session.spin_until(lambda: not missing(), timeout):
+            raise NoTeamError(
+                f'ROS domain {self._domain}: not fit within {timeout:g} s: '
+                f'{", ".join(sorted(missing()))}; see `muster status`'
+            )
+
+    def find_simulator(self) -> Injector:
+        """The way to break things in the team's simulator; RefusedError if there is none."""
+        injector = Injector(self._session.node)
+        if not self._session.spin_until(lambda: injector.is_ready, FIND_S):
+            raise RefusedError('no simulator was found: failures are injected in simulation only')
+        return injector
 
     @property
     def other_teams(self) -> set[str]:

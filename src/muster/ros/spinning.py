@@ -11,12 +11,13 @@ from contextlib import contextmanager
 from rclpy.executors import Executor
 from rclpy.experimental import EventsExecutor
 from rclpy.lifecycle import LifecycleNode, TransitionCallbackReturn
+from rclpy.node import Node
 
 from muster.ros.parameters import AUTOSTART, switch
 
 
 @contextmanager
-def executor_for(node: LifecycleNode) -> Iterator[Executor]:
+def executor_for(node: Node) -> Iterator[Executor]:
     """An executor for one node; at the end both are gone."""
     executor = EventsExecutor()
     executor.add_node(node)

@@ -72,6 +72,7 @@ class Failure:
     """Two neighbouring places of the roadmap."""
 
 
+MEND = 'mend'
 SENSORS = ('odometry', 'imu', 'joints', 'battery')
 """Those that can fail; the first is the usual one."""
 SENSOR = frozenset({'sensor'})
@@ -199,7 +200,7 @@ KINDS = (
     ),
     FailureKind('process_kill', 'Its process is killed', Lasts.AN_INSTANT),
     FailureKind('process_pause', 'Its process stands still, and then goes on', Lasts.AS_TOLD),
-    FailureKind('mend', 'No failure: ends all that is wrong with it', Lasts.AN_INSTANT),
+    FailureKind(MEND, 'No failure: ends all that is wrong with it', Lasts.AN_INSTANT),
 )
 FAILURES: Mapping[str, FailureKind] = {kind.name: kind for kind in KINDS}
 """By name, in the order in which they are shown."""

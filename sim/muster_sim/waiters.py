@@ -1,0 +1,32 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Threads for a node whose services wait until what they have caused shows."""
+
+from __future__ import annotations
+
+import threading
+
+from rclpy.executors import MultiThreadedExecutor
+from rclpy.node import Node
+
+POLL_S = 0.1
+"""[s] within which a thread notices that it should stop."""
+SERVICES_AT_ONCE = 4
+
+
+def serve(node: Node, stop: threading.Event) -> None:
+    """Spin a node until told to stop, and until its callbacks have ended."""
+    executor = _Waiters(num_threads=SERVICES_AT_ONCE)
+    executor.add_node(node)
+    while not stop.is_set():
+        executor.spin_once(timeout_sec=POLL_S)
+    executor.shutdown()
+
+
+class _Waiters(MultiThreadedExecutor):
+    """Ends after its callbacks: rclpy would take away first what these need to end."""
+
+    def shutdown(self, timeout_sec: float | None = None, *, wait_for_threads: bool = True) -> bool:
+        self._executor.shutdown(wait=wait_for_threads)
+        return super().shutdown(timeout_sec, wait_for_threads=wait_for_threads)

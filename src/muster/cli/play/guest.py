@@ -1,0 +1,115 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Plays a director's scenario to a team that somebody else has started.
+
+It has none of the team's processes: faults are the business of its simulator, and a robot that is
+killed comes back when whoever started it sees to that.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+
+from muster.cli.exits import FailedError, NoTeamError
+from muster.cli.play.director import Ask, Break, Director, Scene
+from muster.cli.requester import Bite
+from muster.cli.team_link import TeamLink
+from muster.core.ledger.task import Task
+
+SILENT_S = 30.0
+"""[s] without a leader's word after which waiting is given up, beyond what faults explain."""
+PERIOD_S = 0.1
+
+
+class Guest:
+    """One scenario, played to a team that has been found.
+
+    Parameters
+    ----------
+    tell : takes a line for each answer of the team and of its simulator.
+
+    Raises
+    ------
+    RefusedError
+        if the scenario has faults, and the team no simulator.
+    """
+
+    def __init__(self, link: TeamLink, director: Director, tell: Callable[[str], None]) -> None:
+        self.harmless: list[str] = []
+        """Faults that were refused, or have not bitten."""
+        self._link = link
+        self._director = director
+        self._tell = tell
+        self._told = 0
+        self._injector = link.find_simulator() if director.scenario.faults else None
+        self._began_at = link.now
+
+    def play(self) -> list[Task]:
+        """Ask for everything, and return what was accepted when all of it has ended.
+
+        Raises
+        ------
+        NoTeamError
+            if nobody leads any more.
+        FailedError
+            at the time limit of a scenario with faults, whose targets might never turn up.
+        """
+        link, scenario = self._link, self._director.scenario
+        silent_s = SILENT_S + sum(fault.duration_s for fault in scenario.faults)
+        while link.silence < silent_s:
+            self._step()
+            mine = {answer.task_id for answer in link.desk.answers.values() if answer.accepted}
+            ended = [one for one in link.observer.tasks if one.id in mine and one.state.is_final]
+            if self._director.is_over and link.desk.is_clear and len(ended) == len(mine):
+                return ended
+            if scenario.faults and self._played_s > scenario.time_limit_s:
+                raise FailedError(
+                    f'not over at its time limit of {scenario.time_limit_s:g} s; the team goes on '
+                    'with what it has accepted: see `muster tasks`'
+                )
+        raise NoTeamError(
+            f'no leader has been heard for {silent_s:.0f} s; what was accepted stays in the '
+            'ledger: see `muster tasks` when the team is back'
+        )
+
+    @property
+    def _played_s(self) -> float:
+        return self._link.now - self._began_at
+
+    def _step(self) -> None:
+        link = self._link
+        for action in self._director.step(self._scene()):
+            match action:
+                case Ask(submit):
+                    link.desk.ask(submit)
+                case Break(fault, robot, companions):
+                    assert self._injector is not None
+                    failure = fault.upon(robot, companions)
+                    self._injector.inject(failure, partial(self._hear_bite, action))
+        link.send_due()
+        link.session.spin(PERIOD_S)
+        for answer in list(link.desk.answers.values())[self._told :]:
+            self._told += 1
+            name = answer.request_id.rpartition('/')[2]
+            self._tell(f'{name}: {answer.task_id or f"refused: {answer.reason}"}')
+
+    def _scene(self) -> Scene:
+        team = self._link.observer.team
+        assert team is not None
+        return Scene(
+            now=self._played_s,
+            node_time=self._link.now,
+            leader=team.leader,
+            alive=[one.robot for one in team.robots if one.is_alive],
+            busy=[one.robot for one in team.robots if one.task_id],
+        )
+
+    def _hear_bite(self, action: Break, bite: Bite) -> None:
+        failure = action.fault.failure
+        verb = 'bit' if bite.has_bitten else 'did not bite'
+        self._tell(f'{failure} {verb} {action.robot}: {bite.detail}')
+        if not bite.has_bitten:
+            self.harmless.append(f'{failure} of {action.robot}')
+        self._director.broke(action, self._played_s)
