@@ -3,6 +3,8 @@
 
 """Start the models of a robot: `ros2 launch muster inference.launch.py robot:=g1_1`."""
 
+import os
+
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, OpaqueFunction
 from launch.substitutions import LaunchConfiguration
@@ -29,6 +31,12 @@ ARGUMENTS = (
         description='ROS namespace of the team, where several share a domain.',
     ),
     DeclareLaunchArgument(
+        'use_sim_time',
+        default_value='false',
+        description="Follow /clock, and reach other robots by the simulator's radios.",
+        choices=['true', 'false'],
+    ),
+    DeclareLaunchArgument(
         'shares',
         default_value='false',
         description='Robots of the squad answer questions for each other.',
@@ -44,7 +52,9 @@ def models(context: LaunchContext) -> list[Node]:
         for argument in ARGUMENTS
     }
     team, _ = read_team(find_config(given['team'], 'teams'))
-    spec = inference_spec(team, given['robot'], given['ladder'], given['shares'] == 'true')
+    spec = inference_spec(
+        team, given['robot'], given['ladder'], given['shares'] == 'true', os.environ
+    )
     pushed = context.launch_configurations.get('ros_namespace', '')
 
     def start() -> Node:
@@ -53,6 +63,8 @@ def models(context: LaunchContext) -> list[Node]:
             executable=spec.executable,
             arguments=spec.arguments,
             namespace=namespace_of(spec.robot, pushed, given['namespace']),
+            parameters=[{'use_sim_time': given['use_sim_time'] == 'true'}],
+            additional_env=dict(spec.environment),
             output='both',
             on_exit=starting_again(start, spec.restart.delay_s),
         )

@@ -40,6 +40,12 @@ ARGUMENTS = (
         'rate', default_value='1.0', description='Simulated seconds per second.'
     ),
     DeclareLaunchArgument(
+        'detector',
+        default_value='',
+        description='Ladder file by which each robot looks at its pictures, shared over its '
+        'squad; empty means that the simulator looks for all.',
+    ),
+    DeclareLaunchArgument(
         'gui',
         default_value='false',
         description='Show the PyBullet window.',
@@ -49,15 +55,16 @@ ARGUMENTS = (
 
 
 def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescription]:
-    """The simulator, and the launch file of the team."""
+    """The simulator, and the launch files of the team and of its detectors."""
     given = {
         argument.name: LaunchConfiguration(argument.name).perform(context)
         for argument in ARGUMENTS
     }
     team_file = find_config(given['team'], 'teams')
+    team, _ = read_team(team_file)
     data = given['data'] or tempfile.mkdtemp(prefix='muster_')
     simulator, *_ = process_specs(
-        read_team(team_file)[0],
+        team,
         team_file,
         Path(data),
         simulator=SimulatorOptions(
@@ -65,25 +72,32 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
         ),
         inherited=os.environ,
     )
+    # The simulator has no namespace.
+    simulated = {'team': str(team_file), 'use_sim_time': 'true', 'namespace': ''}
+    detecting = {**simulated, 'ladder': given['detector'], 'shares': 'true'}
     return [
         Node(
             package=simulator.package,
             executable=simulator.executable,
             arguments=simulator.arguments,
+            parameters=[{'robots_detect': bool(given['detector'])}],
             additional_env=dict(simulator.environment),
             output='both',
             on_exit=Shutdown(reason='the simulator ended'),
         ),
-        IncludeLaunchDescription(
-            [ThisLaunchFileDir(), '/team.launch.py'],
-            launch_arguments={
-                'team': str(team_file),
-                'data': data,
-                'use_sim_time': 'true',
-                'namespace': '',  # the simulator has none
-            }.items(),
+        _included('team', data=data, **simulated),
+        *(
+            _included('inference', robot=robot.name, **detecting)
+            for robot in team.robots
+            if given['detector']
         ),
     ]
+
+
+def _included(name: str, **arguments: str) -> IncludeLaunchDescription:
+    return IncludeLaunchDescription(
+        [ThisLaunchFileDir(), f'/{name}.launch.py'], launch_arguments=arguments.items()
+    )
 
 
 def generate_launch_description() -> LaunchDescription:

@@ -7,6 +7,7 @@ pictures somebody wants, and looked at only where somebody wants to know."""
 from __future__ import annotations
 
 import threading
+from functools import partial
 
 import numpy as np
 from muster_msgs.msg import SensedObjects
@@ -18,6 +19,7 @@ from std_msgs.msg import Header
 
 from muster.runtime.child_process import ChildProcess
 from muster_sim import conversions
+from muster_sim.detector_port import DetectorPort
 from muster_sim.pictures import FOCAL, HEIGHT, WIDTH, Picture
 from muster_sim.sensors.fault import CAMERA
 from muster_sim.sight.sightings import Sighting
@@ -36,9 +38,14 @@ class CameraPort:
 
     `frame` is told every tick and never waits; `run` belongs to a thread of its own, until
     `close`.
+
+    Parameters
+    ----------
+    robots_detect : each robot's own models look at its pictures, not those of the simulator.
     """
 
-    def __init__(self, node: Node, setup: Setup) -> None:
+    def __init__(self, node: Node, setup: Setup, robots_detect: bool = False) -> None:
+        self._detectors = [DetectorPort(node, one.name) for one in setup.robots if robots_detect]
         self._setup = setup
         self._newest: Snapshot | None = None
         self._due_s = 0.0
@@ -95,17 +102,29 @@ class CameraPort:
             ]
             try:
                 for robot in wanted:
-                    is_black = state.is_silent(robot, CAMERA)
-                    picture, seen = (BLACK, None) if is_black else self._look(robot, state)
-                    self._publish(robot, state, picture)
-                    if seen is not None:
-                        message = conversions.sightings(state, robot, seen)
-                        self._sightings[robot].publish(message)
+                    self._look(robot, state)
             except (EOFError, OSError):
                 return
 
-    def _look(self, robot: int, state: Snapshot) -> tuple[Picture, tuple[Sighting, ...] | None]:
-        """A picture, and what is seen in it, if somebody asks and a detector answers."""
+    def _look(self, robot: int, state: Snapshot) -> None:
+        if state.is_silent(robot, CAMERA):
+            self._publish(robot, state, BLACK)
+            return
+        is_examined = self._sightings[robot].get_subscription_count() > 0
+        picture, seen = self._draw(robot, state, is_examined and not self._detectors)
+        self._publish(robot, state, picture)
+        if seen is not None:
+            self._tell(robot, state, seen)
+        elif is_examined and self._detectors:
+            self._detectors[robot].examine(picture, partial(self._tell, robot, state))
+
+    def _tell(self, robot: int, state: Snapshot, seen: tuple[Sighting, ...]) -> None:
+        self._sightings[robot].publish(conversions.sightings(state, robot, seen))
+
+    def _draw(
+        self, robot: int, state: Snapshot, is_examined: bool
+    ) -> tuple[Picture, tuple[Sighting, ...] | None]:
+        """A picture, and what is seen in it, if it is examined and a detector answers."""
         with self._wakes:
             if self._is_closed:
                 raise EOFError
@@ -113,7 +132,6 @@ class CameraPort:
                 self._child = ChildProcess('muster_sim.head_camera')
                 setup = self._setup
                 self._child.connection.send((setup.world, len(setup.robots), setup.seed))
-        is_examined = self._sightings[robot].get_subscription_count() > 0
         self._child.connection.send((robot, state, is_examined))
         answer: tuple[Picture, tuple[Sighting, ...] | None] = self._child.connection.recv()
         return answer

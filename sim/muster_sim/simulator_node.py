@@ -12,6 +12,7 @@ from rclpy.qos import QoSProfile, ReliabilityPolicy
 from rosgraph_msgs.msg import Clock
 
 from muster.ros.model_news import ModelNews
+from muster.ros.parameters import Switch, declare, switch
 from muster_sim.camera_port import CameraPort
 from muster_sim.conversions import stamp
 from muster_sim.fleet_port import FleetPort
@@ -25,6 +26,9 @@ from muster_sim.simulation_setup import FLEET, Setup
 SLOW = 0.9
 """Share of the wanted rate below which the simulator says that it cannot keep up."""
 WARNING_PERIOD_S = 10.0
+ROBOTS_DETECT = Switch(
+    'robots_detect', False, "Pictures are looked at by each robot's own muster_inference."
+)
 
 
 class SimulatorNode(Node):
@@ -48,6 +52,7 @@ class SimulatorNode(Node):
         self._declare(
             'rate', rate, 0.0, 1000.0, 'simulated seconds per second; 0 = as fast as possible'
         )
+        declare(self, ROBOTS_DETECT)
         self.add_on_set_parameters_callback(self._on_parameters)
         clock_qos = QoSProfile(depth=1, reliability=ReliabilityPolicy.BEST_EFFORT)
         self._clock_publisher = self.create_publisher(Clock, '/clock', clock_qos)
@@ -59,7 +64,7 @@ class SimulatorNode(Node):
         if len(setup.robots) > FLEET:
             self._ports.append(FleetPort(self, len(setup.robots), link.send))
             return
-        self.cameras = CameraPort(self, setup)
+        self.cameras = CameraPort(self, setup, switch(self, ROBOTS_DETECT))
         self._ports += [
             RobotPort(
                 self,

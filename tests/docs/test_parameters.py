@@ -35,7 +35,7 @@ def declared_by(module: object) -> Declared:
 def declared_by_simulator() -> Declared:
     """From the source, because its node cannot be made without a world."""
     tree = ast.parse(inspect.getsource(simulator_node))
-    found: Declared = {}
+    found = declared_by(simulator_node)
     for call in ast.walk(tree):
         if isinstance(call, ast.Call) and getattr(call.func, 'attr', '') == '_declare':
             name, default, least, most = (ast.unparse(one) for one in call.args[:4])

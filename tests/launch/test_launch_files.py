@@ -60,6 +60,13 @@ def test_a_simulated_team_has_a_world_first(tmp_path: Path) -> None:
     assert simulator.node_executable == 'muster_sim'
 
 
+def test_simulated_robots_can_each_have_a_detector(tmp_path: Path) -> None:
+    _, _, *detectors = actions('sim.launch.py', data=str(tmp_path), team='trio', detector='mine')
+    given = [dict(one.launch_arguments) for one in detectors]
+    assert [one['robot'] for one in given] == ['g1_1', 'g1_2', 'g1_3']
+    assert {(one['ladder'], one['use_sim_time']) for one in given} == {('mine', 'true')}
+
+
 def test_the_tools_of_open_rmf_are_served_by_the_command() -> None:
     (adapter,) = actions('open_rmf.launch.py', fleet='humanoids', beside_dispatcher='true')
     typed = [''.join(part.text for part in word) for word in adapter.cmd[1:]]

@@ -31,6 +31,8 @@ deadline_s: 0.5
 last_good_s: 0.0
 rungs: [{{name: {robot}, model: sum.npz}}]
 """
+STOPPED_CLOCK = ('--ros-args', '-p', 'use_sim_time:=true')
+"""Nobody publishes /clock: answers must not wait for it."""
 
 
 class Pair:
@@ -48,7 +50,7 @@ class Pair:
         (folder / 'twice.yaml').write_text(ladder, encoding='utf-8')
         self.processes = [
             self._start(folder, 'r1', '--share-with', 'r2', '--balance', balance),
-            self._start(folder, 'r2', '--ladder', folder / 'twice.yaml'),
+            self._start(folder, 'r2', '--ladder', folder / 'twice.yaml', *STOPPED_CLOCK),
         ]
         self.clients = [
             wire.node.create_client(Infer, f'/{robot}/{names.INFER}', qos_profile=qos.REQUESTS)

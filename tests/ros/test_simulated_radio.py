@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from types import SimpleNamespace
 from typing import Any
 
@@ -35,9 +36,7 @@ class Robot:
             create_timer=lambda period, callback, clock: setattr(self, 'release', callback) or 1,
             destroy_timer=lambda timer: setattr(self, 'release', None),
         )
-        events: Any = SimpleNamespace(tell=self.told.append)
-        fuse: Any = SimpleNamespace(guard=lambda callback: callback)
-        self.radio = SimulatedRadio(node, 'r1', events, fuse, self._take)
+        self.radio = SimulatedRadio(node, 'r1', self.told.append)
 
     def is_told(self, links: Links) -> None:
         self._hear(String(data=msgspec.json.encode(links).decode()))
@@ -46,11 +45,8 @@ class Robot:
         """Whose envelopes get in at once, of these."""
         self.got.clear()
         for sender in senders:
-            self.radio.receive(SimpleNamespace(sender=sender, payload=bytes(90), tag=bytes(10)))
+            self.radio.carry(sender, 100, partial(self.got.append, sender))
         return list(self.got)
-
-    def _take(self, envelope: Any) -> None:
-        self.got.append(envelope.sender)
 
 
 def test_who_is_cut_off_is_not_heard_until_the_links_are_whole() -> None:
@@ -111,6 +107,12 @@ def test_a_radio_that_carries_little_has_envelopes_wait_and_loses_what_waits_too
     robot.is_told(Links(failures=1))
     assert robot.told[-1].data == {'missed': {'r2': 1}, 'late': {'r2': 2}}
     assert robot.hears('r2') == ['r2']
+
+
+def test_what_a_robot_asks_itself_needs_no_radio() -> None:
+    robot = Robot()
+    robot.is_told(Links(loss={'r1': 1.0}, failures=1))
+    assert robot.hears('r1', 'r2') == ['r1']
 
 
 def test_a_real_robot_cannot_be_cut_off() -> None:

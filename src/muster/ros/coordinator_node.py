@@ -12,7 +12,6 @@ import math
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from rclpy.clock import Clock, ClockType
 from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.config import CoordinatorConfig
@@ -27,6 +26,7 @@ from muster.ros.event_log import EventLog
 from muster.ros.fuse import Fuse
 from muster.ros.parameters import AUTOSTART, Number, declare, number
 from muster.ros.steady import steady_now
+from muster.ros.steady_timer import steady_timer
 from muster.ros.transitions import guarded_transition, wind_down
 from muster.runtime.key_file import KeyFile
 
@@ -90,9 +90,8 @@ class CoordinatorNode(LifecycleNode):
 
     @guarded_transition
     def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
-        steady = Clock(clock_type=ClockType.STEADY_TIME)
         self._period_s = 1.0 / number(self, TICK_RATE)
-        self._timer = self.create_timer(self._period_s, self.fuse.guard(self._tick), clock=steady)
+        self._timer = steady_timer(self, self._period_s, self.fuse.guard(self._tick))
         self._clock_missed_at = steady_now()
         self._tick_late_at = self._clock_missed_at + 2.0 * self._period_s
         self._driver.is_listening = True

@@ -31,7 +31,9 @@ from muster.ros.model_exchange import ModelExchange
 from muster.ros.model_news import ModelNews
 from muster.ros.model_parts import as_array, as_tensor, ask_parts
 from muster.ros.parameters import AUTOSTART, declare
+from muster.ros.simulated_radio import SimulatedRadio
 from muster.ros.steady import steady_now
+from muster.ros.steady_timer import steady_timer
 from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.respondent import Respondent
 
@@ -93,16 +95,17 @@ class InferenceNode(LifecycleNode):
     def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
         infer: Any = self._infer  # rclpy awaits coroutines, and its types do not say so
         self._service = self.create_service(Infer, names.INFER, infer, qos_profile=qos.REQUESTS)
+        self._radio = SimulatedRadio(self, self._robot)
         if self._colleagues:
             for name in self._desks:
-                robots = (self._robot, *self._colleagues)
-                self._exchanges[name] = ModelExchange(self, self._robot, robots, self._terms)
-        self._timer = self.create_timer(PERIOD_S, self._report)
+                self._share(name, (self._robot, *self._colleagues))
+        self._timer = steady_timer(self, PERIOD_S, self._report)
         return super().on_activate(state)
 
     def on_deactivate(self, state: LifecycleState) -> TransitionCallbackReturn:
         self.destroy_service(self._service)
         self.destroy_timer(self._timer)
+        self._radio.destroy()
         while self._exchanges:
             self._exchanges.popitem()[1].close()
         return super().on_deactivate(state)
@@ -114,6 +117,11 @@ class InferenceNode(LifecycleNode):
     def on_shutdown(self, state: LifecycleState) -> TransitionCallbackReturn:
         self._end_models()
         return TransitionCallbackReturn.SUCCESS
+
+    def _share(self, ladder: str, robots: Sequence[str]) -> ModelExchange:
+        exchange = ModelExchange(self, self._robot, robots, self._terms, self._radio)
+        self._exchanges[ladder] = exchange
+        return exchange
 
     def _end_models(self) -> None:
         while self._desks:
@@ -161,8 +169,7 @@ class InferenceNode(LifecycleNode):
         if exchange is None:
             if len(self._exchanges) >= MOST_LADDERS:
                 return Infer.Response(reason=f'{MOST_LADDERS} ladders are asked for already')
-            exchange = ModelExchange(self, self._robot, self._colleagues, self._terms)
-            self._exchanges[request.ladder] = exchange
+            exchange = self._share(request.ladder, self._colleagues)
         answer = await exchange.answer(request, request.within_s or ELSEWHERE_S)
         if answer.is_safe:
             others = ', '.join(self._colleagues)
@@ -185,6 +192,8 @@ class InferenceNode(LifecycleNode):
             if respondent.speed_factor < 1.0:
                 limits.reason = f'{name} is answered by: {respondent.governor.name}'
             qos.try_publish(self._limits, limits)
+        for name, exchange in self._exchanges.items():
+            message.status.append(_shared(self._robot, name, exchange))
         if self._cache is not None:
             message.status.append(_models(self._robot, self._cache))
         qos.try_publish(self._diagnostics, message)
@@ -211,6 +220,14 @@ def _models(robot: str, cache: ModelCache) -> DiagnosticStatus:
     words = f'{len(processes)} models have a process, {shared} of them for several ladders'
     values = {'memory_mb': f'{memory_mb:.0f}', 'found_loaded': f'{cache.hits.rate:.3g}'}
     return _told(robot, 'models', Level.OK, words, values)
+
+
+def _shared(robot: str, name: str, exchange: ModelExchange) -> DiagnosticStatus:
+    """Who has answered the questions of this robot."""
+    counts = exchange.answered_by
+    words = f'{counts.total() - counts[""]} of {counts.total()} questions were answered'
+    values = {f'by {who}' if who else 'unanswered': str(counts[who]) for who in sorted(counts)}
+    return _told(robot, f'{name} shared', Level.OK, words, values)
 
 
 def _status(robot: str, name: str, respondent: Respondent) -> DiagnosticStatus:

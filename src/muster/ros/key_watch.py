@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from rclpy.clock import Clock, ClockType
 from rclpy.node import Node
 
 from muster.core.coordinator.doorkeeper import Doorkeeper
@@ -14,6 +13,7 @@ from muster.core.trust.keyring import Keyring
 from muster.core.types import ConfigurationError
 from muster.ros.event_log import EventLog
 from muster.ros.fuse import Fuse
+from muster.ros.steady_timer import steady_timer
 from muster.runtime.key_file import KeyFile
 
 PERIOD_S = 1.0
@@ -29,8 +29,7 @@ class KeyWatch:
         self._file = file
         self._event_log = event_log
         self._is_in_trouble = False
-        steady = Clock(clock_type=ClockType.STEADY_TIME)
-        self._timer = node.create_timer(PERIOD_S, fuse.guard(self._look), clock=steady)
+        self._timer = steady_timer(node, PERIOD_S, fuse.guard(self._look))
 
     def destroy(self) -> None:
         self._node.destroy_timer(self._timer)

@@ -75,7 +75,7 @@ class Mail:
         self._event_log = event_log
         self._on_envelope = on_envelope
         self._fuse = fuse
-        self._radio = SimulatedRadio(node, config.me, event_log, fuse, self._receive)
+        self._radio = SimulatedRadio(node, config.me, event_log.tell, fuse.guard)
         self._offenders: set[RobotId] = set()
         self._publishers: dict[RobotId, Publisher] = {}
         mine = config.profile.squad
@@ -158,7 +158,8 @@ class Mail:
 
     def _hear(self, message: Envelope) -> None:
         if message.sender != self._config.me:
-            self._radio.receive(message)
+            size_bytes = len(message.payload) + len(message.tag)
+            self._radio.carry(message.sender, size_bytes, lambda: self._receive(message))
         elif message.kind.rpartition('/')[2] == NAMESAKE:
             self._receive(message)
 

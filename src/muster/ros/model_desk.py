@@ -19,6 +19,7 @@ from muster.core.inference.sharing.counter import Counter, Waiting
 from muster.core.inference.verdict import Values
 from muster.core.types import RobotId
 from muster.ros.steady import steady_now
+from muster.ros.steady_timer import steady_timer
 from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.respondent import Answer, Respondent
 
@@ -64,7 +65,7 @@ class ModelDesk:
         self._counter: Counter[Question] = Counter(
             at_once=AT_ONCE if self.respondent.takes_any_number else 1
         )
-        self._timer = node.create_timer(AT_WORK_S, self._work)
+        self._timer = steady_timer(node, AT_WORK_S, self._work)
         self._timer.cancel()
 
     @property

@@ -10,9 +10,11 @@ All robots are asked by the same service; the one that asks may be among them.
 from __future__ import annotations
 
 import math
+from collections import Counter
 from collections.abc import Iterable
 from functools import partial
 
+from muster_msgs.msg import Tensor
 from muster_msgs.srv import Infer
 from rclpy.client import Client
 from rclpy.node import Node
@@ -23,7 +25,9 @@ from muster.core.inference.sharing.caller import Caller, Deed, Put, Settled, Ter
 from muster.core.inference.sharing.colleague import Told
 from muster.core.types import RobotId
 from muster.ros import names, qos
+from muster.ros.simulated_radio import SimulatedRadio
 from muster.ros.steady import steady_now
+from muster.ros.steady_timer import steady_timer
 
 TICK_S = 0.002
 """[s] between two looks at whether an answer is late, while there are open questions."""
@@ -36,11 +40,20 @@ class ModelExchange:
     ----------
     robot : that asks.
     robots : that may be asked.
+    radio : that questions and answers pass.
     """
 
     def __init__(
-        self, node: Node, robot: RobotId, robots: Iterable[RobotId], terms: Terms = Terms()
+        self,
+        node: Node,
+        robot: RobotId,
+        robots: Iterable[RobotId],
+        terms: Terms,
+        radio: SimulatedRadio,
     ) -> None:
+        self.answered_by: Counter[RobotId] = Counter()
+        """Questions so far; those without an answer under the empty name."""
+        self._radio = radio
         self._node = node
         self._robot = robot
         self._clients: dict[RobotId, Client[Infer.Request, Infer.Response]] = {
@@ -55,8 +68,9 @@ class ModelExchange:
         self._settled: dict[int, Future[Infer.Response]] = {}
         """Where their answers are awaited."""
         self._answers: dict[int, Infer.Response] = {}
-        self._pending: dict[tuple[int, RobotId], Future[Infer.Response]] = {}
-        self._timer = node.create_timer(TICK_S, self._tick)
+        self._pending: dict[tuple[int, RobotId], Future[Infer.Response] | None] = {}
+        """Answers that are awaited; None until the question is through the radio."""
+        self._timer = steady_timer(node, TICK_S, self._tick)
         self._timer.cancel()
 
     def close(self) -> None:
@@ -88,7 +102,8 @@ class ModelExchange:
                     self._put(number, robot, within_s)
                 case Withdraw(number, robot):
                     self._withdraw(number, robot)
-                case Settled(number):
+                case Settled(number, robot):
+                    self.answered_by[robot] += 1
                     del self._requests[number]
                     nobody = Infer.Response(is_safe=True, rung=SAFE)
                     self._settled.pop(number).set_result(self._answers.pop(number, nobody))
@@ -105,24 +120,40 @@ class ModelExchange:
             return
         passed_on = Infer.Request(ladder=request.ladder, inputs=request.inputs)
         passed_on.within_s, passed_on.asked_by, passed_on.number = within_s, self._robot, number
-        future = self._pending[number, robot] = client.call_async(passed_on)
-        future.add_done_callback(partial(self._hear, number, robot))
+        self._pending[number, robot] = None
+        self._radio.carry(robot, _size(request.inputs), partial(self._send, robot, passed_on))
+
+    def _send(self, robot: RobotId, request: Infer.Request) -> None:
+        if (request.number, robot) in self._pending:
+            future = self._clients[robot].call_async(request)
+            self._pending[request.number, robot] = future
+            future.add_done_callback(partial(self._receive, request.number, robot))
 
     def _withdraw(self, number: int, robot: RobotId) -> None:
-        client = self._clients[robot]
-        client.remove_pending_request(self._pending.pop((number, robot)))
+        client, future = self._clients[robot], self._pending.pop((number, robot))
+        if future is None:
+            return
+        client.remove_pending_request(future)
         word = Infer.Request(ladder=self._requests[number].ladder, is_withdrawn=True)
         word.asked_by, word.number = self._robot, number
         if client.service_is_ready():
             client.call_async(word)
 
-    def _hear(self, number: int, robot: RobotId, future: Future[Infer.Response]) -> None:
+    def _receive(self, number: int, robot: RobotId, future: Future[Infer.Response]) -> None:
+        if (response := future.result()) is not None:
+            hear = partial(self._hear, number, robot, response)
+            self._radio.carry(robot, _size(response.outputs), hear)
+
+    def _hear(self, number: int, robot: RobotId, response: Infer.Response) -> None:
         if self._pending.pop((number, robot), None) is None:
             return
-        response = future.result()
-        assert response is not None
         told = None
         if not (response.reason or response.is_old or response.is_safe):
             told = Told(response.waited_s, response.took_s, response.waiting)
             self._answers[number] = response
         self._perform(self._caller.hear(number, robot, told, steady_now()))
+
+
+def _size(tensors: Iterable[Tensor]) -> int:
+    """[bytes] of their values."""
+    return sum(4 * len(one.values) for one in tensors)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from array import array
 from collections.abc import Callable, Coroutine
 from typing import Any
 
@@ -76,4 +77,6 @@ def as_array(tensor: Tensor) -> Values:
 
 
 def as_tensor(values: Values) -> Tensor:
-    return Tensor(shape=list(values.shape), values=values.ravel())
+    """In one piece: given anything but an `array`, the message takes number after number."""
+    numbers = array('f', values.astype(np.float32, copy=False).tobytes())
+    return Tensor(shape=list(values.shape), values=numbers)

@@ -20,7 +20,6 @@ from action_msgs.msg import GoalStatus
 from geometry_msgs.msg import PoseStamped, Twist, TwistStamped
 from nav_msgs.msg import Path
 from rclpy.action import ActionClient
-from rclpy.clock import Clock, ClockType
 from rclpy.lifecycle import LifecycleNode
 from rclpy.task import Future
 
@@ -29,6 +28,7 @@ from muster.ros import names, qos
 from muster.ros.body import pose_from_msg
 from muster.ros.fuse import Fuse
 from muster.ros.steady import steady_now
+from muster.ros.steady_timer import steady_timer
 from muster.runtime.piloted import Getting, Leg
 from muster.runtime.skills import Twist2D
 
@@ -239,8 +239,7 @@ class Nav2:
         """The way ahead, as Nav2 last planned it."""
         self._journey: Nav2Journey | None = None
         node.create_subscription(Path, names.PLAN, fuse.guard(self._hear_plan), qos.SENSORS)
-        steady = Clock(clock_type=ClockType.STEADY_TIME)
-        node.create_timer(LOOK_S, fuse.guard(self._look), clock=steady)
+        steady_timer(node, LOOK_S, fuse.guard(self._look))
 
     def set_out(self, goal: Pose2D) -> Nav2Journey:
         """See `Pilot`. Nav2 itself gives up an old goal for a new one."""

@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from rclpy.clock import Clock, ClockType
 from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
 from std_srvs.srv import SetBool
 
@@ -28,6 +27,7 @@ from muster.ros.fuse import Fuse
 from muster.ros.health_watch import PERIOD_S, HealthWatch
 from muster.ros.parameters import AUTOSTART, Number, declare, number
 from muster.ros.steady import steady_now
+from muster.ros.steady_timer import steady_timer
 from muster.ros.transitions import guarded_transition, wind_down
 from muster.ros.workplace import Workplace
 from muster.runtime.brake import STOPPED, Brake
@@ -154,12 +154,11 @@ class SkillsNode(LifecycleNode):
     @guarded_transition
     def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
         assert self._workplace is not None
-        steady = Clock(clock_type=ClockType.STEADY_TIME)
         step = self.fuse.guard(self._workplace.step)
         look = self.fuse.guard(self._health.look)
         self._clockwork = (
-            self.create_timer(1.0 / number(self, RATE), step, clock=steady),
-            self.create_timer(PERIOD_S, look, clock=steady),
+            steady_timer(self, 1.0 / number(self, RATE), step),
+            steady_timer(self, PERIOD_S, look),
         )
         self._workplace.open()
         return super().on_activate(state)

@@ -159,9 +159,11 @@ def namespace_of(robot: str, *above: str) -> str:
     return f'/{"/".join(name for name in names if name)}'
 
 
-def inference_spec(team: Team, robot: str, ladder: str, shares: bool) -> ProcessSpec:
+def inference_spec(
+    team: Team, robot: str, ladder: str, shares: bool, inherited: Mapping[str, str] | None = None
+) -> ProcessSpec:
     """The process that runs a robot's models; with `shares`, robots of its squad answer for it,
-    too.
+    too. `inherited` is as for `process_specs`.
 
     Raises
     ------
@@ -177,6 +179,7 @@ def inference_spec(team: Team, robot: str, ladder: str, shares: bool) -> Process
         package='muster',
         executable='muster_inference',
         arguments=('--robot', robot, '--ladder', ladder, *sharing),
+        environment=_environment(team, None, inherited or {}),
         robot=robot,
     )
 

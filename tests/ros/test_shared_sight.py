@@ -1,0 +1,146 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Humanoids in PyBullet whose own inference nodes look at their pictures, and at each other's."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+from conftest import ROBOTS
+from muster_msgs.msg import BodyLimits, SensedObjects, Stop, Task, TaskRequest, TaskSpec
+from std_msgs.msg import Bool
+from wire import RobotProcesses, Wire
+
+from muster.cli.requester import Bite, Injector
+from muster.ros import qos
+from muster.runtime.failures import Failure
+
+pytestmark = [pytest.mark.ros, pytest.mark.physics, pytest.mark.slow]
+
+FILES = {
+    'studio.yaml': """
+name: studio
+bounds: [-4, -4, 6, 4]
+places: {lookout: {x: 1.0, y: 0.0}, shelf: {x: 3.5, y: 0.0}}
+lanes: [[lookout, shelf]]
+parcels: [{name: crate, place: shelf, size: [0.4, 0.4, 0.4]}]
+""",
+    'trio.yaml': """
+team: trio
+world: studio.yaml
+robots:
+  - {name: r1, squad: alpha, start: [0, 0, 0], capabilities: [walk, camera]}
+  - {name: r2, squad: alpha, start: [-2, 2, 0], capabilities: [walk]}
+  - {name: r3, squad: alpha, start: [-2, -2, 0], capabilities: [walk]}
+skills:
+  inspect: {requires: [walk, camera], stops: [1, 1]}
+""",
+    'poisoned.py': """
+import numpy as np
+INPUTS = ((1, 120, 160, 4),)
+def answer(question):
+    return np.full((1, 24, 7), np.nan)
+""",
+}
+LADDER = """
+ladder: head_camera
+period_s: 0.4
+deadline_s: 0.4
+stuck_calls: 0
+safe_speed_factor: 0.5
+rungs: [{{name: only, model: '{model}', in_process: true}}]
+"""
+SIMULATED = ('-p', 'use_sim_time:=true')
+Models = dict[str, subprocess.Popen[bytes]]
+
+
+@pytest.fixture
+def team_file(tmp_path: Path) -> Path:
+    for name, text in FILES.items():
+        (tmp_path / name).write_text(text)
+    return tmp_path / 'trio.yaml'
+
+
+@pytest.fixture
+def models(robots: RobotProcesses, team_file: Path) -> Iterator[Models]:
+    """The inference nodes of a simulated team at work. The detector of r1 is of no use."""
+    with ExitStack() as stack:
+
+        def start(program: str, *arguments: str | Path) -> subprocess.Popen[bytes]:
+            command = [Path(sys.executable).with_name(program), *arguments]
+            process = stack.enter_context(subprocess.Popen(command))
+            stack.callback(process.kill)
+            return process
+
+        start('muster_sim', '--team', team_file, '--ros-args', '-p', 'robots_detect:=true')
+        started = {}
+        for robot in ROBOTS:
+            robots.start(robot, *SIMULATED)
+            model = 'poisoned.py' if robot == 'r1' else 'muster_sim:models/sight_full.onnx'
+            ladder = team_file.with_name(f'{robot}.yaml')
+            ladder.write_text(LADDER.format(model=model))
+            options = [f'--robot={robot}', f'--ladder={ladder}']
+            options += [f'--share-with={other}' for other in ROBOTS if other != robot]
+            started[robot] = start('muster_inference', *options, '--ros-args', *SIMULATED)
+        yield started
+
+
+def test_a_robot_without_a_detector_sees_by_neighbours_though_one_is_slow_and_one_lost(
+    wire: Wire, models: Models
+) -> None:
+    seen, falls, limits = [], [], []
+    wire.node.create_subscription(SensedObjects, '/r1/sightings', seen.append, qos.SENSORS)
+    wire.node.create_subscription(Bool, '/r1/is_fallen', falls.append, qos.SENSORS)
+    wire.node.create_subscription(BodyLimits, '/r1/limits', limits.append, qos.SENSORS)
+    wire.until(lambda: wire.team and all(one.is_fit for one in wire.team.robots), 'a team')
+    wire.until(lambda: answers(wire)['by r2'] and answers(wire)['by r3'], 'both answer')
+    wire.until(lambda: any(one.speed_factor == 0.5 for one in limits), 'r1 is to walk slowly')
+    assert 'parcel' in {thing.name for picture in seen for thing in picture.objects}
+
+    inject(wire, Failure('r2', 'message_delay', severity=250.0))
+    further(wire, 'by r3', 10)
+    assert not further(wire, 'by r3', 20)['by r2']
+
+    models['r3'].kill()
+    further(wire, 'unanswered', 5)
+    assert further(wire, 'unanswered', 10).keys() == {'unanswered'}, 'r2 is too slow, r3 is gone'
+
+    inject(wire, Failure('r2', 'mend'))
+    further(wire, 'by r2', 5)
+    find = '{"find": "parcel"}'
+    spec = TaskSpec(
+        kind='inspect', stops=[Stop(place='lookout')], robots_needed=1, parameters=find
+    )
+    wire.requests.publish(TaskRequest(request_id='look', operation=TaskRequest.SUBMIT, spec=spec))
+    wire.until(lambda: [one.state for one in wire.tasks.tasks] == [Task.DONE], 'the parcel found')
+    assert not answers(wire)['by r1']
+    assert {one.data for one in falls} == {False}
+
+
+def answers(wire: Wire) -> Counter[str]:
+    """What became of the pictures of r1 so far."""
+    status = wire.diagnostics.get('r1: head_camera shared')
+    return Counter({one.key: int(one.value) for one in status.values} if status else {})
+
+
+def further(wire: Wire, what: str, count: int) -> Counter[str]:
+    """What becomes of its next pictures, until so many have fared so."""
+    before = answers(wire)
+    wire.until(lambda: (answers(wire) - before)[what] >= count, f'{count} more {what}')
+    return answers(wire) - before
+
+
+def inject(wire: Wire, failure: Failure) -> None:
+    bites: list[Bite] = []
+    injector = Injector(wire.node)
+    wire.until(lambda: injector.is_ready, 'the simulator')
+    injector.inject(failure, bites.append)
+    wire.until(lambda: bites, failure.failure)
+    assert bites[0].has_bitten, bites[0].detail
