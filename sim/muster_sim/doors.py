@@ -19,7 +19,8 @@ from numpy.typing import NDArray
 from muster.core.types import Pose2D
 from muster.runtime.world_file import Box, World
 from muster_sim import rotations
-from muster_sim.scenery import DOOR_COLOR, build_obstacle
+from muster_sim.colors import DOOR_COLOR
+from muster_sim.scenery import build_obstacle
 
 Array = NDArray[np.float64]
 

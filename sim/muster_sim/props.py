@@ -12,10 +12,11 @@ from numpy.typing import NDArray
 
 from muster.runtime.world_file import World
 from muster_sim import rotations
+from muster_sim.colors import DOOR_COLOR, PERSON_COLOR
 from muster_sim.doors import leaf_pose
 from muster_sim.obstacles import BELOW_M, SPACING_M
 from muster_sim.people import MIDDLE_M
-from muster_sim.scenery import DOOR_COLOR, PERSON_COLOR, build_figure, build_obstacle, build_parcel
+from muster_sim.scenery import build_figure, build_obstacle, build_parcel
 
 Array = NDArray[np.float64]
 

@@ -11,6 +11,16 @@ import math
 import pybullet
 
 from muster.runtime.world_file import SEAT, Parcel, Place, World
+from muster_sim.colors import (
+    BOX_COLOR,
+    DOCK_COLOR,
+    FLOOR_COLOR,
+    OBSTACLE_COLOR,
+    PARCEL_COLOR,
+    ROBOT_COLOR,
+    STAIRS_COLOR,
+    WALL_COLOR,
+)
 
 ROBOT, STATIC, LOOSE = 1, 2, 4
 """Collision groups. Robots and parcels pass through each other: feet would trip over what lies on
@@ -21,16 +31,6 @@ FRICTION = 1.0
 """Of everything here. Bullet multiplies it by that of the soles; at a product of 0.25 the robots
 slip and fall."""
 
-FLOOR_COLOR = (0.82, 0.82, 0.80, 1.0)
-WALL_COLOR = (0.60, 0.62, 0.66, 1.0)
-BOX_COLOR = (0.35, 0.45, 0.60, 1.0)
-STAIRS_COLOR = (0.72, 0.70, 0.64, 1.0)
-DOOR_COLOR = (0.55, 0.38, 0.22, 1.0)
-OBSTACLE_COLOR = (0.75, 0.35, 0.25, 1.0)
-PARCEL_COLOR = (0.80, 0.58, 0.32, 1.0)
-ROBOT_COLOR = (0.25, 0.28, 0.32, 1.0)
-PERSON_COLOR = (0.82, 0.45, 0.16, 1.0)
-DOCK_COLOR = (0.15, 0.60, 0.40, 1.0)
 DOCK_M = (0.8, 0.8, 0.02)
 """The plate on which robots stand to charge."""
 PLATE = 'plate of '

@@ -7,6 +7,8 @@ it."""
 from __future__ import annotations
 
 import math
+import subprocess
+import sys
 
 import pytest
 
@@ -104,3 +106,9 @@ def test_each_detector_of_the_ladder_sees_what_is_there(rung: str) -> None:
 def test_only_what_cameras_know_can_be_looked_for() -> None:
     with pytest.raises(ConfigurationError, match="find is 'dog', but cameras know person, parcel"):
         Inspect(task('inspect', 'north', parameters='{"find": "dog"}'), studio())
+
+
+def test_the_detector_without_a_network_needs_no_pybullet() -> None:
+    """Robots have none, and it is their last rung."""
+    program = "import sys; sys.modules['pybullet'] = None; import muster_sim.sight.geometry"
+    subprocess.run([sys.executable, '-c', program], check=True)

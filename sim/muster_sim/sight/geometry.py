@@ -18,8 +18,7 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy import ndimage
 
-from muster_sim.pictures import EYE_M, FOCAL, HEIGHT, PITCH, WIDTH
-from muster_sim.scenery import (
+from muster_sim.colors import (
     BOX_COLOR,
     DOCK_COLOR,
     FLOOR_COLOR,
@@ -29,6 +28,7 @@ from muster_sim.scenery import (
     ROBOT_COLOR,
     WALL_COLOR,
 )
+from muster_sim.pictures import EYE_M, FOCAL, HEIGHT, PITCH, WIDTH
 from muster_sim.sight.sightings import (
     DOCKS,
     DOORS,
