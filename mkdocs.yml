@@ -159,3 +159,4 @@ nav:
       - decisions/0093-what-is-well-is-not-foreseen-to-fail.md
       - decisions/0096-full-robots-make-room.md
       - decisions/0097-events-are-kept.md
+      - decisions/0098-models-are-asked-eight-probes.md

@@ -21,6 +21,8 @@ from itertools import cycle
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from corruption import actions, precision
+from corruption import measure as measure_flips
 from harness import Peer, parser, percentile, publish
 from harness import Report as Table
 from ladder_calls import measure as measure_calls
@@ -46,7 +48,17 @@ WIDTHS = 128, 120, 112, 96
 """Of the smallest network's hidden layers: as they are, and with fewer neurons."""
 PERIOD_S = 0.02
 ROBOTS = 4
-PARTS = ('calls', 'switching', 'deadlines', 'sharing', 'splitting', 'walking', 'pruning', 'seeing')
+PARTS = (
+    'calls',
+    'switching',
+    'deadlines',
+    'sharing',
+    'splitting',
+    'walking',
+    'pruning',
+    'seeing',
+    'corruption',
+)
 
 
 def switching(table: Table, losses: int) -> None:
@@ -216,6 +228,20 @@ def seeing(table: Table, each: int) -> None:
         print(f'{rung.name}: {found}', file=sys.stderr, flush=True)
 
 
+def corruption(table: Table, flips: int) -> None:
+    """Of one bit at a time, in each ONNX model."""
+    for name in LADDERS:
+        file, paths = read_ladder(find_config(name, 'ladders'))
+        outcome = actions(open_network(paths[0])[0]) if name == LADDER else precision()
+        for rung, path in zip(file.rungs, paths, strict=True):
+            if path.suffix == '.onnx':
+                noticed, harm = measure_flips(path, outcome, flips)
+                table.figures[f'{name}_{rung.name}_flips_noticed'] = noticed
+                table.figures[f'{name}_{rung.name}_flips_harm'] = harm
+                words = f'{name}, {rung.name}: of {flips} flips noticed; most harm of another'
+                table.row(words, f'{noticed:.0%} {harm:.2g}', '')
+
+
 def main() -> int:
     known = parser(__doc__.split('\n\n')[0].replace('\n', ' '))
     known.add_argument('--only', nargs='+', choices=PARTS, default=PARTS, help='measure these')
@@ -243,6 +269,8 @@ def main() -> int:
         pruning(table, 5.0 if options.quick else 60.0)
     if 'seeing' in options.only:
         seeing(table, 5 if options.quick else 40)
+    if 'corruption' in options.only:
+        corruption(table, 20 if options.quick else 1000)
     publish(table, options.json)
     return 0
 

@@ -3,7 +3,8 @@
 
 """A model that notices when its weights are no longer what they were.
 
-From time to time it is asked what it was asked when it was loaded. Another answer than then, and
+From time to time it is asked what it was asked when it was loaded, and the checksum of its weights
+is taken, where they can be read: ONNX Runtime keeps its own to itself. If either is not as it was,
 it is loaded again, and says so to the next question: somebody should look at such a computer.
 """
 
@@ -11,21 +12,31 @@ from __future__ import annotations
 
 import statistics
 import time
+from collections import deque
 from collections.abc import Sequence
+from contextlib import suppress
 
 import numpy as np
 
 from muster.core.inference.verdict import Shapes, Values
 from muster.core.types import ConfigurationError
 from muster.runtime.inference.messages import Load, Loaded, Reply
-from muster.runtime.inference.network import open_network
+from muster.runtime.inference.network import DenseNetwork, open_network
+
+Fingerprint = tuple[list[bytes], int | None]
+"""What a network answers, and the checksum of its weights."""
 
 TRIES = 20
 """Calls that tell how long one takes."""
 NUMBERS = 'biuf'
 """Kinds of arrays that are answers."""
 RECHECK_S = 10.0
-"""[s] between two looks at whether the model still answers as it did."""
+"""[s] in which a quick model is asked all probes again, and any model one of them."""
+RECHECK_SHARE = 0.01
+"""Of the time that a model may spend on probes beyond that one: questions wait meanwhile."""
+SCALES = 1.0, -1.0, 0.1, -0.1, 0.3, -0.3, 3.0, -3.0
+"""Probes are one question times each of these. A single one leaves half of the neurons silent,
+and hides their weights."""
 OPEN_SIZES = 1, 64
 """That are tried where a model takes any size. Networks that halve pictures time and again fail
 with small ones."""
@@ -46,17 +57,24 @@ class Model:
     def _open(self) -> None:
         self._network, self.inputs = open_network(self._load.model, self._load.sha256)
         has_weights = self._load.model.suffix != '.py'
-        self._probe, self._expected = self._try(has_weights)
-        # A few networks throw dice. Programs have no weights, and may remember questions.
-        self._is_steady = has_weights and self.is_intact()
-        self._checked_at = time.monotonic()
+        self._probe = self._try(has_weights)
+        self._expected: deque[tuple[float, Fingerprint]] = deque()
+        """By scale of the probe, the next one first."""
+        # Programs have no weights, and may remember questions.
+        for scale in SCALES if has_weights else ():
+            with suppress(Exception):  # some networks take no negative numbers
+                self._expected.append((scale, self._fingerprint(scale)))
+        if not self.is_intact():  # a few throw dice
+            self._expected.clear()
+        self._check_at = time.monotonic() + RECHECK_S / len(SCALES)
 
-    def _try(self, has_weights: bool) -> tuple[tuple[Values, ...], list[bytes]]:
-        """A question that it can take, and what it answers."""
+    def _try(self, has_weights: bool) -> tuple[Values, ...]:
+        """A question that it can take."""
         for size in OPEN_SIZES:
             question = _made_up(self.inputs, size, has_weights)
             try:
-                return question, _contents(self._network(question))
+                tuple(self._network(question))
+                return question
             except Exception as error:  # whatever a model throws is its own failure
                 shapes = ' and '.join(str(one.shape) for one in question)
                 trouble = f'{type(error).__name__}: {error}'
@@ -92,10 +110,14 @@ class Model:
 
     def look_after(self) -> None:
         """Load it again if need be. Call it when nobody waits."""
-        if time.monotonic() <= self._checked_at + RECHECK_S:
+        now = time.monotonic()
+        if now <= self._check_at:
             return
-        self._checked_at = time.monotonic()
-        if self._trouble or (self._is_steady and not self.is_intact()):
+        self._check_at = now + RECHECK_S
+        if not self._trouble and self._passes_next_probe():
+            rest_s = max((time.monotonic() - now) / RECHECK_SHARE, RECHECK_S / len(SCALES))
+            self._check_at = min(self._check_at, now + rest_s)
+        else:
             try:
                 self._open()
                 self._trouble, self._news = '', RELOADED
@@ -103,11 +125,24 @@ class Model:
                 self._trouble = f'its weights changed in memory, and {error}'
 
     def is_intact(self) -> bool:
-        """Does it still answer as it did?"""
+        """Is it still as it was loaded, by all probes?"""
+        return all(self._passes_next_probe() for _ in range(len(self._expected)))
+
+    def _passes_next_probe(self) -> bool:
+        if not self._expected:
+            return True
+        scale, expected = self._expected[0]
+        self._expected.rotate(-1)
         try:
-            return self._expected == _contents(self._network(self._probe))
+            return self._fingerprint(scale) == expected
         except Exception:  # whatever a model throws is its own failure
             return False
+
+    def _fingerprint(self, scale: float) -> Fingerprint:
+        network = self._network
+        answer = network([np.asarray(scale * one, np.float32) for one in self._probe])
+        checksum = network.checksum() if isinstance(network, DenseNetwork) else None
+        return [np.asarray(one).tobytes() for one in answer], checksum
 
 
 def _made_up(inputs: Shapes, size: int, has_weights: bool) -> tuple[Values, ...]:
@@ -125,7 +160,3 @@ def _made_up(inputs: Shapes, size: int, has_weights: bool) -> tuple[Values, ...]
         [*(own or 1 for own in one[:1]), *(own or size for own in one[1:])] for one in inputs
     )
     return tuple(has_weights * random.random(shape, np.float32) for shape in shapes)
-
-
-def _contents(answer: Sequence[Values]) -> list[bytes]:
-    return [np.asarray(one).tobytes() for one in answer]

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import hashlib
 import importlib.util
+import itertools
+import zlib
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
@@ -87,6 +89,10 @@ class DenseNetwork:
             self.features = len(self._layers[0][0])
         except (OSError, ValueError, KeyError, IndexError) as error:
             raise ConfigurationError(f'{path} holds no layers of a network: {error}') from error
+
+    def checksum(self) -> int:
+        """CRC-32 of the weights as they are in memory now."""
+        return zlib.crc32(b''.join(one.tobytes() for one in itertools.chain(*self._layers)))
 
     def __call__(self, question: Sequence[Values]) -> tuple[Values, ...]:
         (values,) = question
