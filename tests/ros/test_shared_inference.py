@@ -137,3 +137,17 @@ def test_a_model_in_parts_is_answered_by_robots_that_have_them_though_one_fails(
     answer = pair.ask(1.0, 2.0, 3.0, ladder='thrice|sums')
     assert answer.is_safe
     assert answer.reason == "thrice: no ladder 'thrice' here, and no answer from r2"
+
+
+def test_rows_go_through_the_parts_in_micro_batches(pair: Pair) -> None:
+    pair.wire.until(lambda: pair.ask(0.0, 0.0, 0.0, ladder='twice').outputs, 'r2 is found')
+    rows = Tensor(shape=[5, 3], values=[float(row) for row in range(5) for _ in range(3)])
+    request = Infer.Request(ladder='twice|sums', inputs=[rows], within_s=20.0, micro_batches=3)
+    future = pair.clients[0].call_async(request)
+    pair.wire.until(future.done, 'an answer')
+    (sums,) = future.result().outputs
+    assert (list(sums.shape), list(sums.values)) == ([5, 1], [0.0, 6.0, 12.0, 18.0, 24.0])
+    pair.wire.until(
+        lambda: any(one.message.startswith('3 of 3 ') for one in pair.wire.diagnostics.values()),
+        'a question for each group',
+    )

@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 from muster.core.inference.splitting.plans import Host, Part, Plan, plans
-from muster.core.inference.splitting.recipe import beside, read_recipe
+from muster.core.inference.splitting.recipe import below, beside, micro_batches, read_recipe, waves
 
 MB = 1_000_000
 DETECTOR = (
@@ -82,3 +82,26 @@ def test_parts_are_put_together_as_the_recipe_says() -> None:
     assert joined.tolist() == [[0, 0, 0, 1]] * 2
     with pytest.raises(ValueError, match='shorter'):
         beside([(left, left), (right,)])
+
+
+def test_micro_batches_follow_each_other_so_that_all_parts_work_at_once() -> None:
+    front, back = recipe = read_recipe('front|left+right')
+    assert list(waves(recipe, 3)) == [
+        {0: front},
+        {1: front, 0: back},
+        {2: front, 1: back},
+        {2: back},
+    ]
+
+
+@pytest.mark.parametrize(('most', 'rows'), [(0, [5]), (2, [3, 2]), (9, [1] * 5)])
+def test_micro_batches_have_all_rows_in_their_order(most: int, rows: list[int]) -> None:
+    question = np.arange(10.0).reshape(5, 2), np.arange(5.0)
+    batches = micro_batches(question, most)
+    assert [len(one[0]) for one in batches] == rows
+    np.testing.assert_equal(below(batches), question)
+
+
+def test_arrays_of_unlike_rows_make_no_micro_batches() -> None:
+    with pytest.raises(ValueError, match=r'there are \[2, 5\]'):
+        micro_batches((np.ones(5), np.ones(2)), 2)
