@@ -20,7 +20,7 @@ unexport AMENT_PREFIX_PATH CMAKE_PREFIX_PATH COLCON_PREFIX_PATH LD_LIBRARY_PATH
 unexport PYTHONHOME PYTHONPATH RMW_IMPLEMENTATION _ROS_WHEELS_BOOTSTRAP_COMPLETE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup ready demo sim test test-slow coverage mutants fuzz lint fmt type bench docs lock clean distclean
+.PHONY: help setup ready demo sim test test-slow scenarios coverage mutants fuzz lint fmt type bench docs lock clean distclean
 
 help: ## List what can be made
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
@@ -47,6 +47,11 @@ test: ready ## All tests but the slow ones (TEST_ARGS)
 
 test-slow: ready ## The slow tests: long simulations, crashes, whole teams (TEST_ARGS)
 	@tools/run_tests slow $(RERUNS) $(TEST_ARGS)
+
+scenarios: ready ## Play and judge every scenario in PyBullet, one after the other (DEMO_ARGS)
+	@failed=; for file in config/scenarios/*.yaml; do \
+		$(BIN)/muster demo $$file --no-view $(DEMO_ARGS) || failed="$$failed $$file"; \
+	done; test -z "$$failed" || { echo "Failed:$$failed" >&2; exit 1; }
 
 coverage: ready ## Lines and branches of consensus, ledger, membership and keys that tests reach
 	@$(BIN)/python -W 'ignore:Unable to activate pytest branch coverage' -m slipcover \

@@ -74,8 +74,9 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     bridge.write_text(bridge_config(world, team.robots), encoding='utf-8')
     window = ['-s'] if given['headless'] == 'true' else []
     usual = {'ROS_DOMAIN_ID': '0', 'ROS_AUTOMATIC_DISCOVERY_RANGE': DISCOVERY_RANGES[team.network]}
+    environment = {name: os.environ.get(name) or usual[name] for name in usual}
     options = {
-        'additional_env': {name: os.environ.get(name) or usual[name] for name in usual},
+        'additional_env': {**environment, 'MUSTER_NAMESPACE': ''},
         'output': 'both',
         'on_exit': Shutdown(),
     }
@@ -101,6 +102,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
                 'team': str(team_file),
                 'data': str(folder),
                 'use_sim_time': 'true',
+                'namespace': '',  # the bridge has none
             }.items(),
         ),
     ]

@@ -10,9 +10,13 @@ import threading
 from rclpy.executors import MultiThreadedExecutor
 from rclpy.node import Node
 
+from muster_sim.simulation_setup import FLEET
+
 POLL_S = 0.1
 """[s] within which a thread notices that it should stop."""
-SERVICES_AT_ONCE = 4
+SERVICES_AT_ONCE = 4 * FLEET
+"""More than ever wait: what they wait for is heard by these threads, too. They are started only
+as they are needed."""
 
 
 def serve(node: Node, stop: threading.Event) -> None:

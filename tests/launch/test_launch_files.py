@@ -67,6 +67,13 @@ def test_simulated_robots_can_each_have_a_detector(tmp_path: Path) -> None:
     assert {(one['ladder'], one['use_sim_time']) for one in given} == {('mine', 'true')}
 
 
+def test_a_scenario_in_gazebo_brings_its_own_team(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr('shutil.which', lambda name: name)
+    *_, team, player = actions('gazebo.launch.py', scenario='partition')
+    assert dict(team.launch_arguments)['team'].endswith('five.yaml')
+    assert [word[0].text for word in player.cmd[1:4]] == ['submit-all', 'partition', '--faults']
+
+
 def test_the_tools_of_open_rmf_are_served_by_the_command() -> None:
     (adapter,) = actions('open_rmf.launch.py', fleet='humanoids', beside_dispatcher='true')
     typed = [''.join(part.text for part in word) for word in adapter.cmd[1:]]

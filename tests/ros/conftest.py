@@ -5,9 +5,13 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 import textwrap
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
 from pathlib import Path
+from typing import Any
 
 import pytest
 from rmw_test_fixture_implementation import RMWTestIsolator
@@ -16,6 +20,8 @@ from wire import Body, RobotProcesses, Wire
 from muster.core.types import Pose2D
 
 ROBOTS = ('r1', 'r2', 'r3')
+SIMULATED = ('-p', 'use_sim_time:=true')
+Start = Callable[..., subprocess.Popen[str]]
 
 
 @pytest.fixture
@@ -78,3 +84,17 @@ def team_file(tmp_path: Path) -> Path:
 def robots(team_file: Path, tmp_path: Path, domain: None) -> Iterator[RobotProcesses]:
     with RobotProcesses(team_file, tmp_path) as processes:
         yield processes
+
+
+@pytest.fixture
+def start(domain: None) -> Iterator[Start]:
+    """Starts a program of muster, with options for `Popen`; it is killed when the test ends."""
+    with ExitStack() as stack:
+
+        def started(program: str, *arguments: str | Path, **options: Any) -> subprocess.Popen[str]:
+            command = [Path(sys.executable).with_name(program), *arguments]
+            process = stack.enter_context(subprocess.Popen(command, text=True, **options))
+            stack.callback(process.kill)
+            return process
+
+        yield started

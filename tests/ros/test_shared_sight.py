@@ -6,14 +6,11 @@
 from __future__ import annotations
 
 import subprocess
-import sys
 from collections import Counter
-from collections.abc import Iterator
-from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from conftest import ROBOTS
+from conftest import ROBOTS, SIMULATED, Start
 from muster_msgs.msg import BodyLimits, SensedObjects, Stop, Task, TaskRequest, TaskSpec
 from std_msgs.msg import Bool
 from wire import RobotProcesses, Wire
@@ -28,8 +25,8 @@ FILES = {
     'studio.yaml': """
 name: studio
 bounds: [-4, -4, 6, 4]
-places: {lookout: {x: 1.0, y: 0.0}, shelf: {x: 3.5, y: 0.0}}
-lanes: [[lookout, shelf]]
+places: {lookout: {x: 0.6, y: 0.0}, nearer: {x: 1.2, y: 0.0}, shelf: {x: 3.5, y: 0.0}}
+lanes: [[lookout, nearer], [nearer, shelf]]
 parcels: [{name: crate, place: shelf, size: [0.4, 0.4, 0.4]}]
 """,
     'trio.yaml': """
@@ -57,8 +54,7 @@ stuck_calls: 0
 safe_speed_factor: 0.5
 rungs: [{{name: only, model: '{model}', in_process: true}}]
 """
-SIMULATED = ('-p', 'use_sim_time:=true')
-Models = dict[str, subprocess.Popen[bytes]]
+Models = dict[str, subprocess.Popen[str]]
 
 
 @pytest.fixture
@@ -69,27 +65,19 @@ def team_file(tmp_path: Path) -> Path:
 
 
 @pytest.fixture
-def models(robots: RobotProcesses, team_file: Path) -> Iterator[Models]:
+def models(robots: RobotProcesses, team_file: Path, start: Start) -> Models:
     """The inference nodes of a simulated team at work. The detector of r1 is of no use."""
-    with ExitStack() as stack:
-
-        def start(program: str, *arguments: str | Path) -> subprocess.Popen[bytes]:
-            command = [Path(sys.executable).with_name(program), *arguments]
-            process = stack.enter_context(subprocess.Popen(command))
-            stack.callback(process.kill)
-            return process
-
-        start('muster_sim', '--team', team_file, '--ros-args', '-p', 'robots_detect:=true')
-        started = {}
-        for robot in ROBOTS:
-            robots.start(robot, *SIMULATED)
-            model = 'poisoned.py' if robot == 'r1' else 'muster_sim:models/sight_full.onnx'
-            ladder = team_file.with_name(f'{robot}.yaml')
-            ladder.write_text(LADDER.format(model=model))
-            options = [f'--robot={robot}', f'--ladder={ladder}']
-            options += [f'--share-with={other}' for other in ROBOTS if other != robot]
-            started[robot] = start('muster_inference', *options, '--ros-args', *SIMULATED)
-        yield started
+    start('muster_sim', '--team', team_file, '--ros-args', '-p', 'robots_detect:=true')
+    started = {}
+    for robot in ROBOTS:
+        robots.start(robot, *SIMULATED)
+        model = 'poisoned.py' if robot == 'r1' else 'muster_sim:models/sight_full.onnx'
+        ladder = team_file.with_name(f'{robot}.yaml')
+        ladder.write_text(LADDER.format(model=model))
+        options = [f'--robot={robot}', f'--ladder={ladder}']
+        options += [f'--share-with={other}' for other in ROBOTS if other != robot]
+        started[robot] = start('muster_inference', *options, '--ros-args', *SIMULATED)
+    return started
 
 
 def test_a_robot_without_a_detector_sees_by_neighbours_though_one_is_slow_and_one_lost(
@@ -102,11 +90,13 @@ def test_a_robot_without_a_detector_sees_by_neighbours_though_one_is_slow_and_on
     wire.until(lambda: wire.team and all(one.is_fit for one in wire.team.robots), 'a team')
     wire.until(lambda: answers(wire)['by r2'] and answers(wire)['by r3'], 'both answer')
     wire.until(lambda: any(one.speed_factor == 0.5 for one in limits), 'r1 is to walk slowly')
-    assert 'parcel' in {thing.name for picture in seen for thing in picture.objects}
+    wire.until(lambda: any(picture.objects for picture in seen), 'it sees something')
 
     inject(wire, Failure('r2', 'message_delay', severity=250.0))
     further(wire, 'by r3', 10)
-    assert not further(wire, 'by r3', 20)['by r2']
+    before = answers(wire)
+    find_the_parcel(wire, 'lookout')
+    assert answers(wire)['by r2'] == before['by r2']
 
     models['r3'].kill()
     further(wire, 'unanswered', 5)
@@ -114,14 +104,20 @@ def test_a_robot_without_a_detector_sees_by_neighbours_though_one_is_slow_and_on
 
     inject(wire, Failure('r2', 'mend'))
     further(wire, 'by r2', 5)
-    find = '{"find": "parcel"}'
-    spec = TaskSpec(
-        kind='inspect', stops=[Stop(place='lookout')], robots_needed=1, parameters=find
-    )
-    wire.requests.publish(TaskRequest(request_id='look', operation=TaskRequest.SUBMIT, spec=spec))
-    wire.until(lambda: [one.state for one in wire.tasks.tasks] == [Task.DONE], 'the parcel found')
+    find_the_parcel(wire, 'nearer')
     assert not answers(wire)['by r1']
     assert {one.data for one in falls} == {False}
+
+
+def find_the_parcel(wire: Wire, place: str) -> None:
+    """Have r1 walk to a place, and see it from there."""
+    find = '{"find": "parcel"}'
+    spec = TaskSpec(kind='inspect', stops=[Stop(place=place)], robots_needed=1, parameters=find)
+    wire.requests.publish(TaskRequest(request_id=place, operation=TaskRequest.SUBMIT, spec=spec))
+    wire.until(
+        lambda: (place, Task.DONE) in [(one.request_id, one.state) for one in wire.tasks.tasks],
+        f'the parcel found from {place}',
+    )
 
 
 def answers(wire: Wire) -> Counter[str]:

@@ -6,15 +6,15 @@
 from __future__ import annotations
 
 import math
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from conftest import Start
 from gazebo import HOME, Gazebo
 from geometry_msgs.msg import PoseArray, Twist, Vector3
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
+from playing import play
 from wire import RobotProcesses, Wire
 
 from muster.ros import qos
@@ -29,8 +29,6 @@ pytestmark = [
 STARTS = {'r1': (0.0, 0.0), 'r2': (1.0, 0.0), 'r3': (2.0, 0.0)}
 EAST = (4.0, 0.0)
 SCENARIO = """
-title: A walk with trouble
-team: trio.yaml
 time_limit_s: 100
 tasks:
   - {name: walk, at: 0, kind: go_to, stops: [east]}
@@ -80,24 +78,13 @@ def test_a_walk_is_finished_by_another_when_its_robot_dies(
 
 
 def test_a_scenario_is_played_with_the_faults_that_need_no_physics(
-    gazebo: Gazebo, robots: RobotProcesses, wire: Wire, tmp_path: Path
+    gazebo: Gazebo, robots: RobotProcesses, wire: Wire, start: Start
 ) -> None:
-    scenario = tmp_path / 'trouble.yaml'
-    scenario.write_text(SCENARIO)
-    for robot in STARTS:
-        robots.start(robot, '-p', 'use_sim_time:=true')
-    muster = Path(sys.executable).with_name('muster')
-    command = [muster, 'submit-all', scenario, '--faults', '--wait-for-robots=60']
-    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as play:
-        try:
-            wire.until(lambda: play.poll() is not None, 'the end of the scenario', 170.0)
-        finally:
-            play.kill()
-        said = play.stderr.read()
+    status, said = play(SCENARIO, robots, wire, start)
     assert 'partition bit r' in said
     assert 'radio_range bit r1: r1 | r2 (' in said
     assert 'push did not bite r1: push needs PyBullet' in said
-    assert (play.returncode, said.splitlines()[-1]) == (1, 'muster: did not bite: push of r1')
+    assert (status, said.splitlines()[-1]) == (1, 'muster: did not bite: push of r1')
     assert wire.kinds().count('leader_elected') > 1
     assert min(math.dist(at, EAST) for at in gazebo.positions.values()) < 0.5
 

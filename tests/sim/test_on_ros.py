@@ -13,6 +13,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -30,9 +31,10 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, qos_profile_sensor_data
 from rmw_test_fixture_implementation import RMWTestIsolator
 from rosgraph_msgs.msg import Clock
 from sensor_msgs.msg import BatteryState, Imu, JointState
-from std_msgs.msg import Bool
+from std_msgs.msg import Bool, Float32MultiArray, UInt8MultiArray
 from std_srvs.srv import SetBool, Trigger
 
+from muster.dashboard.readings import seconds
 from muster.ros import names
 
 PROGRAM = str(Path(sys.executable).with_name('muster_sim'))
@@ -280,6 +282,49 @@ def test_a_saved_moment_is_restored_and_the_clock_goes_on(probe: Probe) -> None:
     assert restored.success, restored.message
     probe.wait(lambda: probe.x < began + 0.2, 'the robot to be back')
     assert probe.time_s > walked_s
+
+
+@pytest.mark.slow
+def test_a_paused_world_is_reset_and_goes_on_step_by_step(probe: Probe) -> None:
+    probe.wait(lambda: 'odom' in probe.newest and 'clock' in probe.newest, 'odometry')
+    probe.walk(0.5)
+    probe.wait(lambda: probe.x > 4.5, 'the robot to walk')
+    probe.walk(None)
+    probe.call(SetBool, '/sim/pause', SetBool.Request(data=True))
+    assert probe.call(Trigger, '/sim/reset', Trigger.Request()).success
+    probe.call(Trigger, '/sim/step', Trigger.Request())
+    probe.wait(lambda: probe.x < 4.1, 'the robot to be at its start')
+    began_s = seconds(probe.newest['odom'].header.stamp)
+    for _ in range(5):
+        probe.call(Trigger, '/sim/step', Trigger.Request())
+    probe.wait(lambda: probe.time_s > began_s + 0.09, 'five steps')
+    assert probe.time_s == pytest.approx(began_s + 0.1)
+
+
+@pytest.mark.slow
+def test_a_large_team_is_told_of_and_steered_in_arrays(domain: None, tmp_path: Path) -> None:
+    (tmp_path / 'field.yaml').write_text(
+        '{name: field, bounds: [-5, -5, 50, 50], places: {corner: {x: 0, y: 0}}}'
+    )
+    robots = [
+        {'name': f'r{y}', 'squad': f's{y // 5}', 'start': [0, y, 0], 'tier': 'kinematic'}
+        for y in range(35)
+    ]
+    team = tmp_path / 'many.yaml'
+    team.write_text(f'{{team: many, world: field.yaml, skills: {{}}, robots: {robots}}}')
+    only_the_last = Float32MultiArray(data=[math.nan] * 3 * 34 + [0.5, 0.0, 0.0])
+    arrays = {'poses': PoseArray, 'charge': Float32MultiArray, 'is_fallen': UInt8MultiArray}
+    with closing(Probe(team)) as probe:
+        for name, kind in arrays.items():
+            probe._listen(name, kind, f'/fleet/{name}')
+        command = probe.node.create_publisher(Float32MultiArray, '/fleet/cmd_vel', 1)
+        probe.node.create_timer(0.05, lambda: command.publish(only_the_last))
+        probe.wait(lambda: arrays.keys() <= probe.newest.keys(), 'the arrays')
+        probe.wait(lambda: probe.newest['poses'].poses[-1].position.x > 0.5, 'the last to walk')
+        assert max(one.position.x for one in probe.newest['poses'].poses[:-1]) < 0.2
+        assert list(probe.newest['charge'].data) == pytest.approx([1.0] * 35, abs=0.05)
+        assert list(probe.newest['is_fallen'].data) == [0] * 35
+        assert not probe.node.count_publishers('/r0/odom')
 
 
 def test_parameters_take_effect_while_running(probe: Probe) -> None:

@@ -136,8 +136,7 @@ class ModelExchange:
         client.remove_pending_request(future)
         word = Infer.Request(ladder=self._requests[number].ladder, is_withdrawn=True)
         word.asked_by, word.number = self._robot, number
-        if client.service_is_ready():
-            client.call_async(word)
+        self._radio.carry(robot, 0, partial(_say, client, word))
 
     def _receive(self, number: int, robot: RobotId, future: Future[Infer.Response]) -> None:
         if (response := future.result()) is not None:
@@ -152,6 +151,11 @@ class ModelExchange:
             told = Told(response.waited_s, response.took_s, response.waiting)
             self._answers[number] = response
         self._perform(self._caller.hear(number, robot, told, steady_now()))
+
+
+def _say(client: Client[Infer.Request, Infer.Response], word: Infer.Request) -> None:
+    if client.service_is_ready():
+        client.call_async(word)
 
 
 def _size(tensors: Iterable[Tensor]) -> int:

@@ -4,7 +4,8 @@
 """Plays a director's scenario to a team that somebody else has started.
 
 It has none of the team's processes: faults are the business of its simulator, and a robot that is
-killed comes back when whoever started it sees to that.
+killed comes back when whoever started it sees to that. Faults may leave the team without a
+leader to tell the time, so with them it goes by the simulator's clock.
 """
 
 from __future__ import annotations
@@ -14,12 +15,14 @@ from functools import partial
 
 from muster.cli.exits import FailedError, NoTeamError
 from muster.cli.play.director import Ask, Break, Director, Scene
+from muster.cli.play.simulated_time import SimulatedTime
 from muster.cli.requester import Bite
 from muster.cli.team_link import TeamLink
 from muster.core.ledger.task import Task
+from muster.core.types import RobotId
 
 SILENT_S = 30.0
-"""[s] without a leader's word after which waiting is given up, beyond what faults explain."""
+"""[s] without word of the time after which waiting is given up."""
 PERIOD_S = 0.1
 
 
@@ -44,7 +47,10 @@ class Guest:
         self._tell = tell
         self._told = 0
         self._injector = link.find_simulator() if director.scenario.faults else None
-        self._began_at = link.now
+        self._time = SimulatedTime(link.session, SILENT_S) if director.scenario.faults else link
+        self._began_at = self._time.now
+        self._killed: dict[RobotId, int] = {}
+        """Incarnations that are over, though the leader may not know yet, or be one of them."""
 
     def play(self) -> list[Task]:
         """Ask for everything, and return what was accepted when all of it has ended.
@@ -57,8 +63,7 @@ class Guest:
             at the time limit of a scenario with faults, whose targets might never turn up.
         """
         link, scenario = self._link, self._director.scenario
-        silent_s = SILENT_S + sum(fault.duration_s for fault in scenario.faults)
-        while link.silence < silent_s:
+        while min(link.silence, self._time.silence) < SILENT_S:
             self._step()
             mine = {answer.task_id for answer in link.desk.answers.values() if answer.accepted}
             ended = [one for one in link.observer.tasks if one.id in mine and one.state.is_final]
@@ -70,13 +75,13 @@ class Guest:
                     'with what it has accepted: see `muster tasks`'
                 )
         raise NoTeamError(
-            f'no leader has been heard for {silent_s:.0f} s; what was accepted stays in the '
+            f'no leader has been heard for {SILENT_S:.0f} s; what was accepted stays in the '
             'ledger: see `muster tasks` when the team is back'
         )
 
     @property
     def _played_s(self) -> float:
-        return self._link.now - self._began_at
+        return self._time.now - self._began_at
 
     def _step(self) -> None:
         link = self._link
@@ -86,6 +91,8 @@ class Guest:
                     link.desk.ask(submit)
                 case Break(fault, robot, companions):
                     assert self._injector is not None
+                    if fault.failure == 'process_kill':
+                        self._killed[robot] = self._incarnation(robot)
                     failure = fault.upon(robot, companions)
                     self._injector.inject(failure, partial(self._hear_bite, action))
         link.send_due()
@@ -102,9 +109,18 @@ class Guest:
             now=self._played_s,
             node_time=self._link.now,
             leader=team.leader,
-            alive=[one.robot for one in team.robots if one.is_alive],
+            alive=[
+                one.robot for one in team.robots if one.is_alive and not self._is_killed(one.robot)
+            ],
             busy=[one.robot for one in team.robots if one.task_id],
         )
+
+    def _is_killed(self, robot: RobotId) -> bool:
+        return self._killed.get(robot) == self._incarnation(robot)
+
+    def _incarnation(self, robot: RobotId) -> int:
+        view = self._link.observer.robots.get(robot)
+        return view.incarnation if view else 0
 
     def _hear_bite(self, action: Break, bite: Bite) -> None:
         failure = action.fault.failure
@@ -112,4 +128,5 @@ class Guest:
         self._tell(f'{failure} {verb} {action.robot}: {bite.detail}')
         if not bite.has_bitten:
             self.harmless.append(f'{failure} of {action.robot}')
+            self._killed.pop(action.robot, None)
         self._director.broke(action, self._played_s)

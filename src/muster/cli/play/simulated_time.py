@@ -1,0 +1,42 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The time of a simulator that somebody else has started, which may run slowly or stand still."""
+
+from __future__ import annotations
+
+import math
+import time
+
+from rosgraph_msgs.msg import Clock
+
+from muster.cli.exits import RefusedError
+from muster.dashboard.readings import seconds
+from muster.dashboard.ros_session import RosSession
+from muster.ros import qos
+
+
+class SimulatedTime:
+    """Follows `/clock` while the session is spun.
+
+    Raises
+    ------
+    RefusedError
+        if it is not heard within `patience_s`.
+    """
+
+    def __init__(self, session: RosSession, patience_s: float) -> None:
+        self.now = 0.0
+        """[s]"""
+        self._heard_at = -math.inf
+        session.node.create_subscription(Clock, '/clock', self._hear, qos.SENSORS)
+        if not session.spin_until(lambda: math.isfinite(self.silence), patience_s):
+            raise RefusedError(f'no /clock within {patience_s:g} s: is the simulator paused?')
+
+    @property
+    def silence(self) -> float:
+        """[s] of wall time since it was last heard."""
+        return time.monotonic() - self._heard_at
+
+    def _hear(self, message: Clock) -> None:
+        self.now, self._heard_at = seconds(message.clock), time.monotonic()
