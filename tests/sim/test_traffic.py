@@ -123,6 +123,6 @@ def test_random_errands_bump_into_nothing(world: World, anywhere: bool) -> None:
         stage.run(0.2, until=lambda: False)
         assert not stage.snapshot.is_fallen.any()
         assert not stage.touched, stage.touched
-        assert floor.clearance(stage.snapshot.position[:, :2]).min() > 0.2
+        assert floor.clearance(stage.snapshot.position[:, :2]).min() > 0.25
     assert done > 40
     assert stage.closest_m > 0.5
