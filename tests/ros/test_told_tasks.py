@@ -38,7 +38,7 @@ def latecomer(wire: Wire) -> TeamObserver:
 def test_no_task_is_missing_or_falls_back_through_a_failover(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body]
 ) -> None:
-    leader = start_all(robots, wire)
+    start_all(robots, wire)
     changes: list[TaskArray] = []
     wire.node.create_subscription(TaskArray, names.TEAM_TASK_CHANGES, changes.append, qos.STATE)
     steady = TeamObserver(wire.node, ALL)
@@ -47,7 +47,7 @@ def test_no_task_is_missing_or_falls_back_through_a_failover(
     for number in range(TASKS):
         submit(wire, request(f'walk {number}', 'east'))
     wire.until(lambda: len(steady.tasks) == TASKS, 'all tasks known')
-    first, second = (task.id for task in steady.tasks[:2])
+    *spare, last = (task.id for task in steady.tasks[:10])
     seen: set[str] = set()
 
     def sees(*ids: str) -> bool:
@@ -56,20 +56,27 @@ def test_no_task_is_missing_or_falls_back_through_a_failover(
         seen.update(cancelled(steady))
         return seen == {*ids}
 
-    cancel(wire, first)
-    wire.until(lambda: sees(first), 'a change')
+    # Any one change may come with a whole list: when that is due, or the leader is new.
+    gone: list[str] = []
+    for task_id in spare:
+        cancel(wire, task_id)
+        gone.append(task_id)
+        wire.until(lambda: sees(*gone), 'a change')
+        if changes:
+            break
     assert changes, 'told apart from the whole list'
     late = latecomer(wire)
-    assert (len(late.tasks), cancelled(late)) == (TASKS, {first})
+    assert (len(late.tasks), cancelled(late)) == (TASKS, {*gone})
 
+    leader = late.team.leader
     robots.kill(leader)
     others = tuple(robot for robot in ALL if robot != leader)
     wire.until(
-        lambda: sees(first) and steady.team.leader in others and steady.tasks_are_current,
+        lambda: sees(*gone) and steady.team.leader in others and steady.tasks_are_current,
         'another leads and has told of its tasks',
     )
     wire.until(lambda: agreed_leader(wire, others), 'both follow it')
-    cancel(wire, second)
-    wire.until(lambda: sees(first, second), 'a change under the new leader')
+    cancel(wire, last)
+    wire.until(lambda: sees(*gone, last), 'a change under the new leader')
     late = latecomer(wire)
-    assert (len(late.tasks), cancelled(late)) == (TASKS, {first, second})
+    assert (len(late.tasks), cancelled(late)) == (TASKS, {*gone, last})
