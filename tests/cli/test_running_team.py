@@ -94,7 +94,7 @@ def test_whoever_waits_no_more_is_told_that_the_task_goes_on(start):
     assert 'task_0001 accepted' in process.stderr.readline()
     process.send_signal(signal.SIGINT)
     _, told = process.communicate(timeout=60)
-    assert process.returncode == ExitCode.INTERRUPTED
+    assert process.returncode == ExitCode.INTERRUPTED, told
     assert told.endswith('goes on with task_0001. To take it back:\n  muster cancel task_0001\n')
 
 
@@ -104,7 +104,7 @@ def test_whoever_waits_no_more_for_an_answer_is_told_how_to_ask_again(start):
     assert muster.team.stdout.readline() == 'mine went unheard\n'
     process.send_signal(signal.SIGINT)
     _, told = process.communicate(timeout=60)
-    assert process.returncode == ExitCode.INTERRUPTED
+    assert process.returncode == ExitCode.INTERRUPTED, told
     assert 'interrupted: the outcome of request mine is unknown' in told
     assert told.endswith('  muster submit go_to a --request-id mine\n')
 

@@ -20,7 +20,6 @@ from muster.cli.live_runs import LiveRuns, given_domain, run_folder
 from muster.cli.lookout.address import plain_address, shown_address
 from muster.cli.lookout.port import free_port
 from muster.cli.output import print_json
-from muster.cli.stop_signals import StopSignals
 from muster.cli.team_link import FIND_S
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import kept_plan
@@ -29,6 +28,7 @@ from muster.dashboard.recording.player import Player
 from muster.dashboard.ros_session import RosSession
 from muster.ros.names import TEAM_STATUS
 from muster.runtime.process_specs import dashboard_spec
+from muster.runtime.stop_signals import StopSignals
 from muster.runtime.supervisor import GivenUp, Supervisor
 from muster.runtime.team_file import read_team
 

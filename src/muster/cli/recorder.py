@@ -15,7 +15,6 @@ import click
 from muster.cli.exits import FailedError
 from muster.cli.live_runs import LiveRuns, given_domain, run_folder, team_environment
 from muster.cli.output import print_json
-from muster.cli.stop_signals import StopSignals
 from muster.cli.team_run import new_folder
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import keep_plan
@@ -23,6 +22,7 @@ from muster.dashboard.recording.folder import Limits, Recording, files_in
 from muster.dashboard.recording.listener import TOLD, Listener
 from muster.dashboard.ros_session import RosSession
 from muster.runtime.share import find_config
+from muster.runtime.stop_signals import StopSignals
 
 LOOK_S = 1.0
 """[s] between two looks for new topics, and the most that is lost with this process."""

@@ -14,11 +14,11 @@ from muster.cli.exits import FailedError
 from muster.cli.lookout.address import plain_address, shown_address
 from muster.cli.lookout.port import free_port
 from muster.cli.output import print_json
-from muster.cli.stop_signals import StopSignals
 from muster.cli.team_run import RunPlan, TeamRun, new_folder
 from muster.dashboard.views import Board, view_of
 from muster.runtime.process_specs import RestartPolicy, SimulatorOptions
 from muster.runtime.share import find_config
+from muster.runtime.stop_signals import StopSignals
 from muster.runtime.team_file import read_team
 
 

@@ -17,7 +17,6 @@ from types import TracebackType
 
 from muster.cli.exits import FailedError
 from muster.cli.live_runs import LiveRun, LiveRuns, run_folder
-from muster.cli.stop_signals import StopSignals
 from muster.core.allocation.capabilities import shortfall, slots
 from muster.core.types import RobotId, TaskSpec
 from muster.dashboard.observer import TeamObserver
@@ -32,6 +31,7 @@ from muster.runtime.process_specs import (
     SimulatorOptions,
     process_specs,
 )
+from muster.runtime.stop_signals import StopSignals
 from muster.runtime.supervisor import Change, Exited, GivenUp, Started, Supervisor
 from muster.runtime.team_file import Team
 

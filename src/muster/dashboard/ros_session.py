@@ -4,9 +4,11 @@
 """One ROS node for a program that is not a robot: opened, spun for as long as something is
 awaited, closed.
 
-The context is its own, not rclpy's global one, and no signal handler is installed: Ctrl-C stays
-with the program. The executor's `spin()` delivers nothing in some builds of rclpy, hence
-`spin_once` in a loop, which also is what a wait with a deadline needs.
+The context is its own, not rclpy's global one. The executor's `spin()` delivers nothing in some
+builds of rclpy, hence `spin_once` in a loop, which also is what a wait with a deadline needs.
+
+Ctrl-C stays with the program, but waits until the executor has returned: rclpy turns it into a
+RuntimeError while it unpacks a message, and logs it as fatal, with a traceback, in a callback.
 """
 
 from __future__ import annotations
@@ -25,6 +27,7 @@ from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 
 from muster.core.types import ConfigurationError
+from muster.runtime.stop_signals import ctrl_c_deferred
 
 SLICE_S = 0.05
 """[s] within which a condition is looked at again, and a signal is noticed."""
@@ -94,11 +97,13 @@ class RosSession:
         """Let callbacks run until the condition holds; False when it does not within `timeout`
         seconds."""
         deadline = time.monotonic() + timeout
-        while not condition():
-            left = deadline - time.monotonic()
-            if left <= 0:
-                return False
-            self._executor.spin_once(timeout_sec=min(SLICE_S, left))
+        with ctrl_c_deferred() as ctrl_c:
+            while not condition():
+                left = deadline - time.monotonic()
+                if left <= 0:
+                    return False
+                self._executor.spin_once(timeout_sec=min(SLICE_S, left))
+                ctrl_c.check()
         return True
 
 

@@ -14,9 +14,9 @@ from muster.cli.fleet.adapter import Audience, FleetAdapter, Terms
 from muster.cli.fleet.interfaces import TaskMessages
 from muster.cli.fleet.server_link import ServerLink
 from muster.cli.fleet.topics import RmfTopics, open_node
-from muster.cli.stop_signals import StopSignals
 from muster.cli.team_link import TeamLink
 from muster.open_rmf.desk import ApiDesk
+from muster.runtime.stop_signals import StopSignals
 
 TURN_S = 0.05
 """[s] within which news is passed on."""

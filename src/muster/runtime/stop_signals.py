@@ -1,12 +1,15 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Ctrl-C while processes are running: noticed at safe places only, so that tearing down is never
-half done."""
+"""Ctrl-C, noticed at safe places only: tearing down is never half done, and no library is
+interrupted that would make another error of it."""
 
 from __future__ import annotations
 
 import signal
+import threading
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from types import FrameType, TracebackType
 from typing import Any
 
@@ -20,12 +23,13 @@ class StopSignals:
     comes meanwhile waits until then.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, signals: Sequence[signal.Signals] = SIGNALS) -> None:
         self.is_set = False
+        self._signals = signals
         self._before: dict[signal.Signals, Any] = {}
 
     def __enter__(self) -> StopSignals:
-        self._before = {number: signal.signal(number, self._note) for number in SIGNALS}
+        self._before = {number: signal.signal(number, self._note) for number in self._signals}
         return self
 
     def __exit__(
@@ -44,3 +48,18 @@ class StopSignals:
 
     def _note(self, number: int, frame: FrameType | None) -> None:
         self.is_set = True
+
+
+@contextmanager
+def ctrl_c_deferred() -> Iterator[StopSignals]:
+    """KeyboardInterrupt is raised only by `check`, and at the end of the block.
+
+    Nothing changes where Ctrl-C would raise none: on other threads, or with another handler.
+    """
+    would_raise = (
+        threading.current_thread() is threading.main_thread()
+        and signal.getsignal(signal.SIGINT) is signal.default_int_handler
+    )
+    with StopSignals([signal.SIGINT] if would_raise else []) as stop:
+        yield stop
+    stop.check()
