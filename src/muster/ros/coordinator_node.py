@@ -143,6 +143,7 @@ class CoordinatorNode(LifecycleNode):
         if now.steady >= self._sense_due:
             self._sense_due = now.steady + 1.0 / number(self, SENSE_RATE)
             self._driver.step(self._sense())
+            now = self._driver.now()  # the machine has seen a later time than the one above
         self._driver.tick(machine, now)
         self._authority.renew(now.steady, machine.robot_view(now).lease_remaining_s)
         if self._contacts and machine.coordinator.is_outdated:
