@@ -46,6 +46,8 @@ class Leader:
         self._now += STEP_S
         if news is not None:
             self.told += len(news.tasks)
+            if news.is_first:
+                self._latched[False] = TaskArray(term=self.term, log_index=self._index)
             self._latched[news.is_whole] = TaskArray(
                 term=self.term,
                 log_index=self._index,
@@ -104,6 +106,15 @@ def test_a_leader_that_is_elected_again_tells_all_again() -> None:
     listener = ToldTasks()
     leader.heard_by(listener)
     assert listener.term == 3
+
+
+def test_a_whole_list_is_not_up_to_date_until_its_changes_are_heard() -> None:
+    listener = ToldTasks()
+    Leader(50, term=1).heard_by(listener)
+    listener.hear_all(TaskArray(term=2, log_index=60))
+    assert listener.term == 1
+    listener.hear_changes(TaskArray(term=2, log_index=61))
+    assert listener.term == 2
 
 
 def test_short_lists_are_whole_at_once_and_long_ones_soon() -> None:

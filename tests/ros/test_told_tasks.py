@@ -62,9 +62,10 @@ def test_no_task_is_missing_or_falls_back_through_a_failover(
         cancel(wire, task_id)
         gone.append(task_id)
         wire.until(lambda: sees(*gone), 'a change')
-        if changes:
+        if any(word.tasks for word in changes):
             break
-    assert changes, 'told apart from the whole list'
+    else:
+        pytest.fail('no change was told apart from the whole list')
     late = latecomer(wire)
     assert (len(late.tasks), cancelled(late)) == (TASKS, {*gone})
 

@@ -29,8 +29,8 @@ class ToldTasks:
 
     @property
     def term(self) -> int:
-        """Of the leader that has told the whole list; -1 when nobody has."""
-        return self._whole_version[0]
+        """Up to which both the whole list and its changes were heard; -1 until they are."""
+        return min(self._whole_version, self._changed_version)[0]
 
     def hear_all(self, message: ros.TaskArray) -> None:
         """Take in a whole list."""

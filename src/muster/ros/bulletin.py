@@ -12,6 +12,7 @@ import socket
 from collections import defaultdict, deque
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 import msgspec
@@ -160,14 +161,17 @@ class Bulletin:
             return
         news = self._news[board.group].take(board.tasks, board.view.term, now.steady)
         if news is not None:
-            message = TaskArray(
+            empty = partial(
+                TaskArray,
                 stamp=stamp,
                 leader=board.view.leader,
                 term=board.view.term,
                 log_index=board.log_index,
             )
+            if news.is_first:
+                self._tell(changes, empty())
             self._drafts[whole_list] = Draft(
-                whole_list if news.is_whole else changes, message, deque(news.tasks)
+                whole_list if news.is_whole else changes, empty(), deque(news.tasks)
             )
             self._write_on()
 
