@@ -160,3 +160,4 @@ nav:
       - decisions/0096-full-robots-make-room.md
       - decisions/0097-events-are-kept.md
       - decisions/0098-models-are-asked-eight-probes.md
+      - decisions/0099-waiting-requests-go-in-parts.md

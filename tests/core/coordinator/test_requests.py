@@ -283,8 +283,8 @@ def test_a_robot_keeps_a_bounded_number_of_requests() -> None:
     for number in range(3000):
         team.submit(f'q{number}', follower)
     team.loses = lambda sender, recipient, kind: False
-    team.run(4.0)
-    assert 1 <= len(team[team.leader].machine.tasks()) <= 2048
+    team.run(8.0)
+    assert len(team[team.leader].machine.tasks()) == 2048
     assert team.replies('q2999')
 
 

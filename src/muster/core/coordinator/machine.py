@@ -517,7 +517,7 @@ class Coordinator:
                 self.has_authority,
                 self._accord,
             )
-            for request in self._mailroom.take_all():
+            for request in self._mailroom.kept():
                 self._leadership.requested(request, now)
         if replica.leader != self._leader:
             self._has_been_led = True

@@ -24,6 +24,11 @@ FIRST_FORWARD_S = 0.3
 """The leader is given this long to answer what it has heard itself."""
 REPEAT_S = 1.0
 KEEP_S = 30.0
+AT_ONCE = 32
+"""Requests that are forwarded together, the oldest first. A leader that is late with a thousand is
+most likely busy with them: to hear them again from every robot would cost it its office."""
+PAUSE_S = 0.1
+"""[s] after so many."""
 
 
 @dataclass
@@ -61,23 +66,26 @@ class Mailroom:
         self._drop_old(now)
         if leader in ('', self._me) or now < self._due:
             return
+        room = AT_ONCE
         for request_id, letter in list(self._letters.items()):
             if request_id in ledger.requests:
                 del self._letters[request_id]
             elif now >= letter.due:
                 letter.due = now + REPEAT_S
                 self._outbox.send(leader, RequestForwarded(letter.request))
+                room -= 1
+                if not room:
+                    self._due = now + PAUSE_S
+                    return
         self._due = min((letter.due for letter in self._letters.values()), default=math.inf)
 
     def next_tick(self, leader: RobotId) -> float:
         """Steady time at which something is to be forwarded; inf when nothing is."""
         return math.inf if leader in ('', self._me) or not self._letters else self._due
 
-    def take_all(self) -> tuple[Request, ...]:
-        """Everything kept, for a robot that has become the leader."""
-        requests = tuple(letter.request for letter in self._letters.values())
-        self._letters.clear()
-        return requests
+    def kept(self) -> tuple[Request, ...]:
+        """For a robot that has become the leader. They stay here: it may not be that for long."""
+        return tuple(letter.request for letter in self._letters.values())
 
     def _drop_old(self, now: float) -> None:
         while self._letters:

@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
+from itertools import islice
 
 from muster.core import types
 from muster.core.coordinator.intake import flaw_in_form
@@ -38,6 +40,12 @@ from muster.core.types import (
     TakeBack,
 )
 
+AT_ONCE = 64
+"""Of the requests that a new leader finds waiting, so many are taken up in one turn. Who looks at
+a thousand is not heard meanwhile; somebody else is elected, and finds the same thousand."""
+TURN_S = 0.02
+"""[s] from one turn to the next, at least."""
+
 
 class Reception:
     """Of one leader in one term.
@@ -56,7 +64,11 @@ class Reception:
         self._replica = replica
         self._outbox = outbox
         self._reason_to_refuse = reason_to_refuse
+        self._backlog: dict[RequestId, Request] = {}
+        """What came before the leader could judge it, and all that has come since, in order."""
+        self._turn_due = -math.inf
         self._waiting: dict[RequestId, Request] = {}
+        """For `_joining` to be agreed on."""
         self._joining = ''
         """The newest request that ties tasks to each other, by its key. The next must be judged
         with it: together they may take too many robots, or have tasks wait in a circle."""
@@ -66,29 +78,39 @@ class Reception:
         flaw = flaw_in_form(request)
         if flaw:
             self._refuse_unrecorded(request.request_id, flaw)
-        elif not self._replica.is_settled:
-            self._waiting.setdefault(request.request_id, request)
-        elif (known := self._replica.ledger.requests.get(request.request_id)) is not None:
+        elif self._backlog or not self._replica.is_settled:
+            self._backlog.setdefault(request.request_id, request)
+        else:
+            self._take_up(request, now)
+
+    def tick(self, now: Instant) -> None:
+        """Take up what has waited. Only for a leader whose replica is settled."""
+        waiting, self._waiting = self._waiting, {}
+        for request in waiting.values():
+            self._take_up(request, now)
+        if self._backlog and now.steady >= self._turn_due:
+            self._turn_due = now.steady + TURN_S
+            for request_id in list(islice(self._backlog, AT_ONCE)):
+                self._take_up(self._backlog.pop(request_id), now)
+
+    def _take_up(self, request: Request, now: Instant) -> None:
+        if (known := self._replica.ledger.requests.get(request.request_id)) is not None:
             self._outbox.reply(known)
         elif _ties_tasks(request) and self._replica.is_under_way(self._joining):
             self._waiting.setdefault(request.request_id, request)
         else:
             self._consider(request, now)
 
-    def tick(self, now: Instant) -> None:
-        """Take up what has waited."""
-        waiting, self._waiting = self._waiting, {}
-        for request in waiting.values():
-            self.requested(request, now)
-
     def _consider(self, request: Request, now: Instant) -> None:
+        key = f'request {request.request_id}'
+        if self._replica.is_under_way(key):
+            return
         reason = self._reason_to_refuse(request, now)
         command: Command
         if reason:
             command = RefuseRequest(request.request_id, reason, now.node)
         else:
             command = _command_for(request, now)
-        key = f'request {request.request_id}'
         if _ties_tasks(request):
             self._joining = key
         self._replica.propose(key, command)

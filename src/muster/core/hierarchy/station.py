@@ -202,7 +202,7 @@ class Station:
                 self._time,
             )
             self._reception = Reception(self.replica, self._outbox, self._reason_to_refuse)
-            for request in self._mailroom.take_all():
+            for request in self._mailroom.kept():
                 self._reception.requested(request, now)
             self._outbox.report(
                 'group_leader_elected',
