@@ -128,5 +128,6 @@ class Guest:
         self._tell(f'{failure} {verb} {action.robot}: {bite.detail}')
         if not bite.has_bitten:
             self.harmless.append(f'{failure} of {action.robot}')
-            self._killed.pop(action.robot, None)
+            if failure == 'process_kill':
+                self._killed.pop(action.robot, None)
         self._director.broke(action, self._played_s)
