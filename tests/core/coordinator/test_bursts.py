@@ -50,6 +50,17 @@ def test_what_the_leader_has_not_heard_is_forwarded_in_parts(team: Team) -> None
     assert most_at_once(team, leader) <= mailroom.AT_ONCE
 
 
+def test_parts_do_not_overtake_one_that_was_lost(team: Team) -> None:
+    leader = team.leader
+    team.loses = lambda sender, recipient, kind: kind == 'request.forward'
+    for request_id in BURST:
+        team.submit(request_id, team.others(leader)[0])
+    team.run(mailroom.FIRST_FORWARD_S + mailroom.PAUSE_S)
+    assert not accepted(team, leader)
+    team.loses = cut_off()
+    team.run_until(lambda: accepted(team, leader) == BURST, within_s=3.0)
+
+
 def test_a_new_leader_takes_turns_at_what_has_waited_and_keeps_its_order(team: Team) -> None:
     leader = burst_while_nobody_leads(team)
     team.submit('later')
@@ -60,6 +71,7 @@ def test_a_new_leader_takes_turns_at_what_has_waited_and_keeps_its_order(team: T
 def test_a_leader_that_is_deposed_halfway_hands_on_the_rest(team: Team) -> None:
     leader = burst_while_nobody_leads(team)
     assert len(accepted(team, leader)) < len(BURST)
+    team.submit('later', leader)
     others = team.others(leader)
     team.loses = cut_off(leader)
     for robot in others:  # they forget what they have heard
@@ -67,4 +79,4 @@ def test_a_leader_that_is_deposed_halfway_hands_on_the_rest(team: Team) -> None:
         team.boot(robot)
     team.run_until(lambda: any(team[robot].machine.replica.is_settled for robot in others))
     team.loses = cut_off()
-    team.run_until(lambda: sorted(accepted(team, others[0])) == sorted(BURST), within_s=5.0)
+    team.run_until(lambda: accepted(team, others[0]) == [*BURST, 'later'], within_s=5.0)

@@ -36,7 +36,6 @@ from muster.core.coordinator.events import (
     StorageFailed,
 )
 from muster.core.coordinator.explanation import Explanation, explain
-from muster.core.coordinator.intake import flaw_in_form
 from muster.core.coordinator.leadership import Leadership
 from muster.core.coordinator.lookout import Lookout
 from muster.core.coordinator.mailroom import Mailroom
@@ -449,10 +448,9 @@ class Coordinator:
         self._note_leader(now)
 
     def _on_request(self, request: Request, now: Instant) -> None:
+        self._mailroom.keep(request, self.ledger, now.steady)
         if self._leadership is not None:
             self._leadership.requested(request, now)
-        elif not flaw_in_form(request):
-            self._mailroom.keep(request, now.steady)
 
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self._revision += 1

@@ -13,7 +13,9 @@ from __future__ import annotations
 
 import math
 from dataclasses import dataclass
+from itertools import islice
 
+from muster.core.coordinator.intake import flaw_in_form
 from muster.core.coordinator.outbox import Outbox
 from muster.core.coordinator.wire import RequestForwarded
 from muster.core.ledger.ledger import Ledger
@@ -25,10 +27,10 @@ FIRST_FORWARD_S = 0.3
 REPEAT_S = 1.0
 KEEP_S = 30.0
 AT_ONCE = 32
-"""Requests that are forwarded together, the oldest first. A leader that is late with a thousand is
+"""Only so many requests, the oldest, are forwarded. A leader that is late with a thousand is
 most likely busy with them: to hear them again from every robot would cost it its office."""
 PAUSE_S = 0.1
-"""[s] after so many."""
+"""[s] between looks at whether answers have made room for others."""
 
 
 @dataclass
@@ -49,8 +51,10 @@ class Mailroom:
         self._due = math.inf
         """When the first of them is to be forwarded, or earlier."""
 
-    def keep(self, request: Request, now: float) -> None:
-        if request.request_id in self._letters:
+    def keep(self, request: Request, ledger: Ledger, now: float) -> None:
+        """Unless the ledger has it, or never will. Leaders keep them too: they may be deposed."""
+        is_known = request.request_id in self._letters or request.request_id in ledger.requests
+        if is_known or flaw_in_form(request):
             return
         while len(self._letters) >= CAPACITY:
             del self._letters[next(iter(self._letters))]
@@ -66,25 +70,23 @@ class Mailroom:
         self._drop_old(now)
         if leader in ('', self._me) or now < self._due:
             return
-        room = AT_ONCE
-        for request_id, letter in list(self._letters.items()):
-            if request_id in ledger.requests:
-                del self._letters[request_id]
-            elif now >= letter.due:
+        for request_id in [one for one in self._letters if one in ledger.requests]:
+            del self._letters[request_id]
+        oldest = list(islice(self._letters.values(), AT_ONCE))
+        for letter in oldest:
+            if now >= letter.due:
                 letter.due = now + REPEAT_S
                 self._outbox.send(leader, RequestForwarded(letter.request))
-                room -= 1
-                if not room:
-                    self._due = now + PAUSE_S
-                    return
-        self._due = min((letter.due for letter in self._letters.values()), default=math.inf)
+        self._due = min((letter.due for letter in oldest), default=math.inf)
+        if len(self._letters) > AT_ONCE:
+            self._due = now + PAUSE_S
 
     def next_tick(self, leader: RobotId) -> float:
         """Steady time at which something is to be forwarded; inf when nothing is."""
         return math.inf if leader in ('', self._me) or not self._letters else self._due
 
     def kept(self) -> tuple[Request, ...]:
-        """For a robot that has become the leader. They stay here: it may not be that for long."""
+        """For a robot that has become the leader."""
         return tuple(letter.request for letter in self._letters.values())
 
     def _drop_old(self, now: float) -> None:

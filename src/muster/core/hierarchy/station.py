@@ -123,10 +123,9 @@ class Station:
 
     def requested(self, request: Request, now: Instant) -> None:
         """An operator asks something of the whole team."""
+        self._mailroom.keep(request, self.ledger, now.steady)
         if self._reception is not None:
             self._reception.requested(request, now)
-        else:
-            self._mailroom.keep(request, now.steady)
 
     def deliver(self, sender: RobotId, message: PeerMessage, now: Instant) -> None:
         """Take a message to this group; ProtocolError when no correct peer sends it."""
