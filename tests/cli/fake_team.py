@@ -105,9 +105,6 @@ class FakeTeam:
         publish = node.create_publisher
         self._team = publish(ros.TeamStatus, names.TEAM_STATUS, qos.STATE)
         self._array = publish(ros.TaskArray, names.TEAM_TASKS, qos.STATE)
-        publish(ros.TaskArray, names.TEAM_TASK_CHANGES, qos.STATE).publish(
-            ros.TaskArray(term=TERM)
-        )
         self._event = publish(ros.Event, names.TEAM_EVENTS, qos.EVENTS)
         self._response = publish(ros.TaskResponse, names.TASK_RESPONSES, qos.REQUESTS)
         self._diagnostics = publish(DiagnosticArray, names.DIAGNOSTICS, qos.DIAGNOSTICS)

@@ -31,7 +31,7 @@ class Leader:
         self._index = 0
         self._now = 0.0
         self._news = TaskNews()
-        self._latched: dict[bool, TaskArray] = {}
+        self.latched: dict[bool, TaskArray] = {}
         self.change(*(f'task_{number}' for number in range(count)))
 
     def change(self, *names: str) -> None:
@@ -46,9 +46,9 @@ class Leader:
         self._now += STEP_S
         if news is not None:
             self.told += len(news.tasks)
-            if news.is_first:
-                self._latched[False] = TaskArray(term=self.term, log_index=self._index)
-            self._latched[news.is_whole] = TaskArray(
+            if news.begins_changes:
+                self.latched[False] = TaskArray(term=self.term, log_index=self._index)
+            self.latched[news.is_whole] = TaskArray(
                 term=self.term,
                 log_index=self._index,
                 tasks=[task_to_msg(task) for task in news.tasks],
@@ -56,12 +56,12 @@ class Leader:
 
     @property
     def whole_list(self) -> dict[str, int]:
-        return {task.id: task.attempt for task in self._latched[True].tasks}
+        return {task.id: task.attempt for task in self.latched[True].tasks}
 
     def heard_by(self, listener: ToldTasks, *, changes_first: bool = False) -> None:
-        for is_whole in sorted(self._latched, reverse=not changes_first):
+        for is_whole in sorted(self.latched, reverse=not changes_first):
             hear = listener.hear_all if is_whole else listener.hear_changes
-            hear(self._latched[is_whole])
+            hear(self.latched[is_whole])
 
     @property
     def truth(self) -> dict[str, int]:
@@ -108,13 +108,27 @@ def test_a_leader_that_is_elected_again_tells_all_again() -> None:
     assert listener.term == 3
 
 
-def test_a_whole_list_is_not_up_to_date_until_its_changes_are_heard() -> None:
-    listener = ToldTasks()
-    Leader(50, term=1).heard_by(listener)
-    listener.hear_all(TaskArray(term=2, log_index=60))
-    assert listener.term == 1
-    listener.hear_changes(TaskArray(term=2, log_index=61))
-    assert listener.term == 2
+@pytest.mark.parametrize(('count', 'suffices'), [(SHORT, True), (SHORT + 1, False)])
+def test_a_whole_list_alone_is_believed_only_if_it_is_up_to_date(
+    count: int, suffices: bool
+) -> None:
+    leader, late = Leader(count), ToldTasks()
+    late.hear_all(leader.latched[True])
+    assert (late.term == leader.term) is suffices
+    leader.heard_by(late)
+    assert late.term == leader.term
+    leader.change('one_more')
+    assert (leader.whole_list == leader.truth) is suffices
+
+
+def test_no_task_falls_back_when_changes_overtake_their_whole_list() -> None:
+    leader, listener = Leader(50), ToldTasks()
+    leader.change('task_7')
+    leader.heard_by(listener)
+    leader.term = 2
+    leader.change()
+    listener.hear_changes(leader.latched[False])
+    assert known_to(listener) == leader.truth
 
 
 def test_short_lists_are_whole_at_once_and_long_ones_soon() -> None:

@@ -14,6 +14,7 @@ from muster_msgs import msg as ros
 from muster.core.ledger.task import Task
 from muster.core.types import TaskId
 from muster.dashboard.readings import tasks_of
+from muster.ros.task_news import SHORT
 
 
 class ToldTasks:
@@ -22,22 +23,25 @@ class ToldTasks:
     def __init__(self) -> None:
         self.by_id: dict[TaskId, Task] = {}
         """In the order of submission."""
-        self._whole: dict[TaskId, Task] = {}
+        self._awaits_changes = False
         self._whole_version = (-1, -1)
         self._changed: dict[TaskId, Task] = {}
         self._changed_version = (-1, -1)
 
     @property
     def term(self) -> int:
-        """Up to which both the whole list and its changes were heard; -1 until they are."""
-        return min(self._whole_version, self._changed_version)[0]
+        """Of the leader whose whole list was heard, with its changes; -1 when there is none."""
+        if self._awaits_changes:
+            return min(self._whole_version, self._changed_version)[0]
+        return self._whole_version[0]
 
     def hear_all(self, message: ros.TaskArray) -> None:
         """Take in a whole list."""
         version = (message.term, message.log_index)
         if version >= self._whole_version:
             self._whole_version = version
-            self._whole = {task.id: task for task in tasks_of(message)}
+            self._awaits_changes = len(message.tasks) > SHORT
+            self.by_id = {task.id: task for task in tasks_of(message)}
             self._put_together()
 
     def hear_changes(self, message: ros.TaskArray) -> None:
@@ -49,5 +53,6 @@ class ToldTasks:
             self._put_together()
 
     def _put_together(self) -> None:
-        is_newer = self._changed_version > self._whole_version
-        self.by_id = self._whole | self._changed if is_newer else self._whole
+        """Earlier changes stay: these may have overtaken the whole list that holds those."""
+        if self._changed_version > self._whole_version:
+            self.by_id = self.by_id | self._changed

@@ -55,6 +55,8 @@ class Draft:
     topic: str
     message: TaskArray
     left: deque[Task]
+    sequel: tuple[str, TaskArray] | None
+    """Topic and message that follow it."""
 
 
 class Bulletin:
@@ -168,10 +170,11 @@ class Bulletin:
                 term=board.view.term,
                 log_index=board.log_index,
             )
-            if news.is_first:
-                self._tell(changes, empty())
             self._drafts[whole_list] = Draft(
-                whole_list if news.is_whole else changes, empty(), deque(news.tasks)
+                whole_list if news.is_whole else changes,
+                empty(),
+                deque(news.tasks),
+                (changes, empty()) if news.begins_changes else None,
             )
             self._write_on()
 
@@ -182,6 +185,8 @@ class Bulletin:
             if not draft.left:
                 del self._drafts[key]
                 self._tell(draft.topic, draft.message)
+                if draft.sequel is not None:
+                    self._tell(*draft.sequel)
 
     def _tell(self, topic: str, message: TeamStatus | TaskArray) -> None:
         if topic not in self._boards:

@@ -7,9 +7,10 @@ Most tasks of a long list are over and stay as they are. Told whole at each chan
 took 250 kB/s of a network that robots share with their cameras.
 
 Both are latched, and each word on changes holds all that is new since the whole list. So whoever
-comes late knows everything, and a word that is lost is made up for by the next one. A
-new leader also says that nothing has changed yet: a latecomer could not tell otherwise whether
-there are no changes, or DDS has yet to bring them.
+comes late knows everything, and a word that is lost is made up for by the next one.
+
+A latecomer cannot tell whether there are no changes, or DDS has yet to bring them. So a short
+whole list is never followed by changes, and a long one always is: at once, by an empty word.
 """
 
 from __future__ import annotations
@@ -33,8 +34,11 @@ class News:
     tasks: tuple[Task, ...]
     is_whole: bool
     """They are all that there are; otherwise, those changed since the last whole list."""
-    is_first: bool = False
-    """Of its term: an empty word on changes goes with it."""
+
+    @property
+    def begins_changes(self) -> bool:
+        """An empty word on changes is to follow it."""
+        return self.is_whole and len(self.tasks) > SHORT
 
 
 class TaskNews:
@@ -52,15 +56,14 @@ class TaskNews:
         """What to tell at steady time `now`; None when all is known. Call it at each change, and
         about once a second besides."""
         changed = tuple(task for task in tasks if self._whole.get(task.id) is not task)
-        is_first = term != self._term
-        if not is_first and not changed:
+        if term == self._term and not changed:
             return None
-        if is_first or self._is_whole_due(len(tasks), len(changed), now):
+        if term != self._term or self._is_whole_due(len(tasks), len(changed), now):
             self._term = term
             self._whole = {task.id: task for task in tasks}
             self._whole_at = now
             self._changed, self._said = (), 0
-            return News(tasks, is_whole=True, is_first=is_first)
+            return News(tasks, is_whole=True)
         if changed == self._changed:
             return None
         self._changed = changed
@@ -69,7 +72,7 @@ class TaskNews:
 
     def _is_whole_due(self, count: int, changed: int, now: float) -> bool:
         return (
-            count <= SHORT
+            min(count, len(self._whole)) <= SHORT
             or now >= self._whole_at + count * PER_TASK_S
             # From here on, telling changes alone costs more than it saves.
             or self._said + changed >= count
