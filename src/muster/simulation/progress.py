@@ -43,13 +43,14 @@ class ProgressReferee:
         self._able: tuple[frozenset[RobotId], frozenset[RobotId]] | None = None
         self._stuck_since: dict[Hashable, float] = {}
         self._is_time_lost = False
-        """All robots were off at once, and nobody knows the time any more by which operators asked
-        for earliest starts: these may be far off now."""
+        """The team's time may have jumped (decision 87): all robots were off at once, or one was
+        elected before it was told the time. Earliest starts may be far off now."""
 
     def check(self) -> None:
         """Look once, and again `CHECK_S` later."""
         now = self._shared.agenda.now
-        self._is_time_lost |= not any(robot.is_up for robot in self._shared.robots.values())
+        running = [robot for robot in self._shared.robots.values() if robot.is_up]
+        self._is_time_lost |= not running or any(map(_has_brought_its_clock, running))
         able = self._who_is_able()
         if able is None or able != self._able:
             self._stuck_since.clear()
@@ -176,6 +177,17 @@ class ProgressReferee:
             for mate, role in parts
         ]
         return bool(free) and not unfilled(able)
+
+
+def _has_brought_its_clock(robot: SimulatedRobot) -> bool:
+    """It leads after a restart, and tells the time that its own clock shows."""
+    machine = robot.coordinator
+    return (
+        machine is not None
+        and machine.replica.is_leader
+        and machine.incarnation > 1
+        and machine.time.of(robot.now()) == robot.now()
+    )
 
 
 def _has_earliest_start(task: Task, ledger: Ledger) -> bool:
