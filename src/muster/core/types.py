@@ -98,6 +98,8 @@ class Pose2D(_Sparse, frozen=True):
     x: float
     y: float
     yaw: float = 0.0
+    level: str = ''
+    """The floor of a building; empty means the first, or the only one."""
 
 
 class Stop(_Sparse, frozen=True):

@@ -11,12 +11,15 @@ from __future__ import annotations
 
 import math
 from pathlib import Path
+from typing import Any
 
 from pydantic import Field, model_validator
 
 from muster.core.allocation.roadmap import Roadmap
 from muster.core.allocation.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Pose2D
+from muster.runtime.site_entries import Level, Lift, OccupancyMap, SpeedLimit
+from muster.runtime.site_validation import site_mistakes
 from muster.runtime.yaml_file import Strict, read_yaml
 
 Point = tuple[float, float]
@@ -38,6 +41,8 @@ DOCK = 'dock'
 """The kind of places where robots can charge."""
 WAYPOINT = 'waypoint'
 """The kind of places that are there to be passed."""
+PARKING = 'parking'
+"""The kind of places where an idle robot is in nobody's way."""
 
 
 class Wall(Strict):
@@ -47,6 +52,7 @@ class Wall(Strict):
     end: Point
     height: float = Field(default=2.0, gt=0)
     thickness: float = Field(default=0.1, gt=0)
+    level: str = ''
 
 
 class Box(Strict):
@@ -57,6 +63,7 @@ class Box(Strict):
     size: tuple[float, float, float]
     """Along its own x, y, and up."""
     yaw: float = 0.0
+    level: str = ''
 
 
 class Parcel(Strict):
@@ -99,6 +106,7 @@ class Place(Strict):
     kind: str = WAYPOINT
     """dock: one robot at a time can charge there. seat: robots can sit down there. waypoint,
     station, shelf, ...: for display and for people."""
+    level: str = ''
 
 
 class ZoneEntry(Strict):
@@ -122,14 +130,28 @@ class Person(Strict):
 
 
 class Door(Strict):
-    """A sliding door across the middle of a lane."""
+    """A sliding door: across the middle of a lane, or between two posts."""
 
     name: str
-    lane: tuple[str, str]
+    lane: tuple[str, str] | tuple[()] = ()
     width: float = Field(default=1.2, ge=0.9, le=4.0)
     """[m]"""
     is_open: bool = False
     """At the start."""
+    posts: tuple[Point, Point] | None = None
+    """Its two sides; they take the place of `width` and of the lane's middle."""
+    level: str = ''
+    """Of a door that names no lane."""
+    automatic: bool = False
+    """It opens when a robot asks for that, so it closes no lane."""
+
+    @model_validator(mode='after')
+    def _has_a_position(self) -> Door:
+        if not self.lane and self.posts is None:
+            raise ValueError('it has no position: give its lane, or its posts')
+        if self.posts is not None and self.posts[0] == self.posts[1]:
+            raise ValueError('its posts are the same point: give one for each side')
+        return self
 
 
 class Stairs(Strict):
@@ -147,6 +169,7 @@ class Stairs(Strict):
     """[m] of each step."""
     tread: float = Field(default=0.35, ge=0.3)
     """[m] of floor on each step."""
+    level: str = ''
 
     @model_validator(mode='after')
     def _have_room(self) -> Stairs:
@@ -172,6 +195,7 @@ class Stairs(Strict):
                 center=self.center,
                 size=(length - 2 * level * self.tread, width, (level + 1) * self.rise),
                 yaw=self.yaw,
+                level=self.level,
             )
             for level in range(self.steps)
         )
@@ -187,6 +211,7 @@ class Stairs(Strict):
                 end=(x + half * cos - aside * sin, y + half * sin + aside * cos),
                 height=self.steps * self.rise + RAILING_M,
                 thickness=0.05,
+                level=self.level,
             )
             for aside in (width / 2, -width / 2)
         )
@@ -211,9 +236,30 @@ class World(Strict):
     zones: dict[str, ZoneEntry] = Field(default_factory=dict)
     """By name."""
     access_m: float = Field(default=3.0, gt=0)
-    """How far from a place a free pose may be and still count as reachable."""
+    """How far from a place or a lane a free pose may be and still count as reachable."""
     room_m: float = Field(default=0.4, ge=0)
     """How far a free pose must be from walls, boxes and the edge to leave room for a robot."""
+    levels: dict[str, Level] = Field(default_factory=dict)
+    """By name. Whatever names no level is on the first."""
+    lifts: dict[str, Lift] = Field(default_factory=dict)
+    """By name."""
+    one_way: tuple[tuple[str, str], ...] = ()
+    """Lanes that lead only from their first place to their second; `lanes` need not repeat them."""
+    speed_limits: tuple[SpeedLimit, ...] = ()
+    maps: tuple[OccupancyMap, ...] = ()
+    planning_speed: float = Field(default=0.55, gt=0, allow_inf_nan=False)
+    """[m/s] by which routes weigh speed limits and lifts against distance. A team replaces it
+    with its own `motion.speed`."""
+
+    @model_validator(mode='before')
+    @classmethod
+    def _one_way_lanes_are_lanes(cls, given: Any) -> Any:
+        try:
+            known = {frozenset(ends) for ends in given.get('lanes', ())}
+            more = [ends for ends in given['one_way'] if frozenset(ends) not in known]
+            return {**given, 'lanes': (*given.get('lanes', ()), *more)}
+        except (AttributeError, KeyError, TypeError):
+            return given  # there are none, or the fields themselves report what is wrong
 
     @model_validator(mode='after')
     def _names_exist(self) -> World:
@@ -228,13 +274,19 @@ class World(Strict):
                 )
         lanes = {frozenset(lane) for lane in self.lanes}
         for index, door in enumerate(self.doors):
-            if frozenset(door.lane) not in lanes:
+            if door.lane and frozenset(door.lane) not in lanes:
                 between = ' and '.join(door.lane)
                 raise ValueError(f'doors[{index}].lane: there is no lane between {between}')
         for index, person in enumerate(self.people):
             for name in person.places:
                 if name not in self.places:
                     raise ValueError(f'people[{index}] names {name!r}, which is not in places')
+        return self
+
+    @model_validator(mode='after')
+    def _site_is_consistent(self) -> World:
+        if mistakes := list(site_mistakes(self)):
+            raise ValueError('; '.join(mistakes))
         return self
 
     @model_validator(mode='after')
@@ -259,19 +311,38 @@ class World(Strict):
         marked = {name: Narrows(zone.lanes, zone.width) for name, zone in self.zones.items()}
         return Zones(self._poses(), self.lanes, marked)
 
+    def level_of(self, level: str) -> str:
+        """A level's name, with '' replaced by the first; '' in a world without levels."""
+        return level or next(iter(self.levels), '')
+
+    def pose_of(self, name: str) -> Pose2D:
+        """The pose of a place, with its level."""
+        place = self.places[name]
+        return Pose2D(place.x, place.y, place.yaw, self.level_of(place.level))
+
     def _poses(self) -> dict[str, Pose2D]:
-        return {name: Pose2D(place.x, place.y, place.yaw) for name, place in self.places.items()}
+        return {name: self.pose_of(name) for name in self.places}
 
     def door_pose(self, door: Door) -> Pose2D:
         """Its middle, and which way one walks through it."""
-        a, b = (self.places[name] for name in door.lane)
-        return Pose2D((a.x + b.x) / 2, (a.y + b.y) / 2, math.atan2(b.y - a.y, b.x - a.x))
+        ends = [self.pose_of(name) for name in door.lane]
+        if door.posts is None:
+            a, b = ends
+            yaw = math.atan2(b.y - a.y, b.x - a.x)
+            return Pose2D((a.x + b.x) / 2, (a.y + b.y) / 2, yaw, a.level)
+        (x0, y0), (x1, y1) = door.posts
+        dx, dy = y1 - y0, x0 - x1
+        if ends and dx * (ends[1].x - ends[0].x) + dy * (ends[1].y - ends[0].y) < 0:
+            dx, dy = -dx, -dy
+        level = ends[0].level if ends else self.level_of(door.level)
+        return Pose2D((x0 + x1) / 2, (y0 + y1) / 2, math.atan2(dy, dx), level)
 
     def leaf(self, door: Door) -> Box:
         """What a shut door is on the floor."""
         at = self.door_pose(door)
-        size = (DOOR_THICKNESS_M, door.width, DOOR_HEIGHT_M)
-        return Box(name=door.name, center=(at.x, at.y), size=size, yaw=at.yaw)
+        width = door.width if door.posts is None else math.dist(*door.posts)
+        size = (DOOR_THICKNESS_M, width, DOOR_HEIGHT_M)
+        return Box(name=door.name, center=(at.x, at.y), size=size, yaw=at.yaw, level=at.level)
 
     def docks(self) -> tuple[str, ...]:
         """Places where robots can charge, by name."""

@@ -1,0 +1,69 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks that the levels, lifts, one-way lanes and speed limits of a world refer to each other."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+
+def site_mistakes(world: Any) -> Iterator[str]:
+    """Every broken reference in a `World`, each with its remedy."""
+    yield from _unknown_levels(world)
+    yield from _lane_mistakes(world)
+    yield from _lift_mistakes(world)
+
+
+def _unknown_levels(world: Any) -> Iterator[str]:
+    remedy = f'levels are {", ".join(world.levels)}' if world.levels else 'add it to levels'
+    if '' in world.levels:
+        yield 'levels: one has an empty name; name it'
+    for name, place in world.places.items():
+        if place.level and place.level not in world.levels:
+            yield f'places.{name}.level is {place.level!r}, which is no level: {remedy}'
+    for field in ('walls', 'boxes', 'stairs', 'doors', 'maps'):
+        for index, entry in enumerate(getattr(world, field)):
+            if entry.level and entry.level not in world.levels:
+                yield f'{field}[{index}].level is {entry.level!r}, which is no level: {remedy}'
+
+
+def _lane_mistakes(world: Any) -> Iterator[str]:
+    for index, (a, b) in enumerate(world.lanes if world.levels else ()):
+        first, second = (world.level_of(world.places[name].level) for name in (a, b))
+        if first != second:
+            yield (
+                f'lanes[{index}] joins {a} on {first} and {b} on {second}: remove the lane, and '
+                'name both places in one of the lifts'
+            )
+    directed = set(world.one_way)
+    for index, (a, b) in enumerate(world.one_way):
+        if a < b and (b, a) in directed:
+            yield f'one_way[{index}]: {a} to {b} is listed in both directions; move it to lanes'
+    lanes = {frozenset(ends) for ends in world.lanes} if world.speed_limits else set()
+    for index, limit in enumerate(world.speed_limits):
+        for a, b in limit.lanes:
+            if frozenset((a, b)) not in lanes:
+                yield f'speed_limits[{index}]: there is no lane between {a} and {b}; add it'
+
+
+def _lift_mistakes(world: Any) -> Iterator[str]:
+    owners: dict[str, str] = {}
+    for name, lift in world.lifts.items():
+        if name in world.zones:
+            yield f'lifts.{name}: a zone has the same name; rename one of them'
+        served: dict[str, str] = {}
+        for stop in lift.places:
+            if stop not in world.places:
+                yield f'lifts.{name} names {stop!r}, which is not in places'
+                continue
+            if owners.setdefault(stop, name) != name:
+                yield f'lifts.{name}: {stop} is also in {owners[stop]}; give each its own places'
+            level = world.level_of(world.places[stop].level)
+            if level in served:
+                yield (
+                    f'lifts.{name}: {served[level]} and {stop} are on the same level; give each '
+                    'place its level'
+                )
+            served[level] = stop
