@@ -16,7 +16,6 @@ from dataclasses import replace
 from functools import partial
 
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.effects import Effect, Persist, Search, Send, StartTask, StopTask
 from muster.core.coordinator.events import (
@@ -36,6 +35,7 @@ from muster.core.hierarchy.plan import UpperGroup, plan_groups, squads_of
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import WIFI
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import (
     GroupId,
     Instant,

@@ -30,13 +30,13 @@ import rclpy
 from rclpy.experimental import EventsExecutor
 from rclpy.node import Node
 
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.effects import Persist, Send
 from muster.core.coordinator.events import EnvelopeReceived, StorageFailed
 from muster.core.coordinator.replica import decode_records, encode_records
 from muster.core.coordinator.wire import decode_message, encode_message
 from muster.core.raft import Entry, Message, NotLeaderError, RaftConfig, RaftNode
+from muster.core.site.roadmap import Roadmap
 from muster.ros.event_log import EventLog
 from muster.ros.fuse import Fuse
 from muster.ros.mail import Mail

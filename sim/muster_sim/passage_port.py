@@ -20,7 +20,7 @@ from muster_msgs.msg import TaskRequest, TaskResponse
 from rclpy.callback_groups import CallbackGroup
 from rclpy.node import Node
 
-from muster.core.allocation.roadmap import lane
+from muster.core.site.roadmap import lane
 from muster.core.types import ConfigurationError, Pose2D, RobotId, SetLane
 from muster.ros import names, qos
 from muster.ros.conversions import request_to_msg

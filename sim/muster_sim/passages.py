@@ -9,7 +9,7 @@ import math
 
 import numpy as np
 
-from muster.core.allocation.roadmap import lane
+from muster.core.site.roadmap import lane
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.failures import Failure
 from muster.runtime.floor import Floor

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.allocation.zones import Narrows, Zones
 from muster.core.coordinator.effects import ClearZone
 from muster.core.coordinator.events import Whereabouts
+from muster.core.site.zones import Narrows, Zones
 from muster.core.types import Pose2D
 from muster.ros.authority import Authority
 from muster.ros.gate import Gate

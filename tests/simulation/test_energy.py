@@ -10,9 +10,9 @@ import random
 import pytest
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.coordinator.effects import StartTask, StopTask
 from muster.core.coordinator.events import Event, SkillEnded
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
 from muster.simulation import body as bodies
 from muster.simulation.agenda import Agenda

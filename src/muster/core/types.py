@@ -102,6 +102,17 @@ class Pose2D(_Sparse, frozen=True):
     """The floor of a building; empty means the first, or the only one."""
 
 
+class Blocker(msgspec.Struct, frozen=True):
+    """Something that stands on lanes and leaves no room to pass."""
+
+    robot: RobotId
+    """The robot that is in the way, or that met the obstacle."""
+    cause: str
+    """`lost`, `fallen` or `obstacle`."""
+    at: Pose2D
+    lanes: tuple[tuple[str, str], ...]
+
+
 class Stop(_Sparse, frozen=True):
     """One place that a task visits: a roadmap place by name, or free coordinates."""
 
@@ -351,6 +362,8 @@ class RobotReport(_Sparse, frozen=True, kw_only=True):
     """Amounts of which it has less than configured in its present mode, and how much."""
     speed_factor: float = 1.0
     """[0..1] of its configured speed in its present mode."""
+    obstacles: tuple[Pose2D, ...] = ()
+    """Points on lanes at which it has recently found no way past."""
 
     @property
     def mode(self) -> tuple[object, ...]:

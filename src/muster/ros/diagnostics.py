@@ -18,7 +18,6 @@ from typing import NamedTuple
 import msgspec
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 
-from muster.core.allocation.roadmap import Lane
 from muster.core.coordinator.doorkeeper import Doorkeeper
 from muster.core.coordinator.views import (
     DiskView,
@@ -29,6 +28,7 @@ from muster.core.coordinator.views import (
     TalkView,
 )
 from muster.core.membership.accrual import LinkView
+from muster.core.site.roadmap import Lane
 from muster.core.trust.keyring import Refusal
 from muster.core.types import UNREADABLE, RobotId
 from muster.ros.conversions import group_view_to_msg, text_to_msg

@@ -14,9 +14,9 @@ from __future__ import annotations
 import dataclasses
 import math
 
-from muster.core.allocation.zones import Zones
 from muster.core.coordinator.effects import ClearZone
 from muster.core.coordinator.events import Whereabouts
+from muster.core.site.zones import Zones
 from muster.core.types import Pose2D
 from muster.runtime.skills import SkillStep, Twist2D
 

@@ -14,9 +14,9 @@ from collections.abc import Callable, Mapping
 from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
 from std_srvs.srv import SetBool
 
-from muster.core.allocation.zones import Zones
 from muster.core.coordinator.events import BodySensed
 from muster.core.health.fault_tree import FaultTree
+from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, RobotReport
 from muster.ros import names
 from muster.ros.authority import Authority

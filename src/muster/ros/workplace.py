@@ -16,8 +16,8 @@ from geometry_msgs.msg import Twist, Vector3
 from muster_msgs.action import ExecuteTask
 from rclpy.lifecycle import LifecycleNode
 
-from muster.core.allocation.zones import Zones
 from muster.core.coordinator.effects import Report
+from muster.core.site.zones import Zones
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.ros import names, qos
 from muster.ros.authority import Authority

@@ -15,8 +15,9 @@ from typing import Any
 
 from pydantic import Field, model_validator
 
-from muster.core.allocation.roadmap import Roadmap
-from muster.core.allocation.zones import Narrows, Zones
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import LiftShaft, SiteRules
+from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.site_entries import Level, Lift, OccupancyMap, SpeedLimit
 from muster.runtime.site_validation import site_mistakes
@@ -302,14 +303,42 @@ class World(Strict):
         return (*self.walls, *(one for stairs in self.stairs for one in stairs.railings()))
 
     def roadmap(self) -> Roadmap:
-        """The roadmap in the form that bids and routes use. Building it costs some
-        milliseconds, or a second where there are thousands of places."""
-        return Roadmap(self._poses(), self.lanes, self.access_m)
+        """A new router for this world, with all lanes open."""
+        return Roadmap(
+            self._poses(), self.lanes, self.access_m, rules=self._rules(), is_clear=self.is_clear
+        )
 
     def one_at_a_time(self) -> Zones:
-        """Parts of the roadmap with room for one robot."""
+        """Parts of the roadmap with room for one robot, lifts among them."""
         marked = {name: Narrows(zone.lanes, zone.width) for name, zone in self.zones.items()}
-        return Zones(self._poses(), self.lanes, marked)
+        if not marked and not self.lifts:
+            return Zones()
+        return Zones(self._poses(), self.lanes, marked, self._rules())
+
+    def is_clear(self, a: Pose2D, b: Pose2D, margin: float) -> bool:
+        """Whether the straight line between two poses keeps a margin [m] from all solids."""
+        from muster.runtime.floor import floor_of  # it imports this module
+
+        return floor_of(self, self.level_of(a.level)).is_clear(a, b, margin)
+
+    def _rules(self) -> SiteRules:
+        limits: dict[tuple[str, str], float] = {}
+        for limit in self.speed_limits:
+            for a, b in limit.lanes:
+                for arc in ((a, b),) if limit.directed else ((a, b), (b, a)):
+                    limits[arc] = min(limit.speed, limits.get(arc, math.inf))
+        upwards = sorted(self.levels, key=lambda name: self.levels[name].elevation)
+        lifts = {
+            name: LiftShaft(
+                {stop: upwards.index(self.pose_of(stop).level) for stop in lift.places},
+                lift.wait_s,
+                lift.travel_s,
+                lift.width,
+            )
+            for name, lift in self.lifts.items()
+        }
+        first = self.level_of('')
+        return SiteRules(frozenset(self.one_way), limits, lifts, first, self.planning_speed)
 
     def level_of(self, level: str) -> str:
         """A level's name, with '' replaced by the first; '' in a world without levels."""

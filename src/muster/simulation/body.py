@@ -14,8 +14,6 @@ import random
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.core.allocation.roadmap import Roadmap
-from muster.core.allocation.zones import Zones
 from muster.core.coordinator.effects import ClearZone, StartTask, StopTask
 from muster.core.coordinator.events import (
     BodySensed,
@@ -28,6 +26,8 @@ from muster.core.coordinator.planner import CHARGE
 from muster.core.coordinator.right_of_way import way_out_of
 from muster.core.coordinator.way_ahead import WAY_AHEAD
 from muster.core.coordinator.way_home import WAY_HOME
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, RobotId, RobotReport, TaskId, TaskSpec
 from muster.simulation.agenda import Agenda
 from muster.simulation.battery import Battery

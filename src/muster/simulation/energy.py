@@ -13,8 +13,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.coordinator.effects import StartTask
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
 from muster.simulation.referee import InvariantViolationError

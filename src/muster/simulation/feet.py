@@ -14,10 +14,10 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from muster.core.allocation.roadmap import Roadmap
-from muster.core.allocation.zones import Zones
 from muster.core.coordinator.effects import ClearZone
 from muster.core.coordinator.events import Whereabouts
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, RobotId
 from muster.simulation.agenda import Agenda
 from muster.simulation.battery import Battery

@@ -16,8 +16,6 @@ import msgspec
 
 from muster.core.allocation import kernel
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.allocation.roadmap import Roadmap
-from muster.core.allocation.zones import Zones
 from muster.core.coordinator.company import is_beyond
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.effects import Report
@@ -32,6 +30,8 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import LAN, WIFI, Timing
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.zones import Zones
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import GroupId, MusterError, Pose2D, Response, RobotId, RobotProfile
 from muster.simulation.agenda import Agenda

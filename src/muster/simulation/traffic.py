@@ -13,12 +13,12 @@ import random
 from collections.abc import Mapping
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.allocation.roadmap import Roadmap
-from muster.core.allocation.zones import Narrows, Zones
 from muster.core.coordinator.tools import tools_for
 from muster.core.ledger.commands import Command, FreeResources
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import Reservation
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, GroupId, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
 from muster.simulation.referee import InvariantViolationError

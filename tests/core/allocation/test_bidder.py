@@ -22,8 +22,8 @@ from muster.core.allocation.formulation import (
     formulate,
 )
 from muster.core.allocation.messages import Bid, RobotModel
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.allocation.search import construct, plan_of
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outlook, Pose2D, RobotProfile, RobotReport, Role, Stop, TaskSpec
 
 # A street of places, 10 m apart; a robot walks it at 0.5 m/s.

@@ -20,7 +20,7 @@ from muster.core.allocation.custom import (
     GrantsCapabilities,
     ruling_out,
 )
-from muster.core.allocation.roadmap import Roadmap
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotReport, TaskSpec
 
 CONTEXT = Context('ann', 'task_1', 5.0, ('walk',), {}, Roadmap({'a': Pose2D(0, 0)}, []))

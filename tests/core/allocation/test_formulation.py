@@ -19,8 +19,8 @@ from muster.core.allocation.formulation import (
     formulate,
 )
 from muster.core.allocation.messages import RobotModel
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.allocation.search import check, construct, plan_of
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outlook, Pose2D, RobotProfile, RobotReport, Role, Stop, TaskSpec
 
 PLACES = {f'p{number}': Pose2D(10.0 * number, 0.0) for number in range(4)}

@@ -18,7 +18,6 @@ from typing import Any, TypeVar
 import msgspec
 
 from muster.core.allocation.config import AuctionConfig, SkillProfile
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.allocation.search import Plan, improve
 from muster.core.coordinator.applicant import Applicant
 from muster.core.coordinator.config import CoordinatorConfig
@@ -50,6 +49,7 @@ from muster.core.ledger.task import Task
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import WIFI
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import (
     Instant,
     Outcome,

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.coordinator.effects import Warn
 from muster.core.membership.config import MembershipConfig
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, Stop
 
 from .team import LANES, PLACES, Team, cut_off, team_at_work

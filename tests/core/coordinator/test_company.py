@@ -11,13 +11,13 @@ from typing import Any
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.intake import reason_to_refuse
 from muster.core.ledger.commands import Award, AwardTasks, BeginTask, JoinRobot, SubmitTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import WIFI
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import (
     ConfigurationError,
     Pose2D,

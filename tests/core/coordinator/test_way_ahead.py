@@ -9,8 +9,8 @@ from dataclasses import replace
 
 import pytest
 
-from muster.core.allocation.zones import Narrows, Zones
 from muster.core.coordinator.config import CoordinatorConfig
+from muster.core.site.zones import Narrows, Zones
 from muster.core.types import Cancel, Outcome, Pose2D, RobotReport, SetPause, Stop, TaskState
 from muster.core.types import Pause as Duty
 

@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.allocation.zones import Narrows, Zones
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.effects import ClearZone, StartTask
 from muster.core.coordinator.events import Whereabouts
+from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop
 
 from .team import LANES, PLACES, Team, cut_off

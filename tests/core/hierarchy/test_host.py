@@ -10,7 +10,6 @@ import random
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.effects import Effect, Persist, Send
 from muster.core.coordinator.events import EnvelopeReceived, Persisted
@@ -23,6 +22,7 @@ from muster.core.membership.messages import Namesake
 from muster.core.membership.units import HomeGiven, Summary, UnitReport
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.messages import Vote
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Instant, Pose2D, RobotProfile, StrangerError
 
 ROBOTS = {name: RobotProfile(squad=name[0], capabilities=()) for name in ('a1', 'a2', 'b1', 'b2')}

@@ -9,7 +9,6 @@ import msgspec
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.hierarchy.homes import crews_to_be, elsewhere
 from muster.core.hierarchy.intake import reason_to_refuse_team
@@ -17,6 +16,7 @@ from muster.core.hierarchy.together import task_that_needs
 from muster.core.ledger.commands import JoinRobot, MergeUnit, SplitUnit, SubmitTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.config import RaftConfig
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Instant, Pin, RobotProfile, TaskSpec
 
 SKILLS = {'carry': SkillProfile(requires=('arms',))}

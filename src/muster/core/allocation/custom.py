@@ -22,7 +22,7 @@ from typing import Protocol, TypeAlias, runtime_checkable
 
 import numpy as np
 
-from muster.core.allocation.roadmap import Roadmap
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import RobotId, RobotReport, TaskId, TaskSpec
 
 MAX_TERMS = 8

@@ -23,9 +23,9 @@ from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillPro
 from muster.core.allocation.messages import RobotModel
 from muster.core.allocation.outline import Outlines
 from muster.core.allocation.problem import Ints, Problem, make_problem
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.allocation.search import Plan, plan_of
 from muster.core.allocation.tables import Tables, tables
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotId, RobotProfile, TaskId, TaskSpec
 
 SECOND_CHANCE_COST = 60.0
@@ -252,11 +252,11 @@ class _Places:
 
     def __init__(self, roadmap: Roadmap) -> None:
         self._roadmap = roadmap
-        self._numbers: dict[tuple[float, float], int] = {}
+        self._numbers: dict[tuple[float, float, str], int] = {}
         self._poses: list[Pose2D] = []
 
     def number(self, pose: Pose2D) -> int:
-        key = (pose.x, pose.y)
+        key = (pose.x, pose.y, pose.level)
         if key not in self._numbers:
             self._numbers[key] = len(self._poses)
             self._poses.append(pose)

@@ -15,7 +15,7 @@ from typing import NamedTuple
 import scipy
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.allocation.roadmap import Roadmap
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, TaskSpec
 
 REMEMBERED = 4096

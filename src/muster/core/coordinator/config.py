@@ -14,10 +14,10 @@ from functools import cached_property
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
 from muster.core.allocation.custom import Cost
-from muster.core.allocation.roadmap import Roadmap
-from muster.core.allocation.zones import Zones
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.zones import Zones
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
 
 WALK = 'go_to'

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from muster.core.allocation.roadmap import lane
 from muster.core.coordinator.config import CoordinatorConfig
+from muster.core.site.roadmap import lane
 
 
 def reason_to_refuse_lane(a: str, b: str, config: CoordinatorConfig) -> str:

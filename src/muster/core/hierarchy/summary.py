@@ -10,8 +10,8 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.allocation.roadmap import Roadmap
 from muster.core.membership.units import Summary
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, TaskSpec
 
 

@@ -27,9 +27,9 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Protocol
 
-from muster.core.allocation.roadmap import lane
 from muster.core.coordinator.views import RobotView, TeamView
 from muster.core.ledger.task import Task
+from muster.core.site.roadmap import lane
 from muster.core.types import Pose2D, RobotId, Stop, TaskId
 from muster.dashboard.web.floor import Floor, Way, stops_ahead
 from muster.dashboard.web.merge_patch import Document

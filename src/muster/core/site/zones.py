@@ -8,25 +8,30 @@ also has a lane which is not, for there robots can pass each other. They wait fo
 out to, a few steps down such a lane: a *refuge*, out of the way of whoever comes out next. Whoever
 leaves a zone therefore needs nothing else for it. Zones whose floors overlap have no refuge
 between them, and are one.
+
+Each lift is a zone: its cabin, and the floor before its doors, on every level that it serves.
 """
 
 from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.allocation.roadmap import Lane, lane
+from muster.core.site.roadmap import Lane, lane
+from muster.core.site.rules import LiftShaft, SiteRules
 from muster.core.types import ConfigurationError, Pose2D
 
 PROBE_M = 0.1
 """[m] between the points at which floors and ways are probed."""
 ASIDE_M = 1.5
 """[m] from the end of a zone's lanes to a refuge."""
+LANDING_M = 0.6
+"""[m] before a lift's cabin that belong to its zone."""
 EDGE = 0.98
 """[1] of its width in which a floor must reach into another to overlap it."""
 
@@ -50,6 +55,7 @@ class _Strip:
     """[m] from the start, along the lane."""
     ends: float
     half: float
+    level: str = ''
 
 
 class Zones:
@@ -59,6 +65,7 @@ class Zones:
     ----------
     places, lanes : of the roadmap.
     marked : what is narrow, by name. Zones that are joined have all their names.
+    rules : name the lifts, and the level of poses that name none.
 
     Raises
     ------
@@ -71,9 +78,11 @@ class Zones:
         places: Mapping[str, Pose2D] | None = None,
         lanes: Iterable[tuple[str, str]] = (),
         marked: Mapping[str, Narrows] | None = None,
+        rules: SiteRules = SiteRules(),
     ) -> None:
         self.marked = dict(sorted((marked or {}).items()))
-        known = {lane(a, b) for a, b in lanes}
+        self._first_level = rules.first_level
+        known = {lane(a, b) for a, b in lanes} if marked or rules.lifts else set()
         narrow = {lane(a, b) for one in self.marked.values() for a, b in one.lanes}
         for name, one in self.marked.items():
             for a, b in one.lanes:
@@ -81,27 +90,33 @@ class Zones:
                     raise ConfigurationError(
                         f'zones.{name}: there is no lane between {a} and {b}; add it to the lanes'
                     )
-        wide = frozenset(name for one in known - narrow for name in one)
+        places = places or {}
+        wide: dict[str, list[str]] = {}
+        for a, b in sorted(known - narrow):
+            wide.setdefault(a, []).append(b)
+            wide.setdefault(b, []).append(a)
         owners, strips = [], []
+        spots: dict[str, list[Pose2D]] = {}
         for name, one in self.marked.items():
             for ends in sorted({lane(a, b) for a, b in one.lanes}):
                 owners.append(name)
-                strips.append(_strip(places or {}, ends, one.width_m / 2, wide))
+                strips.append(_strip(places, ends, one.width_m / 2, wide))
+            mouths = {place for ends in one.lanes for place in ends}
+            exits = ((end, other) for end in mouths for other in wide.get(end, ()))
+            in_order = sorted(exits, key=lambda arc: (lane(*arc), arc))
+            spots[name] = [_aside(places, end, other) for end, other in in_order]
+        for name, shaft in sorted(rules.lifts.items()):
+            floor, spots[name] = _lift_zone(places, shaft, wide)
+            owners += [name] * len(floor)
+            strips += floor
         self._lay(strips)
         names = self._joined(owners, strips)
         self._names = [names[owner] for owner in owners]
         """By strip."""
         self._refuges: dict[str, tuple[Pose2D, ...]] = {}
         for name in sorted(set(self._names)):
-            lanes_of = [one.lanes for owner, one in self.marked.items() if names[owner] == name]
-            ends_of = {place for one in lanes_of for ends in one for place in ends}
-            spots = (
-                _aside(places or {}, end, other)
-                for a, b in sorted(known - narrow)
-                for end, other in ((a, b), (b, a))
-                if end in ends_of
-            )
-            self._refuges[name] = tuple(spot for spot in spots if not self.at(spot))
+            around = (spot for owner in spots if names[owner] == name for spot in spots[owner])
+            self._refuges[name] = tuple(dict.fromkeys(one for one in around if not self.at(one)))
         for name, refuges in self._refuges.items():
             if not refuges:
                 raise ConfigurationError(
@@ -121,16 +136,21 @@ class Zones:
         return self._refuges[zone]
 
     def nearest_refuge(self, zone: str, here: Pose2D) -> Pose2D:
-        """In a straight line."""
+        """In a straight line, and on the same level if it has one."""
+        level = self._level_of(here)
         return min(
-            self._refuges[zone], key=lambda spot: math.hypot(spot.x - here.x, spot.y - here.y)
+            self._refuges[zone],
+            key=lambda spot: (
+                self._level_of(spot) != level,
+                math.hypot(spot.x - here.x, spot.y - here.y),
+            ),
         )
 
     def at(self, pose: Pose2D) -> str:
         """The zone that a pose is in; empty when it is in none."""
         if not self:
             return ''
-        inside = self._contains(np.array([[pose.x, pose.y]]))[0]
+        inside = self._contains(np.array([[pose.x, pose.y]]), self._level_of(pose))[0]
         return self._names[int(inside.argmax())] if inside.any() else ''
 
     def ahead(self, way: Sequence[Pose2D], within_m: float) -> tuple[str, float]:
@@ -138,8 +158,10 @@ class Zones:
         else none, and `inf`."""
         if not self or len(way) < 2:
             return '', math.inf
-        points = _points_on(way, within_m)
-        inside = self._contains(points)
+        level = self._level_of(way[0])
+        before_lift = itertools.takewhile(lambda pose: self._level_of(pose) == level, way)
+        points = _points_on(list(before_lift), within_m)
+        inside = self._contains(points, level)
         reached = inside.any(axis=1)
         if not reached.any():
             return '', math.inf
@@ -153,8 +175,12 @@ class Zones:
         self._begins = np.array([one.begins for one in strips])
         self._ends = np.array([one.ends for one in strips])
         self._half = np.array([one.half for one in strips])
+        self._level = np.array([one.level or self._first_level for one in strips], dtype=np.str_)
 
-    def _contains(self, points: NDArray[np.float64]) -> NDArray[np.bool_]:
+    def _level_of(self, pose: Pose2D) -> str:
+        return pose.level or self._first_level
+
+    def _contains(self, points: NDArray[np.float64], level: str) -> NDArray[np.bool_]:
         """(points, strips) whether points (k, 2) [m] lie on each lane's floor."""
         offset = points[:, np.newaxis] - self._start
         along = (offset * self._heading).sum(axis=2)
@@ -162,13 +188,16 @@ class Zones:
         inside: NDArray[np.bool_] = (
             (np.abs(across) <= self._half) & (along >= self._begins) & (along <= self._ends)
         )
+        inside &= self._level == level
         return inside
 
     def _joined(self, owners: Sequence[str], strips: Sequence[_Strip]) -> dict[str, str]:
         """The name of the zone that each marking belongs to."""
         groups = {name: {name} for name in owners}
         for owner, strip in zip(owners, strips, strict=True):
-            touched = self._contains(_points_of(strip)).any(axis=0)
+            touched = self._contains(_points_of(strip), strip.level or self._first_level).any(
+                axis=0
+            )
             for other in {owners[int(number)] for number in np.flatnonzero(touched)}:
                 if groups[other] is not groups[owner]:
                     groups[owner] |= groups[other]
@@ -177,15 +206,39 @@ class Zones:
         return {name: '+'.join(sorted(group)) for name, group in groups.items()}
 
 
-def _aside(places: Mapping[str, Pose2D], end: str, other: str) -> Pose2D:
-    """A spot on the lane from one place to another, near the first."""
+def _aside(
+    places: Mapping[str, Pose2D], end: str, other: str, metres: float | None = None
+) -> Pose2D:
+    """A spot on the lane from one place to another, near the first unless `metres` says where."""
     a, b = places[end], places[other]
     length = max(math.hypot(b.x - a.x, b.y - a.y), PROBE_M)
-    share = min(ASIDE_M, length / 2) / length
-    return Pose2D(a.x + share * (b.x - a.x), a.y + share * (b.y - a.y))
+    share = (min(ASIDE_M, length / 2) if metres is None else metres) / length
+    return Pose2D(a.x + share * (b.x - a.x), a.y + share * (b.y - a.y), 0.0, a.level)
 
 
-def _strip(places: Mapping[str, Pose2D], ends: Lane, half: float, wide: frozenset[str]) -> _Strip:
+def _lift_zone(
+    places: Mapping[str, Pose2D], shaft: LiftShaft, wide: Mapping[str, Sequence[str]]
+) -> tuple[list[_Strip], list[Pose2D]]:
+    """The floor of a lift on all its levels, and spots to wait for it."""
+    half = shaft.width_m / 2
+    strips, spots = [], []
+    for cabin in shaft.stops:
+        a = places[cabin]
+        strips.append(_Strip((a.x, a.y), (1.0, 0.0), -half / 2, half / 2, half / 2, a.level))
+        for lobby in wide.get(cabin, ()):
+            b = places[lobby]
+            length = max(math.hypot(b.x - a.x, b.y - a.y), PROBE_M)
+            heading = ((b.x - a.x) / length, (b.y - a.y) / length)
+            ends = min(half + LANDING_M, 0.8 * length)
+            strips.append(_Strip((a.x, a.y), heading, -half, ends, half, a.level))
+            beyond = [_aside(places, lobby, other) for other in wide[lobby] if other != cabin]
+            if length > ends + ASIDE_M or not beyond:
+                beyond = [_aside(places, cabin, lobby, min(ends + ASIDE_M, length))]
+            spots += beyond
+    return strips, spots
+
+
+def _strip(places: Mapping[str, Pose2D], ends: Lane, half: float, wide: Container[str]) -> _Strip:
     a, b = (places[name] for name in ends)
     length = max(math.hypot(b.x - a.x, b.y - a.y), PROBE_M)
     mouth = min(half, length / 4)
@@ -195,6 +248,7 @@ def _strip(places: Mapping[str, Pose2D], ends: Lane, half: float, wide: frozense
         begins=mouth if ends[0] in wide else -half,
         ends=length - mouth if ends[1] in wide else length + half,
         half=half,
+        level=a.level,
     )
 
 

@@ -13,7 +13,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from muster.core.allocation.roadmap import Roadmap, lane
+from muster.core.site.roadmap import Roadmap, lane
 from muster.core.types import Pose2D, Stop
 
 coordinates = st.integers(-20, 20).map(float)

@@ -9,7 +9,7 @@ import math
 
 import pytest
 
-from muster.core.allocation.zones import Narrows, Zones
+from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Pose2D
 
 PLACES = {

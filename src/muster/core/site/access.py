@@ -1,0 +1,210 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""How a pose that is no place joins the roadmap, and leaves it.
+
+A pose joins at the nearest lanes that no wall hides from it, anywhere along them. From there it
+may go to either end of the lane that the lane's direction allows. A robot on a closed lane leaves
+by the nearer end; one that faces a blocker may back out against the direction.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import numpy as np
+
+from muster.core.site.graph import SAME_M, LaneGraph, Projection
+from muster.core.site.rules import IsClear, RouteConditions
+from muster.core.types import Pose2D
+
+ON_LANE_M = 0.5
+"""[m] within which a pose is on a lane, or at a place."""
+MOST_LANES = 4
+"""At which one pose joins."""
+MARGINS_M = (0.4, 0.2, 0.0)
+"""Clearance wanted on the way to a lane; the smaller ones serve a robot pushed into a corner."""
+MOST_SIGHT_LINES = 48
+"""Tested per margin."""
+BLOCKED_M = float(2**20)
+"""Cost of passing a blocker. It exceeds any detour, and is taken out of reported distances."""
+BESIDE_GOAL_M = 1.0
+"""[m] from a goal within which a blocker does not count: it may be why the robot goes there."""
+CACHED_POSES = 4096
+
+
+class Link(NamedTuple):
+    """The path between a pose and a place."""
+
+    place: int
+    cost: float
+    foot: Pose2D | None = None
+    """Where the pose meets the lane."""
+    is_straight: bool = True
+    """The cost is that of a straight line, which skips `foot`."""
+
+
+class Access:
+    """Links under one set of conditions.
+
+    Parameters
+    ----------
+    access_m : how far from a lane a pose may be.
+    """
+
+    def __init__(
+        self, graph: LaneGraph, access_m: float, is_clear: IsClear, conditions: RouteConditions
+    ) -> None:
+        self._graph = graph
+        self._access_m = access_m
+        self._is_clear = is_clear
+        self.closed = {graph.segment_of[one] for one in conditions.closed}
+        self.blocked: dict[int, list[Projection]] = {}
+        """Blockers by segment."""
+        for blocker in conditions.blockers:
+            segments = [graph.segment_of[one] for one in blocker.lanes if one in graph.segment_of]
+            for spot in graph.project(blocker.at, np.array(segments, dtype=np.intp)):
+                self.blocked.setdefault(spot.segment, []).append(spot)
+        self._spots: dict[tuple[float, float, str], list[Projection]] = {}
+        self._links: dict[tuple[tuple[float, float, str], bool], list[Link]] = {}
+
+    def spots(self, pose: Pose2D) -> list[Projection]:
+        """Where a pose joins, nearest first; none for a pose that is off the roadmap."""
+        key = self._graph.key(pose)
+        if key not in self._spots:
+            if len(self._spots) >= CACHED_POSES:
+                self._spots.clear()
+                self._links.clear()
+            self._spots[key] = self._find_spots(pose)
+        return self._spots[key]
+
+    def links(self, pose: Pose2D, is_start: bool) -> list[Link]:
+        """The links from a start to places, or from places to a goal."""
+        key = self._graph.key(pose)
+        place = self._graph.place_at.get(key)
+        if place is not None:
+            return [Link(place, 0.0)]
+        if (key, is_start) not in self._links:
+            best: dict[int, Link] = {}
+            for link in self._find_links(pose, is_start):
+                if link.place not in best or link.cost < best[link.place].cost:
+                    best[link.place] = link
+            self._links[key, is_start] = list(best.values())
+        return self._links[key, is_start]
+
+    def direct(self, start: Pose2D, goal: Pose2D) -> tuple[float, tuple[Pose2D, ...]]:
+        """The cost and the intermediate poses of a path between two poses that passes no place;
+        inf if there is none."""
+        graph, best = self._graph, (math.inf, tuple[Pose2D, ...]())
+        if graph.key(start) in graph.place_at or graph.key(goal) in graph.place_at:
+            return best
+        here, there = self.spots(start), self.spots(goal)
+        gap = graph.gap(start, goal)
+        if not (here and there) or math.isinf(gap):
+            return best
+        is_off_lane = max(here[0].offset, there[0].offset) > ON_LANE_M
+        is_shortcut = is_off_lane and gap <= self._access_m and self._is_clear(start, goal, 0.4)
+        if is_shortcut and not any(map(self._is_restricted, (*here, *there))):
+            return gap, ()
+        for a, b in ((a, b) for a in here for b in there if a.segment == b.segment):
+            walked = abs(b.along - a.along)
+            factor = float(graph.factors[a.segment, int(b.along > a.along)])
+            half = float(graph.lengths[a.segment]) / 2
+            if a.segment in self.closed and (a.along < half) != (b.along < half):
+                continue
+            if walked <= ON_LANE_M:
+                factor = 1.0
+            cost = BLOCKED_M if self._is_blocked(a.segment, a.along, b.along, goal) else 0.0
+            is_open_floor = a.segment >= len(graph.lanes)
+            if (is_shortcut or is_open_floor or not is_off_lane) and self._is_clear(
+                start, goal, 0.2
+            ):
+                option = (cost + gap * factor, tuple[Pose2D, ...]())
+            else:
+                option = (cost + a.offset + walked * factor + b.offset, (a.foot, b.foot))
+            best = option if option[0] < best[0] else best
+        return best
+
+    def _is_restricted(self, spot: Projection) -> bool:
+        segment = spot.segment
+        is_regulated = bool(self._graph.factors[segment].max() > 1.0)
+        return is_regulated or segment in self.closed or segment in self.blocked
+
+    def _is_blocked(self, segment: int, a: float, b: float, goal: Pose2D | None) -> bool:
+        return any(
+            min(a, b) - SAME_M <= one.along <= max(a, b) + SAME_M
+            and (goal is None or self._graph.gap(one.foot, goal) > BESIDE_GOAL_M)
+            for one in self.blocked.get(segment, ())
+        )
+
+    def _find_links(self, pose: Pose2D, is_start: bool) -> Iterator[Link]:
+        graph, spots = self._graph, self.spots(pose)
+        has_open_lane = any(spot.segment not in self.closed for spot in spots)
+        for spot in spots:
+            length = float(graph.lengths[spot.segment])
+            blocked = [
+                self._is_blocked(spot.segment, spot.along, end, None if is_start else pose)
+                for end in (0.0, length)
+            ]
+            for side, walked in enumerate((spot.along, length - spot.along)):
+                place = int(graph.ends[spot.segment, side])
+                straight = graph.gap(pose, graph.poses[place])
+                factor = float(graph.factors[spot.segment, side if is_start else 1 - side])
+                if walked <= ON_LANE_M:
+                    factor = 1.0
+                elif spot.segment in self.closed:
+                    is_too_deep = not is_start and straight > self._access_m
+                    if has_open_lane or walked > length / 2 or is_too_deep:
+                        continue
+                    factor = 1.0
+                elif math.isinf(factor):
+                    if not (is_start and blocked[1 - side]):
+                        continue
+                    factor = 1.0
+                is_straight = spot.offset <= ON_LANE_M or straight <= self._access_m
+                metres = straight * factor if is_straight else spot.offset + walked * factor
+                yield Link(place, metres + BLOCKED_M * blocked[side], spot.foot, is_straight)
+
+    def _find_spots(self, pose: Pose2D) -> list[Projection]:
+        near = self._graph.near(pose, min(ON_LANE_M, self._access_m))
+        if near:
+            return [one for one in near if one.offset <= near[0].offset + 0.25][:MOST_LANES]
+        near = self._graph.near(pose, self._access_m)
+        if not near or not self._is_clear(pose, pose, 0.0):
+            return self._nearest(near)  # localisation puts it inside a solid: no line is clear
+        for margin in MARGINS_M:
+            seen = self._nearest(near, pose, margin)
+            if seen:
+                return seen
+        return self._around_a_corner(pose)
+
+    def _nearest(
+        self, near: list[Projection], seen_from: Pose2D | None = None, margin: float = 0.0
+    ) -> list[Projection]:
+        """The nearest lanes of each island of the roadmap, of those with a clear line."""
+        chosen: list[Projection] = []
+        islands: dict[int, list[Projection]] = {}
+        for spot in near[:MOST_SIGHT_LINES]:
+            island = int(self._graph.islands[self._graph.ends[spot.segment, 0]])
+            others = islands.setdefault(island, [])
+            if others and (
+                len(others) >= MOST_LANES or spot.offset > others[0].offset + ON_LANE_M
+            ):
+                continue
+            if seen_from is None or self._is_clear(seen_from, spot.foot, margin):
+                others.append(spot)
+                chosen.append(spot)
+        return chosen
+
+    def _around_a_corner(self, pose: Pose2D) -> list[Projection]:
+        """For a pose whose near lanes are all hidden: the nearest places that it can see."""
+        graph = self._graph
+        ends: dict[int, Projection] = {}
+        for spot in graph.near(pose, 3 * self._access_m):
+            for side, place in enumerate(graph.ends[spot.segment].tolist()):
+                along, at = side * float(graph.lengths[spot.segment]), graph.poses[place]
+                ends.setdefault(place, Projection(graph.gap(pose, at), spot.segment, along, at))
+        near = sorted(ends.values(), key=lambda one: one[:3])
+        return next(filter(None, (self._nearest(near, pose, one) for one in MARGINS_M)), [])

@@ -1,0 +1,282 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The router: where robots can go, how far it is between any two poses, and by which route.
+
+Distances are what bids are made of, so they must be cheap, and the same to the last bit on every
+robot, whatever it has seen before. They are in metres at full speed: a slow lane or a lift ride
+counts as the distance that a robot would walk in the same time. A closed lane is never used. A
+lane with a blocker is used only when no other route exists, however long that one is.
+"""
+
+from __future__ import annotations
+
+import copy
+import itertools
+import math
+from collections.abc import Iterable, Mapping, Sequence
+
+import numpy as np
+
+from muster.core.site.access import BLOCKED_M, ON_LANE_M, Access, Link
+from muster.core.site.graph import SAME_M, Floats, LaneGraph
+from muster.core.site.rules import IsClear, Lane, RouteConditions, SiteRules, lane
+from muster.core.site.shortest_paths import ShortestPaths
+from muster.core.types import Pose2D, Stop
+
+__all__ = ['SAME_M', 'Lane', 'Roadmap', 'lane']
+
+SQUEEZE_M = 5.0
+"""[m] that a distance gains for each blocker that cannot be avoided."""
+CORNER_M = 0.35
+"""[m] of clearance without which a route does not cut the corner between a pose and its lane."""
+
+
+def _open_floor(a: Pose2D, b: Pose2D, margin: float) -> bool:
+    return True
+
+
+class Roadmap:
+    """Places and lanes of one world. Not thread-safe: give each thread a roadmap of its own.
+
+    Parameters
+    ----------
+    places : pose of each named place, map frame.
+    lanes : pairs of names, in any order.
+    access_m : how far from a lane or a place a free pose may be and still be on the roadmap.
+    rules : one-way lanes, speed limits and lifts.
+    is_clear : keeps free poses from joining the roadmap through a wall.
+    """
+
+    def __init__(
+        self,
+        places: Mapping[str, Pose2D],
+        lanes: Iterable[tuple[str, str]],
+        access_m: float = 3.0,
+        *,
+        rules: SiteRules = SiteRules(),
+        is_clear: IsClear = _open_floor,
+    ) -> None:
+        self._graph = graph = LaneGraph(places, lanes, rules)
+        self.places = dict(zip(graph.names, graph.poses, strict=True))
+        self.lanes: frozenset[Lane] = frozenset(graph.lanes)
+        self.access_m = access_m
+        self.rules = rules
+        self.is_clear = is_clear
+        self.conditions = RouteConditions()
+        self.version = 0
+        """Grows whenever distances may have changed."""
+        self.rows_computed = 0
+        """Places from which all distances were computed, over the whole life: what it cost."""
+        self._extra: dict[int, float] = {}
+        """Cost by segment, of closed lanes, blockers and penalties."""
+        self._paths = self._open_paths = ShortestPaths(graph.arcs({}))
+        self._access = self._open_access = Access(graph, access_m, is_clear, self.conditions)
+
+    def copy(self) -> Roadmap:
+        """A roadmap of the same world whose conditions change on their own.
+
+        What has been computed is shared until one of the two changes it.
+        """
+        return copy.copy(self)
+
+    def variant(
+        self, penalties: Mapping[Lane, float] | None = None, access_m: float | None = None
+    ) -> Roadmap:
+        """A copy in which some lanes cost more [m], or poses may lie farther from a lane."""
+        twin = self.copy()
+        if access_m is not None:
+            twin.access_m = access_m
+            twin._access = Access(self._graph, access_m, self.is_clear, self.conditions)
+        extra = dict(self._extra)
+        for ends, metres in (penalties or {}).items():
+            segment = self._graph.segment_of[ends]
+            extra[segment] = extra.get(segment, 0.0) + metres
+        twin._set_extra(extra)
+        return twin
+
+    # Conditions
+
+    @property
+    def closed(self) -> frozenset[Lane]:
+        """Lanes on which nobody can walk at the moment."""
+        return self.conditions.closed
+
+    def close(self, a: str, b: str) -> None:
+        """Take a lane out; ValueError when there is no such lane."""
+        self._check(a, b)
+        self.set_closed(self.closed | {lane(a, b)})
+
+    def reopen(self, a: str, b: str) -> None:
+        """Let robots walk on a lane again; ValueError when there is no such lane."""
+        self._check(a, b)
+        self.set_closed(self.closed - {lane(a, b)})
+
+    def set_closed(self, lanes: Iterable[tuple[str, str]]) -> None:
+        """Have exactly these lanes closed."""
+        self.set_conditions(RouteConditions(frozenset(lanes), self.conditions.blockers))
+
+    def set_conditions(self, conditions: RouteConditions) -> None:
+        """Have exactly these closed lanes and blockers. Lanes that this roadmap does not have are
+        ignored: they may be of a world file that has changed since."""
+        closed = frozenset(lane(a, b) for a, b in conditions.closed) & self.lanes
+        conditions = RouteConditions(closed, conditions.blockers)
+        if conditions == self.conditions:
+            return
+        self.version += 1
+        self.conditions = conditions
+        self._access = access = Access(self._graph, self.access_m, self.is_clear, conditions)
+        blocked = dict.fromkeys(access.blocked, BLOCKED_M)
+        self._set_extra(blocked | dict.fromkeys(access.closed, math.inf))
+
+    # Routes
+
+    def pose_of(self, stop: Stop) -> Pose2D | None:
+        """The pose a stop means, or None when it names a place that does not exist."""
+        if stop.place:
+            return self.places.get(stop.place)
+        return self.on_level(stop.pose)
+
+    def on_level(self, pose: Pose2D) -> Pose2D:
+        """The same pose, with the first level filled in if it names none."""
+        if pose.level or not self.rules.first_level:
+            return pose
+        return Pose2D(pose.x, pose.y, pose.yaw, self.rules.first_level)
+
+    def distance(self, start: Pose2D, goal: Pose2D) -> float:
+        """[m] along the roadmap from one pose to another; `inf` when there is no way."""
+        cost = self._best(start, goal)[0]
+        if BLOCKED_M <= cost < math.inf:
+            return cost % BLOCKED_M + cost // BLOCKED_M * SQUEEZE_M
+        return cost
+
+    def matrix(self, poses: Sequence[Pose2D]) -> Floats:
+        """(n, n) [m] from each pose (row) to each pose (column), as `distance` has them."""
+        found = np.full((len(poses), len(poses)), math.inf)
+        arrivals = [self._access.links(pose, is_start=False) for pose in poses]
+        columns = [n for n, links in enumerate(arrivals) if links]
+        places = np.array([link.place for links in arrivals for link in links], dtype=np.intp)
+        costs = np.array([link.cost for links in arrivals for link in links])
+        firsts = np.cumsum([0, *(len(arrivals[n]) for n in columns)])[:-1]
+        for n, pose in enumerate(poses if columns else ()):
+            links = self._access.links(pose, is_start=True)
+            rows = [link.cost + self._row(link.place)[places] for link in links]
+            if rows:
+                found[n, columns] = np.minimum.reduceat(np.minimum.reduce(rows) + costs, firsts)
+        for a, b in self._neighbouring(poses):
+            if self._graph.gap(poses[a], poses[b]) < SAME_M:
+                found[a, b] = 0.0
+            else:
+                found[a, b] = min(found[a, b], self._access.direct(poses[a], poses[b])[0])
+        np.fill_diagonal(found, 0.0)
+        squeezed = (found >= BLOCKED_M) & np.isfinite(found)
+        found[squeezed] = found[squeezed] % BLOCKED_M + found[squeezed] // BLOCKED_M * SQUEEZE_M
+        return found
+
+    def route(self, start: Pose2D, goal: Pose2D) -> tuple[Pose2D, ...]:
+        """Poses to walk through, ending with `goal`, without `start`; empty when there is no
+        way. Two poses in a row on different levels are a lift ride."""
+        cost, leave, arrive = self._best(start, goal)
+        if math.isinf(cost):
+            return ()
+        if leave is None or arrive is None:
+            between = self._access.direct(start, goal)[1] if cost else ()
+        else:
+            places = self._paths.path(leave.place, arrive.place)
+            poses = [self._graph.poses[place] for place in places]
+            between = (*self._corner(start, leave), *poses, *self._corner(goal, arrive))
+        pairs = itertools.pairwise((*between, goal))
+        return (*(a for a, b in pairs if self._graph.gap(a, b) >= SAME_M), goal)
+
+    def is_connected(self, start: Pose2D, goal: Pose2D) -> bool:
+        """Whether a way leads from one pose to another when no lane is closed."""
+        access, circuits = self._open_access, self._graph.circuits
+        starts, goals = access.links(start, is_start=True), access.links(goal, is_start=False)
+        pairs = [(a.place, b.place) for a in starts for b in goals]
+        return (
+            self._graph.gap(start, goal) < SAME_M
+            or any(circuits[a] == circuits[b] for a, b in pairs)
+            or math.isfinite(access.direct(start, goal)[0])
+            or any(math.isfinite(self._open_paths.row(a)[b]) for a, b in pairs)
+        )
+
+    def is_reachable(self, goal: Pose2D) -> bool:
+        """Whether a pose is on the roadmap: within `access_m` of a lane or a place."""
+        return self._graph.key(goal) in self._graph.place_at or bool(self._access.spots(goal))
+
+    def lanes_near(self, pose: Pose2D, reach_m: float) -> list[tuple[Lane, float]]:
+        """The lanes within reach of a pose and their distances [m], nearest first."""
+        lanes = self._graph.lanes
+        near = self._graph.near(pose, reach_m)
+        return [(lanes[one.segment], one.offset) for one in near if one.segment < len(lanes)]
+
+    def speed_limit(self, here: Pose2D, towards: Pose2D) -> float:
+        """[m/s] on the lane that a robot follows from a pose towards another; inf for none."""
+        if not self.rules.speed_limits:
+            return math.inf
+        dx, dy = towards.x - here.x, towards.y - here.y
+        options = []
+        for ends, offset in self.lanes_near(here, 2 * ON_LANE_M):
+            a, b = (self.places[name] for name in ends)
+            lengths = max(math.hypot(dx, dy) * self._graph.gap(a, b), SAME_M)
+            alignment = (dx * (b.x - a.x) + dy * (b.y - a.y)) / lengths
+            arc = ends if alignment >= 0 else (ends[1], ends[0])
+            options.append((offset - abs(alignment), self.rules.speed_limits.get(arc, math.inf)))
+        return min(options)[1] if options else math.inf
+
+    def _check(self, a: str, b: str) -> None:
+        if lane(a, b) not in self.lanes:
+            raise ValueError(f'the roadmap has no lane between {a!r} and {b!r}')
+
+    def _set_extra(self, extra: dict[int, float]) -> None:
+        changed = sorted({segment for segment, _ in extra.items() ^ self._extra.items()})
+        if changed:
+            ends = set(self._graph.ends[changed].ravel().tolist())
+            self._paths = self._paths.with_arcs(self._graph.arcs(extra), ends)
+            self._extra = extra
+
+    def _row(self, place: int) -> Floats:
+        self.rows_computed += not self._paths.knows(place)
+        return self._paths.row(place)
+
+    def _best(self, start: Pose2D, goal: Pose2D) -> tuple[float, Link | None, Link | None]:
+        """The least cost, and the links by which that route joins and leaves the roadmap; none
+        for a route that passes no place."""
+        if self._graph.gap(start, goal) < SAME_M:
+            return 0.0, None, None
+        best: tuple[float, Link | None, Link | None]
+        best = (self._access.direct(start, goal)[0], None, None)
+        arrivals = self._access.links(goal, is_start=False)
+        for leave in self._access.links(start, is_start=True) if arrivals else ():
+            row = self._row(leave.place)
+            for arrive in arrivals:
+                total = leave.cost + float(row[arrive.place]) + arrive.cost
+                if total < best[0]:
+                    best = (total, leave, arrive)
+        return best
+
+    def _corner(self, pose: Pose2D, link: Link) -> tuple[Pose2D, ...]:
+        """The point at which a route meets its lane, unless it can go straight to the place."""
+        place = self._graph.poses[link.place]
+        if link.foot is None or (link.is_straight and self.is_clear(pose, place, CORNER_M)):
+            return ()
+        return (link.foot,)
+
+    def _neighbouring(self, poses: Sequence[Pose2D]) -> set[tuple[int, int]]:
+        """Pairs of different poses between which a route may pass no place."""
+        graph = self._graph
+        free = [n for n, pose in enumerate(poses) if graph.key(pose) not in graph.place_at]
+        groups: dict[int, list[int]] = {}
+        for n in free:
+            for spot in self._access.spots(poses[n]):
+                groups.setdefault(spot.segment, []).append(n)
+        pairs = {pair for group in groups.values() for pair in itertools.permutations(group, 2)}
+        xy = np.array([(pose.x, pose.y) for pose in poses]).reshape(-1, 2)
+        is_free = np.zeros(len(poses), dtype=np.bool_)
+        is_free[free] = True
+        reach = np.where(is_free, self.access_m, SAME_M)
+        with np.errstate(invalid='ignore', over='ignore'):
+            for n in free:
+                for other in np.flatnonzero(np.abs(xy - xy[n]).max(axis=1) <= reach).tolist():
+                    pairs |= {(n, other), (other, n)}
+        return {(a, b) for a, b in pairs if a != b}
