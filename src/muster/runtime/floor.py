@@ -1,17 +1,20 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Where there is room to stand and walk: the walls and boxes of a world file as rectangles on the
-floor."""
+"""Where there is room to stand and walk: the walls and boxes of one level as rectangles on the
+floor, and its occupancy map."""
 
 from __future__ import annotations
 
 import math
+import threading
+import weakref
 
 import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
+from muster.runtime.occupancy import DistanceField, distance_field
 from muster.runtime.world_file import World
 
 Array = NDArray[np.float64]
@@ -21,34 +24,58 @@ BODY_M = 0.4
 sway of its gait."""
 SAMPLE_M = 0.1
 """[m] between the points at which a line is probed."""
+MAP_OBSTACLE = 'an obstacle on the map'
+BATCH_PAIRS = 16_000
+"""Pairs of a point and a rectangle that are measured without first discarding far rectangles."""
+BATCH_POINTS = 500_000
+"""Points on lines that are held in memory at once."""
 
 
 class Floor:
-    """Signed distances to everything solid in a world."""
+    """Signed distances to everything solid on one level of a world, by default the first."""
 
-    def __init__(self, world: World) -> None:
-        rectangles = [
-            (*box.center, box.size[0] / 2, box.size[1] / 2, box.yaw) for box in world.boxes
-        ]
-        barriers = world.barriers()
+    def __init__(self, world: World, level: str = '') -> None:
+        self.level = world.level_of(level)
+        boxes = [box for box in world.boxes if world.level_of(box.level) == self.level]
+        rectangles = [(*box.center, box.size[0] / 2, box.size[1] / 2, box.yaw) for box in boxes]
+        barriers = [wall for wall in world.barriers() if world.level_of(wall.level) == self.level]
         for wall in barriers:
             (x0, y0), (x1, y1) = wall.start, wall.end
             length = math.hypot(x1 - x0, y1 - y0) + wall.thickness
             heading = math.atan2(y1 - y0, x1 - x0)
             middle = ((x0 + x1) / 2, (y0 + y1) / 2)
             rectangles.append((*middle, length / 2, wall.thickness / 2, heading))
-        self._names = [box.name for box in world.boxes] + ['a wall'] * len(barriers)
-        self._rectangles = np.array(rectangles).reshape(-1, 5)
+        self._names = [box.name for box in boxes] + ['a wall'] * len(barriers)
+        *extents, yaw = np.array(rectangles).reshape(-1, 5).T
+        self._rectangles = np.array([*extents, np.cos(yaw), np.sin(yaw)])
+        """(6, rectangles) x, y, half length, half width, cosine and sine of the yaw."""
+        self._maps = [grid for grid in world.maps if world.level_of(grid.level) == self.level]
+        self._fields: list[DistanceField] | None = None
         x_min, y_min, x_max, y_max = world.bounds
         self._low, self._high = np.array([x_min, y_min]), np.array([x_max, y_max])
 
     def clearance(self, points: Array) -> Array:
         """Distance [m] of points (k, 2) to the nearest solid thing or edge of the floor; negative
         inside."""
-        edges = np.minimum(points - self._low, self._high - points).min(axis=1)
-        if not len(self._rectangles):
-            return edges
-        return np.minimum(edges, self._distances(points).min(axis=1))
+        edges = np.minimum(points - self._low, self._high - points)
+        least: Array = np.minimum(edges[:, 0], edges[:, 1])
+        if self._names:
+            least = np.minimum(least, _least_distances(points, self._rectangles))
+        return np.minimum(least, self._map_clearance(points)) if self._maps else least
+
+    def line_clearance(self, starts: Array, ends: Array, step_m: float = SAMPLE_M) -> Array:
+        """The least clearance [m] along each of many lines, from starts (k, 2) to ends (k, 2)."""
+        steps = np.ceil(np.hypot(*(ends - starts).T) / step_m)
+        counts = np.clip(steps + 1, 2, BATCH_POINTS).astype(int)
+        least = np.empty(len(starts))
+        batches = np.flatnonzero(np.diff(np.cumsum(counts) // BATCH_POINTS)) + 1
+        for lines in np.split(np.arange(len(starts)), batches) if len(starts) else ():
+            first = np.cumsum(counts[lines]) - counts[lines]
+            line = np.repeat(lines, counts[lines])
+            share = (np.arange(len(line)) - np.repeat(first, counts[lines])) / (counts[line] - 1)
+            points = starts[line] + share[:, np.newaxis] * (ends[line] - starts[line])
+            least[lines] = np.minimum.reduceat(self.clearance(points), first)
+        return least
 
     def room_at(self, pose: Pose2D) -> float:
         """[m] from a pose to the nearest solid thing or edge of the floor; negative inside."""
@@ -64,24 +91,83 @@ class Floor:
         """What leaves no room to stand at a pose, or '' when there is room."""
         if self.room_at(pose) >= room_m:
             return ''
-        point = np.array([[pose.x, pose.y]])
-        if not len(self._rectangles) or self._distances(point).min() >= room_m:
-            return 'the edge of the floor'
-        return self._names[int(self._distances(point)[0].argmin())]
+        return self._nearest(np.array([[pose.x, pose.y]]), room_m) or 'the edge of the floor'
 
     def between(self, a: Array, b: Array) -> str:
         """What stands between two points (2,) [m], or '' when one sees the other."""
-        if not len(self._rectangles):
-            return ''
         count = math.ceil(float(np.hypot(*(b - a))) / SAMPLE_M) + 1
-        distances = self._distances(np.linspace(a, b, count)).min(axis=0)
-        return self._names[int(distances.argmin())] if distances.min() < 0.0 else ''
+        return self._nearest(np.linspace(a, b, count), 0.0)
 
-    def _distances(self, points: Array) -> Array:
-        """(points, rectangles)"""
-        x, y, half_x, half_y, yaw = self._rectangles.T
-        dx, dy = points[:, :1] - x, points[:, 1:] - y
-        along = np.abs(dx * np.cos(yaw) + dy * np.sin(yaw)) - half_x
-        across = np.abs(dy * np.cos(yaw) - dx * np.sin(yaw)) - half_y
-        outside = np.hypot(np.maximum(along, 0.0), np.maximum(across, 0.0))
-        return outside + np.minimum(np.maximum(along, across), 0.0)
+    def _nearest(self, points: Array, within_m: float) -> str:
+        """The name of the solid nearest to any of the points, if it is nearer than a distance."""
+        name = ''
+        if self._names:
+            distances = _least_distances(points, self._rectangles)
+            if distances.min() < within_m:
+                within_m = float(distances.min())
+                nearest = _distances(points[distances == within_m], self._rectangles)
+                name = self._names[int(nearest.min(axis=0).argmin())]
+        if self._maps and self._map_clearance(points).min() < within_m:
+            return MAP_OBSTACLE
+        return name
+
+    def _map_clearance(self, points: Array) -> Array:
+        """Several maps of one level add up: a point is free if it is free on any of them."""
+        if self._fields is None:
+            self._fields = [distance_field(grid) for grid in self._maps]
+        return np.asarray(np.max([field.at(points) for field in self._fields], axis=0))
+
+
+_FLOORS: dict[int, dict[str, Floor]] = {}
+"""By the identity of a world, which is not hashable, and by level."""
+_FLOORS_LOCK = threading.Lock()
+
+
+def floor_of(world: World, level: str = '') -> Floor:
+    """The floor of a level, built on first use and kept as long as the world object lives."""
+    level = world.level_of(level)
+    with _FLOORS_LOCK:
+        if id(world) not in _FLOORS:
+            _FLOORS[id(world)] = {}
+            weakref.finalize(world, _FLOORS.pop, id(world), None)
+        floors = _FLOORS[id(world)]
+        if level not in floors:
+            floors[level] = Floor(world, level)
+        return floors[level]
+
+
+def _least_distances(points: Array, rectangles: Array) -> Array:
+    """(points,) signed distance to the nearest rectangle.
+
+    A signed distance changes no faster than the point moves. So a rectangle cannot be the nearest
+    to any point if, from the middle of the points, it is farther than the nearest one by more than
+    their diameter. The points are halved until few rectangles remain; the result is exact.
+    """
+    if len(points) > 1 and len(points) * rectangles.shape[1] > BATCH_PAIRS:
+        x, y = points.T
+        low, high = np.array([x.min(), y.min()]), np.array([x.max(), y.max()])
+        diameter = math.hypot(*(high - low))
+        if math.isfinite(diameter):
+            middle = (low + high) / 2
+            apart = _distances(middle[np.newaxis], rectangles)[0]
+            rectangles = rectangles[:, ~(apart > apart.min() + diameter + 1e-6)]
+            count = rectangles.shape[1]
+            if count > 2 and len(points) * count > BATCH_PAIRS and diameter > SAMPLE_M:
+                axis = int((high - low).argmax())
+                is_low = points[:, axis] <= middle[axis]
+                if not is_low.all():
+                    least = np.empty(len(points))
+                    for half in (is_low, ~is_low):
+                        least[half] = _least_distances(points[half], rectangles)
+                    return least
+    return np.asarray(_distances(points, rectangles).min(axis=1))
+
+
+def _distances(points: Array, rectangles: Array) -> Array:
+    """(points, rectangles)"""
+    x, y, half_x, half_y, cos, sin = rectangles
+    dx, dy = points[:, :1] - x, points[:, 1:] - y
+    along = np.abs(dx * cos + dy * sin) - half_x
+    across = np.abs(dy * cos - dx * sin) - half_y
+    outside = np.hypot(np.maximum(along, 0.0), np.maximum(across, 0.0))
+    return np.asarray(outside + np.minimum(np.maximum(along, across), 0.0))
