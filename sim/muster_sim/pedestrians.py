@@ -14,7 +14,7 @@ import itertools
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.types import ConfigurationError, Pose2D
+from muster.core.types import ConfigurationError
 from muster.runtime.world_file import Person, World
 from muster_sim.robot_model import TICK_S
 from muster_sim.skills.routing import Router
@@ -43,7 +43,7 @@ class Pedestrians:
     """
 
     def __init__(self, world: World) -> None:
-        shut = frozenset(door.name for door in world.doors if not door.is_open)
+        shut = frozenset(door.name for door in world.doors if not (door.is_open or door.automatic))
         router = Router(world, shut) if world.people else None
         self._ways = [_way(router, world, person) for person in world.people if router]
         self._speeds = [person.speed for person in world.people]
@@ -98,7 +98,7 @@ def _way(router: Router, world: World, person: Person) -> list[tuple[tuple[float
     """The points that somebody walks through, round and round, and whether each is a place."""
     points = []
     for a, b in itertools.pairwise((*person.places, person.places[0])):
-        start, goal = (Pose2D(world.places[name].x, world.places[name].y) for name in (a, b))
+        start, goal = world.pose_of(a), world.pose_of(b)
         route = router.route(start, goal)
         if not route:
             raise ConfigurationError(f'world {world.name}: people: no way leads from {a} to {b}')

@@ -39,4 +39,5 @@ class Approach:
             progress=self._progress,
             activity=activity,
             path=leg.path,
+            obstacle=leg.obstacle,
         )

@@ -74,7 +74,7 @@ class CarryParcel:
         self._parcel = _named_parcel(spec, world)
         self._is_named = bool(self._parcel)
         self._stores = [
-            Pose2D(place.x, place.y) for place in world.places.values() if place.kind != 'waypoint'
+            world.pose_of(name) for name, place in world.places.items() if place.kind != 'waypoint'
         ]
         self._phase: Phase = self._find
         self._since_s: float | None = None
@@ -212,9 +212,12 @@ class CarryParcel:
         for index in range(DIRECTIONS):
             angle = 2.0 * math.pi * index / DIRECTIONS
             option = Pose2D(
-                at.x + STAND_OFF_M * math.cos(angle), at.y + STAND_OFF_M * math.sin(angle)
+                at.x + STAND_OFF_M * math.cos(angle),
+                at.y + STAND_OFF_M * math.sin(angle),
+                0.0,
+                at.level,
             )
-            if self._router.floor.obstacle_at(option):
+            if self._router.floor_at(at).obstacle_at(option):
                 continue
             is_crowded = any(gap(option, other) < CROWD_M for other in body.neighbours)
             options.append((is_crowded, gap(option, body.pose), index, option))

@@ -194,7 +194,9 @@ class CarryTogether:
     def _end(self, body: BodyView, side: int) -> Pose2D:
         at = body.objects[self._name]
         reach_m = side * self._reach_m
-        return Pose2D(at.x + reach_m * math.cos(at.yaw), at.y + reach_m * math.sin(at.yaw), at.yaw)
+        return Pose2D(
+            at.x + reach_m * math.cos(at.yaw), at.y + reach_m * math.sin(at.yaw), at.yaw, at.level
+        )
 
     def _lies_at_goal(self, body: BodyView) -> bool:
         return min(gap(self._end(body, side), self._goal) for side in (1, -1)) < LIES_AT_M

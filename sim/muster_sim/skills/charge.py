@@ -8,8 +8,6 @@ Contact is a matter of standing at the right spot; whether there is any shows in
 
 from __future__ import annotations
 
-import math
-
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.skills import BodyView, SkillStep, Trouble
 from muster.runtime.world_file import DOCK, World
@@ -119,11 +117,11 @@ def _until(spec: TaskSpec) -> float:
 
 def _way_out(world: World, dock: str) -> Pose2D:
     """The nearest place from which the dock is entered; the dock itself if there is none."""
-    here = world.places[dock]
+    here, forbidden = world.pose_of(dock), set(world.one_way)
+    ends = (b if a == dock else a for a, b in world.lanes if dock in (a, b))
     others = [
-        world.places[b if a == dock else a]
-        for a, b in world.lanes
-        if dock in (a, b) and world.places[b if a == dock else a].kind != DOCK
+        world.pose_of(name)
+        for name in ends
+        if world.places[name].kind != DOCK and (name, dock) not in forbidden
     ]
-    nearest = min(others, key=lambda at: math.hypot(at.x - here.x, at.y - here.y), default=here)
-    return Pose2D(nearest.x, nearest.y, nearest.yaw)
+    return min(others, key=lambda at: gap(at, here), default=here)

@@ -13,7 +13,7 @@ from muster.runtime.world_file import WAYPOINT, World
 from muster_sim.skills.arrival import Arrival
 from muster_sim.skills.fitness import failed, unfit_step
 from muster_sim.skills.navigation import OCCUPIED_M, Getting, Navigator
-from muster_sim.skills.routing import Router, gap
+from muster_sim.skills.routing import Router, gap, span
 
 TAKES_STAND_S = 12.0
 """[s] on the last steps, after which a robot that is as good as there makes do."""
@@ -66,6 +66,7 @@ class GoTo:
             progress=self._progress,
             activity=f'walking to {name}',
             path=leg.path + tuple(self._goals[self._at + 1 :]),
+            obstacle=leg.obstacle,
         )
 
     def _take_stand(self, body: BodyView, since_s: float) -> SkillStep:
@@ -84,8 +85,8 @@ class GoTo:
 
     def _follow_progress(self, here: Pose2D, remaining_m: float) -> None:
         later = self._goals[self._at :]
-        left_m = remaining_m + sum(gap(a, b) for a, b in itertools.pairwise(later))
-        self._total_m = max(self._total_m, left_m, gap(here, self._goals[self._at]))
+        left_m = remaining_m + sum(span(a, b) for a, b in itertools.pairwise(later))
+        self._total_m = max(self._total_m, left_m, span(here, self._goals[self._at]))
         self._progress = max(self._progress, 1.0 - left_m / max(self._total_m, 1e-6))
 
 

@@ -14,7 +14,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.core.types import Pose2D
+from muster.core.site.rules import RouteConditions
+from muster.core.types import Blocker, Pose2D
 from muster.runtime.floor import BODY_M
 from muster.runtime.skills import SHUT, BodyView, Trouble, Twist2D
 from muster_sim.skills.avoidance import (
@@ -25,7 +26,7 @@ from muster_sim.skills.avoidance import (
     Neighbourhood,
     Surroundings,
 )
-from muster_sim.skills.routing import Router, gap
+from muster_sim.skills.routing import Router, gap, span
 
 Array = NDArray[np.float64]
 
@@ -68,6 +69,12 @@ STUCK_S = 6.0
 HEADWAY_M = 0.3
 PATIENCE_S = 75.0
 """[s] without getting nearer after which the goal counts as unreachable."""
+OBSTACLE_M = 0.6
+"""[m] ahead of a robot that is stuck at which the obstacle is taken to be."""
+STILL_M_S = 0.15
+"""[m/s] below which somebody stands, and is not about to make room."""
+IN_CABIN_M = 0.3
+"""[m] from a lift's place within which a robot waits for the ride."""
 
 
 class Getting(enum.Enum):
@@ -93,6 +100,8 @@ class Leg:
     detail: str = ''
     trouble: Trouble = Trouble.NONE
     """Why it gets nowhere."""
+    obstacle: Pose2D | None = None
+    """Where it has just found its lane blocked."""
 
 
 class Navigator:
@@ -101,9 +110,10 @@ class Navigator:
     def __init__(self, router: Router, goal: Pose2D) -> None:
         self.goal = goal
         self._router = router
-        self._avoidance = Avoidance(router.floor)
+        self._floor = router.floor_at(goal)
+        self._avoidance = Avoidance(self._floor)
         self._neighbourhood = Neighbourhood()
-        self._goal_comfort_m = min(COMFORT_M, router.floor.room_at(goal) - ARRIVED_M)
+        self._goal_comfort_m = min(COMFORT_M, self._floor.room_at(goal) - ARRIVED_M)
         self._route: tuple[Pose2D, ...] = ()
         self._best_m = math.inf
         self._headway_s = -math.inf
@@ -112,12 +122,15 @@ class Navigator:
         self._looks_at_s = math.inf
         self._detours: dict[str, float] = {}
         """[m] by zone: the longer it has waited for one, the farther it walks around it."""
+        self._conditions: RouteConditions | None = None
+        self._obstacles: tuple[Blocker, ...] = ()
+        """Met on the way to this goal. They count until the end, however long the detour."""
 
     def step(self, body: BodyView) -> Leg:
         """Go on by one period."""
         here, goal = body.pose, self.goal
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
-        self._heed_doors(body)
+        self._heed_surroundings(body)
         if gap(here, goal) <= ARRIVED_M:
             return Leg(Getting.THERE)
         if not self._route and not self._plan(body):
@@ -128,6 +141,11 @@ class Navigator:
             return self._nowhere('no way leads on from where it waited')
         self._pass_waypoints(here)
         remaining_m = self._remaining(here)
+        if body.is_held or self._is_in_cabin(here):
+            self._headway_s = self._patience_s = body.now_s
+        if self._is_in_cabin(here):
+            return Leg(Getting.UNDER_WAY, STANDING, remaining_m, self._route)
+        obstacle = None
         if remaining_m < self._best_m - HEADWAY_M:
             self._best_m = remaining_m
             self._headway_s = self._patience_s = body.now_s
@@ -138,7 +156,9 @@ class Navigator:
                 where = f'({goal.x:.1f}, {goal.y:.1f})'
                 detail = f'the way to {where} stays blocked, {remaining_m:.1f} m before it'
                 return Leg(Getting.NOWHERE, detail=detail, trouble=Trouble.WAY_BLOCKED)
-            self._plan(body)
+            obstacle = self._note_obstacle(body, others, velocities)
+            if not self._plan(body):
+                return self._nowhere(f'no way leads to ({goal.x:.1f}, {goal.y:.1f})')
         wanted = self._towards_carrot(here)
         is_near = gap(here, goal) <= NEAR_GOAL_M
         hurry = self._impatience(body.now_s)
@@ -154,15 +174,42 @@ class Navigator:
             body_command(here.yaw, velocity, _nearest(here, others) < CROWDED_M),
             remaining_m,
             self._route,
+            obstacle=obstacle,
         )
 
-    def _heed_doors(self, body: BodyView) -> None:
-        """Find another way when a door has been shut, or opened."""
+    def _heed_surroundings(self, body: BodyView) -> None:
+        """Plan again when a door or a lane has changed, or a lift has brought it to a level."""
         shut = frozenset(name.removeprefix(SHUT) for name in body.objects if name.startswith(SHUT))
+        shut -= self._router.automatic_doors
         if shut != self._router.shut:
             self._router = self._router.with_shut(shut)
-            self._avoidance = Avoidance(self._router.floor)
+        floor = self._router.floor_at(body.pose)
+        if floor is not self._floor:
+            self._floor, self._avoidance = floor, Avoidance(floor)
             self._route = ()
+        if body.conditions != self._conditions:
+            self._conditions = body.conditions
+            self._route = ()
+
+    def _note_obstacle(self, body: BodyView, others: Array, velocities: Array) -> Pose2D | None:
+        """Take the lane for blocked, unless somebody nearby is moving or the goal is at hand."""
+        here = body.pose
+        is_near = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
+        is_traffic = bool((np.hypot(*velocities[is_near].T) > STILL_M_S).any())
+        if is_traffic or gap(here, self.goal) < BESIDE_M:
+            return None
+        blocker = self._router.obstacle_ahead(here, self._route[0], OBSTACLE_M)
+        if blocker is None:
+            return None
+        self._obstacles += (blocker,)
+        return blocker.at
+
+    def _is_in_cabin(self, here: Pose2D) -> bool:
+        return self._rides_next() and gap(here, self._route[0]) < IN_CABIN_M
+
+    def _rides_next(self) -> bool:
+        """The next waypoint is a lift's cabin, and the one after it is on another level."""
+        return len(self._route) > 1 and math.isinf(gap(*self._route[:2]))
 
     def _nowhere(self, detail: str) -> Leg:
         if self._router.shut:
@@ -195,6 +242,8 @@ class Navigator:
         self._route = self._find_way(body) or self._route
 
     def _find_way(self, body: BodyView) -> tuple[Pose2D, ...]:
+        known = body.conditions
+        self._router.heed(RouteConditions(known.closed, (*known.blockers, *self._obstacles)))
         return self._router.route(body.pose, self.goal, body.neighbours, self._detours)
 
     def _plan(self, body: BodyView) -> bool:
@@ -214,23 +263,26 @@ class Navigator:
 
     def _pass_waypoints(self, here: Pose2D) -> None:
         """Drop waypoints that are behind, or that a straight line leads past."""
-        while len(self._route) > 1:
+        while len(self._route) > 1 and not self._rides_next():
             first, second = self._route[:2]
             is_near = gap(here, first) < CARROT_M
-            if not is_near or not self._router.floor.is_clear(here, second):
+            if not is_near or not (
+                self._floor.is_clear(here, second) or gap(here, first) < ARRIVED_M
+            ):
                 return
             self._route = self._route[1:]
 
     def _remaining(self, here: Pose2D) -> float:
         legs = (here, *self._route)
-        return sum(gap(a, b) for a, b in itertools.pairwise(legs))
+        return sum(span(a, b) for a, b in itertools.pairwise(legs))
 
     def _towards_carrot(self, here: Pose2D) -> Array:
         """The velocity wanted if nobody were there."""
         target = self._route[0]
         offset = np.array((target.x - here.x, target.y - here.y))
         distance = float(np.hypot(*offset))
-        speed = min(SPEED, APPROACH_GAIN * self._remaining(here))
+        left_m = distance if self._rides_next() else self._remaining(here)
+        speed = min(SPEED, APPROACH_GAIN * left_m)
         return offset / max(distance, 1e-6) * speed
 
     def _is_occupied(self, others: Array) -> bool:

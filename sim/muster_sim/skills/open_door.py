@@ -89,4 +89,4 @@ def _before(door: Pose2D, at_start: bool) -> Pose2D:
     away_m = -STAND_OFF_M if at_start else STAND_OFF_M
     yaw = door.yaw if at_start else math.remainder(door.yaw + math.pi, math.tau)
     x, y = door.x + away_m * math.cos(door.yaw), door.y + away_m * math.sin(door.yaw)
-    return Pose2D(x, y, yaw)
+    return Pose2D(x, y, yaw, door.level)

@@ -1,40 +1,33 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Ways through a world: over the lanes of its roadmap, entered and left in straight lines that are
-really free."""
+"""Routes for walking skills: those of the roadmap that bids use, with what only the body knows,
+such as shut doors and who stands nearby."""
 
 from __future__ import annotations
 
-import itertools
 import math
 from collections.abc import Mapping, Sequence
 
-import networkx as nx
-
-from muster.core.types import ConfigurationError, Pose2D, Stop
-from muster.runtime.floor import BODY_M, Floor
+from muster.core.site.rules import Penalty, RouteConditions, lane
+from muster.core.types import Blocker, ConfigurationError, Pose2D, Stop, separation
+from muster.runtime.floor import BODY_M, Floor, floor_of
+from muster.runtime.routes import roadmap_of
 from muster.runtime.world_file import World
-
-START = object()
-GOAL = object()
-MARGINS = (BODY_M, 0.2, 0.0)
-"""[m] of clearance wanted when entering the roadmap; narrower ones only when a robot was pushed
-into a corner."""
-REACH_M = 6.0
-"""[m] up to which a straight line is considered, unless there is no other way."""
 
 NEAR_M = 3.0
 """[m] from the start within which others count."""
 CROWD_M = 0.7
-"""[m] to a line within which somebody is in the way on it."""
+"""[m] to a lane within which somebody is in the way on it."""
 CROWD_COST_M = 8.0
-"""[m] longer that a line seems for each who is in its way: others are walked around, if need be
-far around."""
+"""[m] longer that a lane seems for each who is in its way."""
+ANYWHERE_M = 1e6
+
+gap = separation
 
 
 class Router:
-    """Finds ways for one world.
+    """Finds routes in one world.
 
     Parameters
     ----------
@@ -42,29 +35,32 @@ class Router:
     """
 
     def __init__(self, world: World, shut: frozenset[str] = frozenset()) -> None:
-        self.shut = shut
-        self._world = world
         doors = [door for door in world.doors if door.name in shut]
-        self.floor = Floor(
-            world.model_copy(update={'boxes': (*world.boxes, *map(world.leaf, doors))})
-        )
+        self.shut = shut
+        self.automatic_doors = frozenset(door.name for door in world.doors if door.automatic)
+        self._world = self._solid = world
+        if doors:
+            boxes = (*world.boxes, *map(world.leaf, doors))
+            self._solid = world.model_copy(update={'boxes': boxes})
+        self._roadmap = self._solid.roadmap() if doors else roadmap_of(world)
+        self._behind_doors = frozenset(lane(*door.lane) for door in doors if door.lane)
+        self.floor = floor_of(self._solid)
+        """Of the first level."""
         self.zones = world.one_at_a_time()
-        self._places = {
-            name: Pose2D(place.x, place.y, place.yaw) for name, place in world.places.items()
-        }
-        self._graph = nx.Graph()
-        self._graph.add_nodes_from(sorted(self._places))
-        closed = {frozenset(door.lane) for door in doors}
-        for a, b in world.lanes:
-            if frozenset((a, b)) in closed:
-                continue
-            start, end = self._places[a], self._places[b]
-            middle = Pose2D((start.x + end.x) / 2, (start.y + end.y) / 2)
-            self._graph.add_edge(a, b, zone=self.zones.at(middle))
+        self.heed(RouteConditions())
 
     def with_shut(self, doors: frozenset[str]) -> Router:
         """The same for a world in which exactly these doors are shut."""
         return Router(self._world, doors)
+
+    def heed(self, conditions: RouteConditions) -> None:
+        """Honour these closed and blocked lanes from now on."""
+        closed = conditions.closed | self._behind_doors
+        self._roadmap.set_conditions(RouteConditions(closed, conditions.blockers))
+
+    def floor_at(self, pose: Pose2D) -> Floor:
+        """Of the pose's level."""
+        return floor_of(self._solid, pose.level)
 
     def pose_of(self, stop: Stop) -> Pose2D:
         """Where a stop is.
@@ -74,12 +70,12 @@ class Router:
         ConfigurationError
             if there is no such place, or no room to stand there.
         """
-        if stop.place and stop.place not in self._places:
+        pose = self._roadmap.pose_of(stop)
+        if pose is None:
             raise ConfigurationError(
-                f'no place {stop.place!r}; there are {", ".join(sorted(self._places))}'
+                f'no place {stop.place!r}; there are {", ".join(self._roadmap.places)}'
             )
-        pose = self._places[stop.place] if stop.place else stop.pose
-        obstacle = self.floor.obstacle_at(pose)
+        obstacle = self.floor_at(pose).obstacle_at(pose, 0.0 if stop.place else BODY_M)
         if obstacle:
             where = stop.place or f'({pose.x:.1f}, {pose.y:.1f})'
             raise ConfigurationError(
@@ -102,47 +98,50 @@ class Router:
             on.
         detours : [m] that may be walked more so as not to pass a zone, by its name.
         """
-        near = [pose for pose in crowd if gap(pose, start) <= NEAR_M]
-        for reach_m, margin in itertools.product((REACH_M, math.inf), MARGINS):
-            graph = self._graph.copy()
-            self._join(graph, START, start, margin, reach_m)
-            self._join(graph, GOAL, goal, min(margin, BODY_M), reach_m)
-            if gap(start, goal) <= reach_m and self.floor.is_clear(start, goal, margin):
-                graph.add_edge(START, GOAL)
-            at: dict[object, Pose2D] = {START: start, GOAL: goal}
-            at.update(self._places.items())
-            for a, b, lane in graph.edges(data=True):
-                in_way = sum(distance_to_line(pose, at[a], at[b]) < CROWD_M for pose in near)
-                lane['length'] = gap(at[a], at[b]) + CROWD_COST_M * in_way
-                lane['length'] += (detours or {}).get(lane.get('zone', ''), 0.0)
-            try:
-                nodes = nx.dijkstra_path(graph, START, GOAL, weight='length')
-            except nx.NetworkXNoPath:
-                continue
-            poses = [self._places[node] for node in nodes[1:-1]]
-            if poses and gap(poses[-1], goal) < 1e-6:
-                poses.pop()
-            return (*poses, goal)
-        return ()
+        roadmap = self._roadmap
+        near = [Pose2D(at.x, at.y, 0.0, start.level) for at in crowd if gap(at, start) <= NEAR_M]
+        penalties = [
+            Penalty(at, ends, CROWD_COST_M)
+            for at in near
+            for ends, _ in roadmap.lanes_near(at, CROWD_M)
+        ]
+        for zone, metres in (detours or {}).items():
+            for ends in self.zones.lanes_of(zone):
+                a, b = (roadmap.places[name] for name in ends)
+                middle = Pose2D((a.x + b.x) / 2, (a.y + b.y) / 2, 0.0, a.level)
+                penalties.append(Penalty(middle, ends, metres))
+        route = roadmap.variant(penalties).route(start, goal)
+        # A robot that was pushed off the roadmap, or must stand off it, walks there in a line.
+        return route or roadmap.variant(penalties, access_m=ANYWHERE_M).route(start, goal)
 
-    def _join(
-        self, graph: nx.Graph, node: object, pose: Pose2D, margin: float, reach_m: float
-    ) -> None:
-        graph.add_node(node)
-        for name, place in self._places.items():
-            if gap(pose, place) <= reach_m and self.floor.is_clear(pose, place, margin):
-                graph.add_edge(node, name)
+    def obstacle_ahead(self, here: Pose2D, towards: Pose2D, metres: float) -> Blocker | None:
+        """The blocker that stops a robot on its way to a waypoint; None away from all lanes."""
+        options = []
+        for ends, offset in self._roadmap.lanes_near(here, NEAR_M):
+            a, b = (self._roadmap.places[name] for name in ends)
+            if distance_to_line(towards, a, b) < 0.1:
+                options.append((offset, ends, _foot(here, a, b)))
+        if not options:
+            return None
+        _, ends, foot = min(options, key=lambda one: one[:2])
+        share = min(1.0, metres / max(gap(foot, towards), 1e-6))
+        x, y = foot.x + share * (towards.x - foot.x), foot.y + share * (towards.y - foot.y)
+        return Blocker('', 'obstacle', Pose2D(x, y, 0.0, foot.level), (ends,))
 
 
-def gap(a: Pose2D, b: Pose2D) -> float:
-    """[m] between two poses in a straight line."""
+def span(a: Pose2D, b: Pose2D) -> float:
+    """[m] between two poses as seen from above, whatever their levels."""
     return math.hypot(a.x - b.x, a.y - b.y)
 
 
 def distance_to_line(pose: Pose2D, a: Pose2D, b: Pose2D) -> float:
     """[m] from a pose to the line between two others."""
+    return span(pose, _foot(pose, a, b))
+
+
+def _foot(pose: Pose2D, a: Pose2D, b: Pose2D) -> Pose2D:
     dx, dy = b.x - a.x, b.y - a.y
     squared = dx * dx + dy * dy
     share = ((pose.x - a.x) * dx + (pose.y - a.y) * dy) / squared if squared else 0.0
     share = min(1.0, max(0.0, share))
-    return math.hypot(pose.x - a.x - share * dx, pose.y - a.y - share * dy)
+    return Pose2D(a.x + share * dx, a.y + share * dy, 0.0, a.level)

@@ -108,10 +108,15 @@ class StandBy:
         """The nearest place to stand from which it can be seen."""
         angles = (2.0 * math.pi * number / SPOTS for number in range(SPOTS))
         spots = [
-            Pose2D(lies_at.x + BESIDE_M * math.cos(angle), lies_at.y + BESIDE_M * math.sin(angle))
+            Pose2D(
+                lies_at.x + BESIDE_M * math.cos(angle),
+                lies_at.y + BESIDE_M * math.sin(angle),
+                0.0,
+                lies_at.level,
+            )
             for angle in angles
         ]
-        floor = self._router.floor
+        floor = self._router.floor_at(lies_at)
         free = [
             spot
             for spot in spots

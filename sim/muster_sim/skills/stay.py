@@ -35,7 +35,7 @@ class Stay:
         stop = spec.stops[0]
         router = Router(world)
         self._goal = router.pose_of(stop)
-        self.floor = router.floor
+        self.floor = router.floor_at(self._goal)
         self.place = stop.place or f'({self._goal.x:.1f}, {self._goal.y:.1f})'
         self._doing = doing
         self._navigator = Navigator(router, self._goal)

@@ -15,14 +15,15 @@ if TYPE_CHECKING:
 
 
 class StopType(click.ParamType):
-    """A place by name, or `x,y[,yaw]` in metres and radians in the map frame."""
+    """A place by name, or `x,y[,yaw]` in metres and radians in the map frame, perhaps
+    followed by `@` and a level."""
 
     name = 'stop'
 
     def convert(
         self, value: Any, param: click.Parameter | None, ctx: click.Context | None
     ) -> Stop:
-        from muster.core.types import Pose2D, Stop
+        from muster.core.types import LEVEL_MARK, Pose2D, Stop
 
         if not isinstance(value, str):
             return Stop() if value is None else value
@@ -32,10 +33,12 @@ class StopType(click.ParamType):
                 # through.
                 raise click.NoSuchOption(value, ctx=ctx)
             return Stop(place=value)
+        coordinates, _, level = value.partition(LEVEL_MARK)
         try:
-            numbers = [float(part) for part in value.split(',')]
+            numbers = [float(part) for part in coordinates.split(',')]
         except ValueError:
             numbers = []
         if len(numbers) not in (2, 3) or not all(map(math.isfinite, numbers)):
             self.fail(f'{value!r} is neither the name of a place nor x,y or x,y,yaw', param, ctx)
-        return Stop(pose=Pose2D(*numbers))
+        x, y, yaw = (*numbers, 0.0)[:3]
+        return Stop(pose=Pose2D(x, y, yaw, level))

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import enum
 import functools
+import math
 from typing import Annotated, TypeAlias
 
 import msgspec
@@ -100,6 +101,17 @@ class Pose2D(_Sparse, frozen=True):
     yaw: float = 0.0
     level: str = ''
     """The floor of a building; empty means the first, or the only one."""
+
+
+LEVEL_MARK = '@'
+"""Precedes a level's name where text has no field for it, as in `3.5,2@L2`."""
+
+
+def separation(a: Pose2D, b: Pose2D) -> float:
+    """[m] between two poses in a straight line; inf if they name different levels."""
+    if a.level != b.level and a.level and b.level:
+        return math.inf
+    return math.hypot(a.x - b.x, a.y - b.y)
 
 
 class Blocker(msgspec.Struct, frozen=True):

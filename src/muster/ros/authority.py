@@ -16,7 +16,8 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
-from muster.core.coordinator.effects import ClearZone
+from muster.core.coordinator.effects import ClearZone, Reroute
+from muster.core.site.rules import RouteConditions
 
 
 @dataclass(frozen=True)
@@ -31,6 +32,8 @@ class Authority:
     """Written by the coordinator's thread, read by the skill server's."""
 
     def __init__(self) -> None:
+        self.conditions = RouteConditions()
+        """Closed and blocked lanes, as the coordinator last told."""
         self._word = Word()
         self._cleared = ClearZone('', 0)
 
@@ -41,6 +44,10 @@ class Authority:
     def clear(self, word: ClearZone) -> None:
         """The coordinator says in which zone the body may walk."""
         self._cleared = word
+
+    def reroute(self, effect: Reroute) -> None:
+        """The coordinator says which lanes are closed or blocked."""
+        self.conditions = effect.conditions
 
     def cleared(self, now: float) -> ClearZone:
         """Its newest word on that; in none once the lease has run out."""

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from typing import Any
 
@@ -16,10 +16,12 @@ from nav_msgs.msg import Odometry
 from rclpy.lifecycle import LifecycleNode
 from rclpy.subscription import Subscription
 from sensor_msgs.msg import BatteryState, Temperature
-from std_msgs.msg import Bool
+from std_msgs.msg import Bool, String
 
 from muster.core.health.handicaps import Handicap, Handicaps
-from muster.core.types import Pose2D, RobotReport
+from muster.core.site.obstacles import ObstacleMemory
+from muster.core.site.rules import RouteConditions
+from muster.core.types import LEVEL_MARK, Pose2D, RobotReport
 from muster.ros import names, qos
 from muster.ros.fuse import Fuse
 from muster.ros.steady import steady_now
@@ -33,16 +35,26 @@ class Body:
     finite are ignored: a broken sensor then shows as one that has fallen silent. With
     `use_sim_time` silence is measured in simulated time: a simulator that stalls, with all that
     moves in it, is no broken sensor.
+
+    Parameters
+    ----------
+    level : on which the robot is, until its driver names another.
+    levels : of the world.
     """
 
-    def __init__(self, node: LifecycleNode, fuse: Fuse) -> None:
+    def __init__(
+        self, node: LifecycleNode, fuse: Fuse, level: str = '', levels: Collection[str] = ()
+    ) -> None:
         is_simulated = bool(node.get_parameter('use_sim_time').value)
         self.time = partial(_node_time, node) if is_simulated else steady_now
         """[s] Never jumps, and passes as fast as the world does."""
         self.to_map: Callable[[Pose2D, str], Pose2D | None] = lambda pose, frame: pose
         """Where a pose of a frame is in the map; None while that is not known."""
         self._sensed_at = -math.inf
-        self._pose = Pose2D(0.0, 0.0)
+        self._pose = Pose2D(0.0, 0.0, 0.0, level)
+        self._levels = levels
+        self._unknown_level = ''
+        self.obstacles = ObstacleMemory()
         self._velocity = Twist2D()
         self.battery = 1.0
         """[0..1] state of charge."""
@@ -70,6 +82,7 @@ class Body:
             (Bool, names.IS_HOLDING, self._on_holding),
             (Bool, names.IS_SITTING, self._on_sitting),
             (BodyLimits, names.LIMITS, self._on_limits),
+            *([(String, names.LEVEL, self._on_level)] if levels else []),
         )
         self._subscriptions = [
             node.create_subscription(kind, topic, fuse.guard(callback), qos.SENSORS)
@@ -110,7 +123,17 @@ class Body:
         """As last sensed."""
         return self._pose
 
-    def view(self, now_s: float, wait_at: Pose2D | None = None) -> BodyView:
+    def change_level(self, level: str) -> None:
+        """The robot is on another level of the world now."""
+        self._pose = Pose2D(self._pose.x, self._pose.y, self._pose.yaw, level)
+
+    def view(
+        self,
+        now_s: float,
+        wait_at: Pose2D | None = None,
+        conditions: RouteConditions = RouteConditions(),
+        is_held: bool = False,
+    ) -> BodyView:
         """What a skill sees; `now_s` is node time.
 
         What health says is lost counts for work to come alone: a robot that limps ends what it is
@@ -131,6 +154,8 @@ class Body:
             sensed_age_s=self.sensed_age(),
             lost_capabilities=bodily.lost_capabilities,
             wait_at=wait_at,
+            conditions=conditions,
+            is_held=is_held,
         )
 
     def report(self, flaw: str) -> RobotReport:
@@ -145,6 +170,7 @@ class Body:
             has_fallen=self._is_fallen,
             lost_capabilities=tuple(sorted(handicap.lost_capabilities)),
             speed_factor=handicap.speed_factor or 1.0,
+            obstacles=self.obstacles.points,
         )
 
     def flaw(self, sensing_timeout_s: float, least_battery: float) -> str:
@@ -154,6 +180,9 @@ class Body:
             return 'no odometry yet'
         if age > sensing_timeout_s:
             return f'no odometry for more than {sensing_timeout_s:.1f} s'
+        if self._unknown_level:
+            known = ', '.join(self._levels)
+            return f'its driver reports the level {self._unknown_level!r}; the world has {known}'
         if self._is_fallen:
             return 'fallen'
         if self.battery < least_battery:
@@ -169,8 +198,23 @@ class Body:
         twist = message.twist.twist
         velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
         if pose is not None and all(map(math.isfinite, (velocity.vx, velocity.vy, velocity.wz))):
-            self._pose, self._velocity = pose, velocity
+            self._pose = Pose2D(pose.x, pose.y, pose.yaw, self._pose.level)
+            self._velocity = velocity
             self._sensed_at = self.time()
+
+    def _on_level(self, message: String) -> None:
+        self._unknown_level = '' if message.data in self._levels else message.data
+        if message.data in self._levels:
+            self.change_level(message.data)
+
+    def _things(self, message: SensedObjects) -> Iterator[tuple[str, Pose2D]]:
+        """An object on another level than the robot has `@` and that level after its name."""
+        for one in message.objects:
+            name, _, level = one.name.rpartition(LEVEL_MARK)
+            if not name or level not in self._levels:
+                name, level = one.name, self._pose.level
+            if all(map(math.isfinite, (one.x, one.y, one.yaw))):
+                yield name, Pose2D(one.x, one.y, one.yaw, level)
 
     def _on_battery(self, message: BatteryState) -> None:
         if math.isfinite(message.percentage):
@@ -185,11 +229,11 @@ class Body:
         self._neighbours = tuple(pose for pose in poses if pose is not None)
 
     def _on_objects(self, message: SensedObjects) -> None:
-        self._objects = dict(_things(message))
+        self._objects = dict(self._things(message))
 
     def _on_sightings(self, message: SensedObjects) -> None:
         taken_s = message.stamp.sec + 1e-9 * message.stamp.nanosec
-        self._sight = Sight(taken_s, tuple(_things(message)))
+        self._sight = Sight(taken_s, tuple(self._things(message)))
 
     def _on_fallen(self, message: Bool) -> None:
         self._is_fallen = message.data
@@ -209,12 +253,6 @@ class Body:
 
 def _node_time(node: LifecycleNode) -> float:
     return float(node.get_clock().now().nanoseconds) * 1e-9
-
-
-def _things(message: SensedObjects) -> Iterator[tuple[str, Pose2D]]:
-    for one in message.objects:
-        if all(map(math.isfinite, (one.x, one.y, one.yaw))):
-            yield one.name, Pose2D(one.x, one.y, one.yaw)
 
 
 def pose_from_msg(message: Pose) -> Pose2D | None:

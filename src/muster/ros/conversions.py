@@ -29,6 +29,7 @@ from muster.core.coordinator.views import (
 )
 from muster.core.ledger.task import Task
 from muster.core.types import (
+    LEVEL_MARK,
     Amend,
     Cancel,
     Leave,
@@ -154,10 +155,27 @@ def response_from_msg(message: ros.TaskResponse) -> Response:
     return Response(message.request_id, message.accepted, message.task_id, message.reason)
 
 
+def _stop_from_msg(message: ros.Stop) -> Stop:
+    x, y, yaw = message.x, message.y, message.yaw
+    if message.place.startswith(LEVEL_MARK) and (x or y or yaw):
+        return Stop('', Pose2D(x, y, yaw, message.place[1:]))
+    return Stop(message.place, Pose2D(x, y, yaw))
+
+
+def _stop_to_msg(stop: Stop) -> ros.Stop:
+    """The level of coordinates travels in `place`. Coordinates that are all zero would make it
+    the name of a place, so they get a full turn."""
+    place, at = stop.place, stop.pose
+    yaw = at.yaw
+    if at.level and not place:
+        place, yaw = LEVEL_MARK + at.level, yaw if at.x or at.y or yaw else math.tau
+    return ros.Stop(place=text_to_msg(place), x=float(at.x), y=float(at.y), yaw=float(yaw))
+
+
 def spec_from_msg(message: ros.TaskSpec) -> TaskSpec:
     return TaskSpec(
         kind=message.kind,
-        stops=tuple(Stop(one.place, Pose2D(one.x, one.y, one.yaw)) for one in message.stops),
+        stops=tuple(map(_stop_from_msg, message.stops)),
         capabilities=tuple(message.capabilities),
         robots_needed=message.robots_needed,
         duration_s=message.duration_s,
@@ -190,15 +208,7 @@ def spec_from_msg(message: ros.TaskSpec) -> TaskSpec:
 def spec_to_msg(spec: TaskSpec) -> ros.TaskSpec:
     return ros.TaskSpec(
         kind=text_to_msg(spec.kind),
-        stops=[
-            ros.Stop(
-                place=text_to_msg(stop.place),
-                x=float(stop.pose.x),
-                y=float(stop.pose.y),
-                yaw=float(stop.pose.yaw),
-            )
-            for stop in spec.stops
-        ],
+        stops=[_stop_to_msg(stop) for stop in spec.stops],
         capabilities=_texts(spec.capabilities),
         robots_needed=_whole(spec.robots_needed, _U8),
         duration_s=float(spec.duration_s),

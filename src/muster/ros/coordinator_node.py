@@ -123,7 +123,7 @@ class CoordinatorNode(LifecycleNode):
             self.event_log,
             self.fuse,
             1.0 / number(self, STATUS_RATE),
-            self._authority.clear,
+            self._authority,
             self._contacts,
             self._key_file,
         )

@@ -33,6 +33,7 @@ from muster.core.coordinator.views import DiskView
 from muster.core.hierarchy.host import Host
 from muster.core.hierarchy.plan import UpperGroup, logs_of
 from muster.core.types import GroupId, Instant, RobotId, Severity
+from muster.ros.authority import Authority
 from muster.ros.bulletin import Bulletin
 from muster.ros.diagnostics import disk_view
 from muster.ros.event_log import EventLog
@@ -83,7 +84,7 @@ class Driver:
         event_log: EventLog,
         fuse: Fuse,
         status_period_s: float,
-        clear_zone: Callable[[effects.ClearZone], None],
+        authority: Authority,
         contacts: Sequence[RobotId] = (),
         key_file: KeyFile | None = None,
     ) -> None:
@@ -137,7 +138,8 @@ class Driver:
             effects.Send: self._mail.send,
             effects.StartTask: self._skills.start,
             effects.StopTask: self._skills.stop,
-            effects.ClearZone: clear_zone,
+            effects.ClearZone: authority.clear,
+            effects.Reroute: authority.reroute,
             effects.Search: self._searcher.submit,
             effects.Reply: self._desk.reply,
             effects.Report: event_log.tell,

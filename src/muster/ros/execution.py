@@ -14,7 +14,7 @@ import math
 from dataclasses import dataclass
 from numbers import Real
 
-from muster.core.types import Outcome, TaskId, TaskSpec
+from muster.core.types import Outcome, Pose2D, TaskId, TaskSpec
 from muster.ros.authority import Authority
 from muster.runtime.skills import BodyView, Skill, SkillStep, Trouble
 
@@ -106,6 +106,9 @@ def _flaw(step: object) -> str:
     for value in (command.vx, command.vy, command.wz, step.progress):
         if not isinstance(value, Real) or not math.isfinite(value):
             return f'returned {command}, progress {step.progress!r}: not finite numbers'
+    at = step.obstacle
+    if at is not None and not (isinstance(at, Pose2D) and math.isfinite(at.x + at.y)):
+        return f'returned the obstacle {at!r}: not a finite Pose2D'
     if not isinstance(step.outcome, Outcome | None):
         return f'returned the outcome {step.outcome!r}'
     if not isinstance(step.trouble, int) or not 0 <= step.trouble < 2**16:

@@ -69,4 +69,4 @@ def _projected(here: Pose2D, command: Twist2D) -> Pose2D:
     """Where a command leads to."""
     cos, sin = math.cos(here.yaw), math.sin(here.yaw)
     x, y = command.vx * LOOKS_S, command.vy * LOOKS_S
-    return Pose2D(here.x + x * cos - y * sin, here.y + x * sin + y * cos)
+    return Pose2D(here.x + x * cos - y * sin, here.y + x * sin + y * cos, 0.0, here.level)

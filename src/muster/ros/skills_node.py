@@ -59,6 +59,7 @@ class SkillsNode(LifecycleNode):
     faults : what is watched on the robot.
     zones : where the body may walk only when the coordinator says so.
     brake : whether an operator has stopped the robot.
+    level : on which it starts.
     """
 
     def __init__(
@@ -72,6 +73,7 @@ class SkillsNode(LifecycleNode):
         faults: FaultTree,
         zones: Zones | None = None,
         brake: Brake | None = None,
+        level: str = '',
     ) -> None:
         self.fuse = fuse
         super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
@@ -84,7 +86,7 @@ class SkillsNode(LifecycleNode):
         self._brake = brake or Brake()
         # Whatever state the node is in.
         self.create_service(SetBool, names.ESTOP, self._on_estop)
-        self._body = Body(self, fuse)
+        self._body = Body(self, fuse, world.level_of(level), tuple(world.levels))
         self._health = HealthWatch(self, robot, faults, self._body, event_log, fuse)
         self._workplace: Workplace | None = None
 

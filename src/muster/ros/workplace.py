@@ -28,6 +28,7 @@ from muster.ros.execution import Execution, Limits
 from muster.ros.fuse import Fuse
 from muster.ros.gate import Gate
 from muster.ros.skill_server import NotHereError, SkillServer
+from muster.ros.speed_limit import within_speed_limit
 from muster.ros.steady import steady_now
 from muster.ros.switch import Switch
 from muster.runtime.skills import Skill, SkillFactory, SkillStep, Trouble, Twist2D
@@ -62,6 +63,7 @@ class Workplace:
         self._node = node
         self._body = body
         self._world = world
+        self._roadmap = world.roadmap() if world.speed_limits else None
         self._skills = skills
         self._authority = authority
         self._limits = limits
@@ -117,14 +119,18 @@ class Workplace:
         if execution is None:
             if self._body.is_localised:
                 self.gate.stand(self._body.pose, cleared)
+                self._body.obstacles.update(self._body.pose, None, self._body.time())
             self._move(Twist2D())
             self._body.look(False)
             if not self._is_frozen:
                 self._gripper.insist()
             return
         node_time = self._node_time()
-        view = self._body.view(node_time, self.gate.wait_at)
+        view = self._body.view(node_time, self.gate.wait_at, self._authority.conditions)
         step = self.gate.let(execution.step(view, self.stepped_at), view.pose, cleared)
+        if self._roadmap is not None:
+            step = within_speed_limit(step, view.pose, self._roadmap)
+        self._body.obstacles.update(view.pose, step.obstacle, self._body.time())
         if step.outcome is None:
             self._move(step.command)
             self._commanded_at = node_time

@@ -18,7 +18,7 @@ from muster.core.raft.config import RaftConfig
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
 from muster.runtime.costs import load_costs, with_granted
-from muster.runtime.floor import Floor
+from muster.runtime.floor import floor_of
 from muster.runtime.team_file import Allocation, Coordination, Motion, SkillEntry, Team
 from muster.runtime.world_file import World
 
@@ -72,7 +72,7 @@ def coordinator_config(
         levels=len(groups_above(robot, upper_groups(team))),
         costs=costs,
         home=_home(team, world, robot),
-        obstacle_at=partial(Floor(world).obstacle_at, room_m=world.room_m),
+        obstacle_at=partial(_obstacle_at, world),
     )
 
 
@@ -105,13 +105,16 @@ def team_capabilities(team: Team) -> dict[RobotId, tuple[str, ...]]:
     return _with_granted(team, load_costs(team.costs))
 
 
+def _obstacle_at(world: World, pose: Pose2D) -> str:
+    return floor_of(world, world.level_of(pose.level)).obstacle_at(pose, world.room_m)
+
+
 def _home(team: Team, world: World, robot: RobotId) -> Pose2D | None:
     """Where a robot waits when it is sent home. One that starts where others must pass stays where
     it is, unless the team names another place."""
     name = team.robot(robot).home
     if name:
-        place = world.places[name]
-        return Pose2D(place.x, place.y, place.yaw)
+        return world.pose_of(name)
     start = team.start_pose(robot)
     return None if world.one_at_a_time().at(start) else start
 

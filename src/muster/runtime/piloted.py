@@ -16,7 +16,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Protocol
 
-from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
+from muster.core.site.rules import RouteConditions
+from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec, separation
+from muster.runtime.routes import roadmap_of
 from muster.runtime.skills import (
     BodyView,
     SkillFactory,
@@ -28,6 +30,8 @@ from muster.runtime.skills import (
 from muster.runtime.world_file import World
 
 STANDING = Twist2D()
+PASSED_M = 0.7
+"""[m] from a waypoint at which the pilot is given the next one."""
 
 
 class Getting(enum.Enum):
@@ -82,7 +86,11 @@ ENDS = {
 
 
 class PilotedGoTo:
-    """One attempt: through all stops of a task, in order. Parameters: none."""
+    """One attempt: through all stops of a task, in order. Parameters: none.
+
+    The pilot plans freely unless the roadmap restricts it: with one-way lanes, speed limits,
+    lifts, or closed or blocked lanes, it is led from waypoint to waypoint of the team's route.
+    """
 
     def __init__(self, pilot: Pilot, spec: TaskSpec, world: World) -> None:
         if not spec.stops:
@@ -92,6 +100,9 @@ class PilotedGoTo:
         self._names = [
             stop.place or f'({stop.pose.x:.1f}, {stop.pose.y:.1f})' for stop in spec.stops
         ]
+        self._roadmap = roadmap_of(world)
+        self._planned_for: tuple[int, str, RouteConditions] | None = None
+        self._route: tuple[Pose2D, ...] = ()
         self._at = 0
         self._journey: Journey | None = None
         self._longest_m = 0.0
@@ -101,7 +112,14 @@ class PilotedGoTo:
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
         goal, name = self._goals[self._at], self._names[self._at]
-        leg = self._go_on(body.wait_at or goal)
+        self._follow_roadmap(body, goal)
+        if not self._route:
+            detail = f'{name}: no open lane leads there'
+            outcome, trouble = ENDS[Getting.NOWHERE]
+            return SkillStep(
+                progress=self._progress, outcome=outcome, detail=detail, trouble=trouble
+            )
+        leg = self._go_on(body.wait_at or self._route[0])
         if body.wait_at is not None:
             # Where it waits does not matter much, but that it shows where it wants to go.
             return self._under_way(leg.command, f'waiting on the way to {name}')
@@ -114,13 +132,35 @@ class PilotedGoTo:
                 trouble=trouble,
             )
         if leg.getting is Getting.THERE:
-            return self._arrive(name)
+            if len(self._route) == 1:
+                return self._arrive(name)
+            self._path = self._route
+            if not self._rides_next():
+                self._route = self._route[1:]
+            return self._under_way(STANDING, f'on the way to {name}')
         self._longest_m = max(self._longest_m, leg.remaining_m)
-        if leg.remaining_m:
+        if leg.remaining_m and len(self._route) == 1:
             share = 1.0 - leg.remaining_m / self._longest_m
             self._progress = max(self._progress, (self._at + share) / len(self._goals))
-        self._path = _ahead(leg.path, body.pose) or (goal,)
+        self._path = (*(_ahead(leg.path, body.pose) or self._route[:1]), *self._route[1:])
         return self._under_way(leg.command, f'on the way to {name}')
+
+    def _follow_roadmap(self, body: BodyView, goal: Pose2D) -> None:
+        """Keep `_route` at the waypoints that are left."""
+        situation = (self._at, body.pose.level, body.conditions)
+        if situation != self._planned_for:
+            self._planned_for = situation
+            self._route = (goal,)
+            if self._roadmap.rules or body.conditions != RouteConditions():
+                self._roadmap.set_conditions(body.conditions)
+                self._route = self._roadmap.variant(access_m=1e6).route(body.pose, goal)
+        while len(self._route) > 1 and not self._rides_next():
+            if separation(body.pose, self._route[0]) > PASSED_M:
+                return
+            self._route = self._route[1:]
+
+    def _rides_next(self) -> bool:
+        return math.isinf(separation(*self._route[:2]))
 
     def _go_on(self, goal: Pose2D) -> Leg:
         if self._journey is None or self._journey.goal != goal:
@@ -153,11 +193,10 @@ def piloted_skills(pilot: Pilot) -> dict[str, SkillFactory]:
 
 def _pose_of(stop: Stop, world: World) -> Pose2D:
     if not stop.place:
-        return stop.pose
-    place = world.places.get(stop.place)
-    if place is None:
+        return Pose2D(stop.pose.x, stop.pose.y, stop.pose.yaw, world.level_of(stop.pose.level))
+    if stop.place not in world.places:
         raise ConfigurationError(f'{world.name} has no place {stop.place!r}')
-    return Pose2D(place.x, place.y, place.yaw)
+    return world.pose_of(stop.place)
 
 
 def _ahead(path: tuple[Pose2D, ...], here: Pose2D) -> tuple[Pose2D, ...]:

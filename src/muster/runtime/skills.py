@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 from importlib.metadata import entry_points
 from typing import Any, Protocol
 
+from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.world_file import World
 
@@ -109,6 +110,10 @@ class BodyView:
     wait_at: Pose2D | None = None
     """The way leads into a part of the roadmap with room for one robot, and it is another one's
     turn: wait here until this is None, and go on showing the same `SkillStep.path` meanwhile."""
+    conditions: RouteConditions = field(default_factory=RouteConditions)
+    """Closed and blocked lanes, as bids reckon with them: see `Roadmap.set_conditions`."""
+    is_held: bool = False
+    """The body waits for a door or a lift on its path, and ignores commands until then."""
 
 
 @dataclass(frozen=True)
@@ -132,7 +137,9 @@ class SkillStep:
     trouble: Trouble = Trouble.NONE
     """The same for programs, when it failed."""
     path: tuple[Pose2D, ...] = field(default=())
-    """The way still ahead, for display."""
+    """The way still ahead. Zones, doors, lifts and speed limits are found along it."""
+    obstacle: Pose2D | None = None
+    """A point on a lane at which it has just found no way past; the team routes around it."""
 
 
 class Skill(Protocol):

@@ -14,13 +14,14 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
+import numpy as np
 from pydantic import ConfigDict, Field, model_validator
 
 from muster.core.hierarchy.plan import MOST_UNITS
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
-from muster.runtime.floor import Floor
+from muster.runtime.floor import floor_of
 from muster.runtime.share import find_config
 from muster.runtime.world_file import World, read_world
 from muster.runtime.yaml_file import Strict, read_yaml
@@ -73,6 +74,8 @@ class RobotEntry(Strict):
     """Left out, muster forms squads of those that name none."""
     start: tuple[float, float, float]
     """x [m], y [m], yaw [rad] at the start, map frame."""
+    level: str = ''
+    """On which it starts; left out, the world's first."""
     home: str = ''
     """A place of the world, where it waits when it is sent home; left out, where it started."""
     capabilities: tuple[str, ...] = ()
@@ -283,7 +286,8 @@ class Team(Strict):
 
     def start_pose(self, name: str) -> Pose2D:
         """Where a robot stands at the start."""
-        return Pose2D(*self.robot(name).start)
+        robot = self.robot(name)
+        return Pose2D(*robot.start, robot.level)
 
 
 def read_team(path: Path) -> tuple[Team, World]:
@@ -296,19 +300,34 @@ def read_team(path: Path) -> tuple[Team, World]:
                 f'{path}: robots[{number}].home is {robot.home!r}, which is no place of the world '
                 f'{team.world}; name one of its places, or leave it out'
             )
-    if len(world.places) > 1 and not world.lanes:
+        if robot.level and robot.level not in world.levels:
+            raise ConfigurationError(
+                f'{path}: robots[{number}].level is {robot.level!r}, but the levels of the world '
+                f'{team.world} are {", ".join(world.levels) or "none"}; name one, or leave it out'
+            )
+    if len(world.places) > 1 and not (world.lanes or world.lifts):
         raise ConfigurationError(
             f'{team.world}: lanes: there are none, so nobody gets from one place to another; '
             '`muster sim world roadmap` finds some'
         )
-    floor = Floor(world)
-    for name, place in world.places.items():
-        at = Pose2D(place.x, place.y)
-        if obstacle := floor.obstacle_at(at, room_m=0.0):
+    if world.speed_limits or world.lifts:
+        world = world.model_copy(update={'planning_speed': team.motion.speed})
+    _check_places_are_free(team, world)
+    robots = (one.model_copy(update={'level': world.level_of(one.level)}) for one in team.robots)
+    return team.model_copy(update={'robots': tuple(robots)}) if world.levels else team, world
+
+
+def _check_places_are_free(team: Team, world: World) -> None:
+    for level in world.levels or ('',):
+        names = [name for name, at in world.places.items() if world.level_of(at.level) == level]
+        points = np.array([(world.places[name].x, world.places[name].y) for name in names])
+        floor = floor_of(world, level)
+        for index in np.flatnonzero(floor.clearance(points) < 0.0) if names else ():
+            at = world.pose_of(names[index])
             raise ConfigurationError(
-                f'{team.world}: places.{name} is ({at.x:g}, {at.y:g}), but there is {obstacle}'
+                f'{team.world}: places.{names[index]} is ({at.x:g}, {at.y:g}), but there is '
+                f'{floor.obstacle_at(at, room_m=0.0)}'
             )
-    return team, world
 
 
 def _with_squads(team: Team) -> Team:

@@ -245,7 +245,7 @@ class World(Strict):
     lifts: dict[str, Lift] = Field(default_factory=dict)
     """By name."""
     one_way: tuple[tuple[str, str], ...] = ()
-    """Lanes that lead only from their first place to their second; `lanes` need not repeat them."""
+    """Lanes that lead only from their first place to their second; `lanes` may omit them."""
     speed_limits: tuple[SpeedLimit, ...] = ()
     maps: tuple[OccupancyMap, ...] = ()
     planning_speed: float = Field(default=0.55, gt=0, allow_inf_nan=False)

@@ -53,6 +53,7 @@ from muster.core.ledger.commands import (
     RefuseRequest,
     ReserveResources,
     ReturnTask,
+    SetBlockers,
     SetHome,
     SetLane,
     SetPause,
@@ -67,9 +68,11 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import LIFE, Task
 from muster.core.types import (
+    Blocker,
     Duty,
     Outcome,
     Pause,
+    Pose2D,
     ProtocolError,
     RobotProfile,
     Standing,
@@ -123,6 +126,9 @@ class Dice:
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),
             ReturnTask: lambda: ReturnTask(task, number(0, 3), why, at),
             FollowLanes: lambda: FollowLanes(one(((), (DOCKS,))), at),
+            SetBlockers: lambda: SetBlockers(
+                one(((), (Blocker(robot, 'lost', Pose2D(1.0, 2.0), (DOCKS,)),))), at
+            ),
             FollowSeats: lambda: FollowSeats((robot,), at),
             FollowTurns: lambda: FollowTurns(attempt, number(1, 9), self.standings(), at),
             AwardTasks: lambda: AwardTasks(awards, at, paths),

@@ -96,9 +96,18 @@ def test_a_free_pose_is_reached_over_a_nearby_place() -> None:
 
 @pytest.mark.parametrize(
     ('pose', 'is_reachable'),
-    [(Pose2D(0, 3), True), (Pose2D(0, 3.1), False), (Pose2D(5, 0), False), (Pose2D(50, 1), True)],
+    [
+        (Pose2D(0, 3), True),
+        (Pose2D(0, 3.1), False),
+        (Pose2D(5, 0), True),
+        (Pose2D(5, 3), True),
+        (Pose2D(5, 3.1), False),
+        (Pose2D(50, 1), True),
+    ],
 )
-def test_a_pose_is_reachable_within_access_of_a_place(pose: Pose2D, is_reachable: bool) -> None:
+def test_a_pose_is_reachable_within_access_of_a_lane_or_place(
+    pose: Pose2D, is_reachable: bool
+) -> None:
     assert LINE.is_reachable(pose) is is_reachable
     assert math.isinf(LINE.distance(Pose2D(0, 0), pose)) is (not is_reachable or pose.x == 50)
 
@@ -177,9 +186,10 @@ def rows_spent(roadmap: Roadmap) -> int:
     return roadmap.rows_computed - before
 
 
-def test_a_world_is_computed_once() -> None:
+def test_distances_are_computed_on_demand_and_once() -> None:
     roadmap = town()
-    assert roadmap.rows_computed == len(roadmap.places)
+    assert roadmap.rows_computed == 0
+    assert rows_spent(roadmap) == len(roadmap.places)
     assert rows_spent(roadmap) == 0
 
 
@@ -187,6 +197,7 @@ def test_a_closed_lane_prices_anew_only_what_had_to_use_it() -> None:
     """In a grid nearly every way has another that is as long; only along its own street, and from
     the places in line with it, a lane is needed."""
     roadmap = town()
+    rows_spent(roadmap)
     roadmap.close('33', '34')
     needed = sum(
         anew(town()).matrix([at, *GRID.values()])[0].tolist()

@@ -51,6 +51,7 @@ from muster.core.types import (
     TaskId,
     TaskSpec,
     TaskState,
+    separation,
 )
 
 FULL = 0.99
@@ -197,7 +198,7 @@ class Charging:
             report.speed_factor,
             self._planner.docks,
             tuple(self._ledger.queues().items()),
-            self._ledger.closed_lanes,
+            self._team.roadmap.version,
         )
         if seen != self._looked_at:
             self._looked_at = seen
@@ -282,7 +283,7 @@ class Charging:
         stay = self._stay
         assert stay is not None, 'the robot is not charging'
         dock = self._team.roadmap.places[stay.dock]
-        return math.hypot(dock.x - report.pose.x, dock.y - report.pose.y) <= AT_DOCK_M
+        return separation(dock, report.pose) <= AT_DOCK_M
 
     def reason_to_stop(self, report: RobotReport, has_work: bool) -> str:
         """Why the charge under way has to end; empty when it may go on."""

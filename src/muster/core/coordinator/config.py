@@ -6,7 +6,6 @@ constants."""
 
 from __future__ import annotations
 
-import math
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -18,7 +17,14 @@ from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
-from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
+from muster.core.types import (
+    ConfigurationError,
+    GroupId,
+    Pose2D,
+    RobotId,
+    RobotProfile,
+    separation,
+)
 
 WALK = 'go_to'
 """The kind of task by which bodies go where nobody has sent them: out of zones, home, ahead."""
@@ -103,7 +109,7 @@ class CoordinatorConfig:
         return (
             WALK in self.skills
             and not self.zones.at(pose)
-            and all(math.hypot(dock.x - pose.x, dock.y - pose.y) > ROOM_M for dock in docks)
+            and all(separation(dock, pose) > ROOM_M for dock in docks)
         )
 
     @property

@@ -18,6 +18,7 @@ from numpy.typing import NDArray
 
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
+from muster.core.site.rules import RouteConditions
 from muster.core.types import GroupId, Response, RobotId, Severity, TaskId, TaskSpec
 
 
@@ -69,6 +70,12 @@ class ClearZone(msgspec.Struct, frozen=True):
     """Grows with every such word; the body tells the newest that it goes by."""
 
 
+class Reroute(msgspec.Struct, frozen=True):
+    """The body is to plan its routes under these conditions from now on."""
+
+    conditions: RouteConditions
+
+
 class Reply(msgspec.Struct, frozen=True):
     """Publish the answer to an operator's request."""
 
@@ -117,5 +124,15 @@ class Search(msgspec.Struct, frozen=True):
 
 
 Effect: TypeAlias = (
-    Persist | Send | StartTask | StopTask | ClearZone | Reply | Report | Warn | Note | Search
+    Persist
+    | Send
+    | StartTask
+    | StopTask
+    | ClearZone
+    | Reroute
+    | Reply
+    | Report
+    | Warn
+    | Note
+    | Search
 )

@@ -211,10 +211,14 @@ def _places(
         if not all(map(math.isfinite, (pose.x, pose.y, pose.yaw))):
             yield f'stops[{index}]: the coordinates are not finite'
             return
+        if pose.level and pose.level not in roadmap.levels:
+            known = ', '.join(roadmap.levels) or 'none'
+            yield f'stops[{index}]: the roadmap has no level {pose.level!r}; it has {known}'
+            return
         if not roadmap.is_reachable(pose):
             yield (
                 f'stops[{index}]: ({pose.x:.1f}, {pose.y:.1f}) is more than '
-                f'{roadmap.access_m:.1f} m from every place of the roadmap'
+                f'{roadmap.access_m:.1f} m from every place and lane of the roadmap'
             )
             return
         # Whoever has fallen may lie anywhere, and robots know where to stand beside it.

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import math
 import statistics
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
 import msgspec
 
@@ -24,6 +24,7 @@ from muster.core.allocation.messages import Bids, TradeReply
 from muster.core.coordinator.accord import Accord
 from muster.core.coordinator.amendment import reason_to_refuse_change
 from muster.core.coordinator.auctioneer import Auctioneer
+from muster.core.coordinator.blockers import BlockerSearch
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.effects import Warn
 from muster.core.coordinator.events import SearchEnded
@@ -50,6 +51,7 @@ from muster.core.ledger.commands import (
     EndTask,
     FreeResources,
     ReserveResources,
+    SetBlockers,
 )
 from muster.core.ledger.ledger import Applied
 from muster.core.membership.admission import Farewell, JoinAsked
@@ -91,6 +93,7 @@ class Leadership:
         time: TeamTime,
         has_authority: Callable[[float], bool],
         accord: Accord,
+        leader_in_way: Mapping[RobotId, Pose2D],
     ) -> None:
         self.watch = Watch(config.membership, time.now.steady, replica.raft.others_until)
         self._time = time
@@ -114,6 +117,7 @@ class Leadership:
         # What a squad among others has to do comes from the team.
         sees_to_fallen = STAND_BY in config.skills and not config.levels
         self._rescue = Rescue(replica.ledger) if sees_to_fallen else None
+        self.blockers = BlockerSearch(config, replica.ledger, leader_in_way)
         self._oblivion = Oblivion(replica.ledger)
         self._house_kept_at = -math.inf
         self._handover_due = -math.inf
@@ -146,6 +150,7 @@ class Leadership:
                 commit_index=self._raft.commit_index,
                 at=now.node,
                 settled_trade=self._trader.settled,
+                leader_in_way_at=self.blockers.leader_in_way_at,
             )
             # Within that time the robot is sent a sign of life, if nothing else.
             self._outbox.send(robot, grant, self._config.raft.heartbeat_when(self.slowdown))
@@ -253,6 +258,7 @@ class Leadership:
             self.slowdown = self._slowdown_of_most(now)
             self._raft.slow_down(self.slowdown)
             self._see_to_the_fallen(now)
+            self._update_blockers(now)
             for one in hopeless(self._ledger, now.node):
                 self._replica.propose(f'fail {one.task_id} {one.attempt}', one)
             # A squad among others first has to tell of what it has done: see hierarchy/agent.py.
@@ -268,6 +274,13 @@ class Leadership:
         heard = {robot for robot in self._roster if self.watch.is_alive(robot, now.steady)}
         for key, command in self._rescue.due(fallen, heard - fallen.keys(), now):
             self._replica.propose(key, command)
+
+    def _update_blockers(self, now: Instant) -> None:
+        """A squad among others reports them upward instead: see hierarchy/agent.py."""
+        self.blockers.tick(self._roster, self.watch, now.steady)
+        found = self.blockers.found or ()
+        if not self._config.levels and found != self._ledger.blockers:
+            self._replica.propose('blockers', SetBlockers(found, now.node))
 
     def _wake(self) -> None:
         self._auctioneer.wake()
@@ -404,6 +417,7 @@ _SEVERITIES = {
     'resources_assigned': Severity.DEBUG,
     'circle_broken': Severity.WARNING,
     'lane_closed': Severity.WARNING,
+    'lane_blocked': Severity.WARNING,
     'team_paused': Severity.WARNING,
     'request_refused': Severity.WARNING,
     'robot_lost': Severity.WARNING,

@@ -23,7 +23,7 @@ from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
 from muster.core.coordinator.accord import Accord
 from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Effect, Warn
+from muster.core.coordinator.effects import Effect, Reroute, Warn
 from muster.core.coordinator.events import (
     BodySensed,
     EnvelopeReceived,
@@ -43,6 +43,7 @@ from muster.core.coordinator.name_watch import NameWatch
 from muster.core.coordinator.outbox import Outbox
 from muster.core.coordinator.performer import Performer
 from muster.core.coordinator.portrait import draw_group, draw_robot, draw_team
+from muster.core.coordinator.position_alert import PositionAlert
 from muster.core.coordinator.registrar import later_life
 from muster.core.coordinator.replica import Replica
 from muster.core.coordinator.roster import Roster
@@ -78,8 +79,11 @@ from muster.core.membership.units import (
     UnitReport,
 )
 from muster.core.membership.watch import Watch
+from muster.core.site.rules import RouteConditions
 from muster.core.types import (
+    Blocker,
     Instant,
+    Pose2D,
     ProtocolError,
     Request,
     RobotId,
@@ -136,6 +140,7 @@ class Coordinator:
         """What all moments are judged by that are not this robot's alone."""
         self.time.read(now)
         self._outbox = Outbox(config.me)
+        self._conditions = RouteConditions()
         self._replica = Replica(
             config.raft,
             records,
@@ -152,6 +157,9 @@ class Coordinator:
         self._mailroom = Mailroom(config.me, self._outbox)
         parts = (config, self._replica, self._outbox)
         self._lookout = Lookout(*parts, lambda: self.peers, rng, now.steady)
+        self._position_alert = PositionAlert(roadmap, self._outbox)
+        self._leader_in_way: dict[RobotId, Pose2D] = {}
+        """Where the newest leader stood by its last grant, if that blocks a lane."""
         self._leadership: Leadership | None = None
         self._lives: dict[RobotId, int] = {}
         self._leader: RobotId = ''
@@ -196,6 +204,11 @@ class Coordinator:
         return self._leadership.watch if self._leadership is not None else None
 
     @property
+    def own_blockers(self) -> tuple[Blocker, ...]:
+        """Blockers that this squad's robots are or have met; none unless this robot leads."""
+        return (self._leadership.blockers.found or ()) if self._leadership is not None else ()
+
+    @property
     def is_at_work(self) -> bool:
         """The body is at something."""
         return self._performer.running is not None
@@ -238,6 +251,7 @@ class Coordinator:
                 if trouble := self._name_watch.trouble:
                     report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
                 self._performer.sensed(report, whereabouts)
+                self._position_alert.sensed(report, now.steady)
             case SkillProgressed():
                 self._performer.progressed(event)
             case SkillEnded():
@@ -402,6 +416,8 @@ class Coordinator:
                     is_mine = self._performer.granted(message, now.steady)
                     if is_mine and sender != self.config.me:
                         self.time.told(SQUAD, message.at, message.heard_at)
+                        at = message.leader_in_way_at
+                        self._leader_in_way = {} if at is None else {sender: at}
             case Call():
                 if sender == self._leader:
                     self._performer.called(message)
@@ -454,13 +470,20 @@ class Coordinator:
 
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self._revision += 1
-        if self.ledger.closed_lanes != self.config.roadmap.closed:
-            self.config.roadmap.set_closed(self.ledger.closed_lanes)
+        self._follow_lanes()
         if result.response is not None:
             self._mailroom.settled(result.response.request_id)
         if self._leadership is not None and is_news:
             self._leadership.applied(result)
         self._part_if_told(result)
+
+    def _follow_lanes(self) -> None:
+        """Have bids and the body's routes honour the ledger's closed and blocked lanes."""
+        conditions = RouteConditions(self.ledger.closed_lanes, self.ledger.blockers)
+        if conditions != self._conditions:
+            self._conditions = conditions
+            self.config.roadmap.set_conditions(conditions)
+            self._outbox.reroute(Reroute(conditions))
 
     def _part_if_told(self, result: Applied) -> None:
         """The ledger says that this robot, not an earlier one of its name, has left; or it knows a
@@ -491,6 +514,7 @@ class Coordinator:
             known = (self._replica.applied_index, self._replica.raft.term, self._replica.leader)
             if known != self._known:
                 self._known = known
+                self._follow_lanes()
                 self._accord.look()
                 concerns_work = True
             if concerns_work:
@@ -514,6 +538,7 @@ class Coordinator:
                 self.time,
                 self.has_authority,
                 self._accord,
+                self._leader_in_way,
             )
             for request in self._mailroom.kept():
                 self._leadership.requested(request, now)

@@ -21,6 +21,7 @@ from muster.core.coordinator.effects import (
     Persist,
     Reply,
     Report,
+    Reroute,
     Search,
     StartTask,
     StopTask,
@@ -63,6 +64,9 @@ class Outbox:
         self._body.append(effect)
 
     def clear(self, effect: ClearZone) -> None:
+        self._body.append(effect)
+
+    def reroute(self, effect: Reroute) -> None:
         self._body.append(effect)
 
     def report(

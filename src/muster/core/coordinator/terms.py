@@ -24,6 +24,9 @@ def terms_of(config: CoordinatorConfig) -> Terms:
     world = msgspec.msgpack.encode((tuple(roadmap.places.items()), sorted(roadmap.lanes)))
     if config.zones:
         world += msgspec.msgpack.encode(config.zones.marked)
+    if rules := roadmap.rules:
+        limits, lifts = sorted(rules.speed_limits.items()), sorted(rules.lifts.items())
+        world += msgspec.msgpack.encode((sorted(rules.one_way), limits, lifts))
     return Terms(
         lease_s=config.membership.lease_s,
         clock_drift=config.membership.clock_drift,

@@ -20,7 +20,7 @@ from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.rest import Rest
 from muster.core.coordinator.running import Errand, Running, walk
 from muster.core.ledger.task import Task
-from muster.core.types import Outcome, Pose2D, RobotReport, TaskId
+from muster.core.types import Outcome, Pose2D, RobotReport, TaskId, separation
 
 WAY_AHEAD = 'go_ahead@'
 """Begins the name under which a body goes ahead."""
@@ -59,7 +59,7 @@ class WayAhead:
         entry = self._entry(task) if task is not None else None
         if task is None or entry is None:
             return None
-        if math.hypot(entry.x - report.pose.x, entry.y - report.pose.y) <= THERE_M:
+        if separation(entry, report.pose) <= THERE_M:
             return None
         metres = self._config.roadmap.distance(report.pose, entry)
         speed = max(self._config.own_motion.speed * report.speed_factor, 1e-3)

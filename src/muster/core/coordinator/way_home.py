@@ -10,13 +10,11 @@ is in the ledger: so it is whoever leads, and also when the robot has been start
 
 from __future__ import annotations
 
-import math
-
 from muster.core.coordinator.config import WALK, CoordinatorConfig
 from muster.core.coordinator.rest import Rest
 from muster.core.coordinator.running import Errand, Running, walk
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Outcome, Pose2D
+from muster.core.types import Outcome, Pose2D, separation
 
 WAY_HOME = 'go_home@'
 """Begins the name under which a body walks home."""
@@ -46,7 +44,7 @@ class WayHome:
         home = self._home
         if home is None or not self.is_wanted or now < self._rest.until:
             return None
-        if math.hypot(home.x - here.x, home.y - here.y) <= AT_HOME_M:
+        if separation(home, here) <= AT_HOME_M:
             self._rest.forget()
             return None
         self._ways += 1

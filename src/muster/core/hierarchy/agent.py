@@ -32,6 +32,7 @@ from muster.core.ledger.commands import (
     FollowSeats,
     Order,
     ReturnTask,
+    SetBlockers,
     TakeOrders,
 )
 from muster.core.ledger.state import Parting
@@ -44,6 +45,7 @@ from muster.core.membership.units import (
     UnitGrant,
     UnitReport,
     fingerprint,
+    fingerprint_of_blockers,
     fingerprint_of_crews,
 )
 from muster.core.types import Instant, Outcome, RobotId, TaskId, TaskState
@@ -144,6 +146,9 @@ class Agent:
         if grant.lanes is not None:
             lanes = FollowLanes(grant.lanes, now.node)
             self.unit.replica.propose(f'lanes {fingerprint(grant.lanes)}', lanes)
+        if grant.blockers is not None:
+            blockers = SetBlockers(grant.blockers, now.node, is_from_above=True)
+            self.unit.replica.propose('blockers', blockers)
         if grant.duty is not None:
             duty = FollowDuty(grant.duty, now.node)
             self.unit.replica.propose(f'duty {grant.duty.number}', duty)
@@ -263,6 +268,8 @@ class Agent:
             fallen=self.unit.fallen(now),
             silent=self.unit.silent(now),
             duty=ledger.duty.number,
+            blockers=self.unit.blockers(now),
+            blockers_known=fingerprint_of_blockers(ledger.blockers),
         )
         self._outbox.send(self.contact, report)
 

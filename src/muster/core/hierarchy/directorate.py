@@ -32,7 +32,7 @@ from muster.core.hierarchy.sizing import Sizing
 from muster.core.hierarchy.summary import guess, merge
 from muster.core.hierarchy.together import task_that_needs
 from muster.core.hierarchy.turns import Turns
-from muster.core.ledger.commands import BeginTask, EndTask
+from muster.core.ledger.commands import BeginTask, EndTask, SetBlockers
 from muster.core.ledger.ledger import Applied
 from muster.core.ledger.state import Homes
 from muster.core.membership.units import (
@@ -42,9 +42,10 @@ from muster.core.membership.units import (
     UnitGrant,
     UnitReport,
     fingerprint,
+    fingerprint_of_blockers,
     fingerprint_of_crews,
 )
-from muster.core.types import GroupId, Instant, Outcome, Pose2D, RobotId, RobotProfile
+from muster.core.types import Blocker, GroupId, Instant, Outcome, Pose2D, RobotId, RobotProfile
 
 HOUSEKEEPING_S = 0.1
 MAX_DETAIL_LENGTH = 500
@@ -143,6 +144,22 @@ class Directorate:
         reports = [self._reports[unit] for unit in self._heard(now)]
         return {robot: at for report in reports for robot, at in report.fallen.items()}
 
+    def blockers(self, now: Instant) -> tuple[Blocker, ...]:
+        """As the units told last. A unit that is not heard keeps what the ledger has of it."""
+        heard = self._heard(now)
+        told = [one for unit in heard for one in self._reports[unit].blockers]
+        if not self._ledger.blockers:
+            return tuple(told)
+        unheard = [unit for unit in self.attendance.units if unit not in heard]
+        is_any_missing = not all(map(self._ledger.is_dissolved, unheard))
+        crews = [crew for unit in heard for crew in self._crews.get(unit, {}).values()]
+        kept = (
+            one
+            for one in self._ledger.blockers
+            if is_any_missing and one not in told and not any(one.robot in crew for crew in crews)
+        )
+        return (*told, *kept)
+
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """As the units told last, and all robots of units that tell nothing."""
         heard = self._heard(now)
@@ -224,6 +241,8 @@ class Directorate:
             self._seating.tick(now)
             self._sizing.tick(now)
             self._see_to_the_fallen(now)
+            if self._is_top and (blockers := self.blockers(now)) != self._ledger.blockers:
+                self._replica.propose('blockers', SetBlockers(blockers, now.node))
             for one in hopeless(self._ledger, now.node):
                 self._replica.propose(f'fail {one.task_id} {one.attempt}', one)
             if self._is_top and (old := self._oblivion.due(now)):
@@ -270,6 +289,8 @@ class Directorate:
         lanes, seats = self._ledger.closed_lanes, self._replica.raft.membership.voters
         knows_lanes = report.lanes == fingerprint(lanes)
         pins, homes = self._ledger.homes.pinned, self._elsewhere(report)
+        blockers = self._ledger.blockers
+        knows_blockers = report.blockers_known == fingerprint_of_blockers(blockers)
         knows_seats = report.seats in (0, fingerprint(seats))
         grant = UnitGrant(
             term=self._replica.raft.term,
@@ -289,6 +310,7 @@ class Directorate:
             elsewhere=None if report.elsewhere == fingerprint(homes) else homes,
             pins=None if report.pins == fingerprint(pins.items()) else pins,
             duty=None if knows_duty else duty,
+            blockers=None if knows_blockers else blockers,
         )
         self._outbox.send(self.attendance.contacts[unit], grant)
 

@@ -24,7 +24,16 @@ from muster.core.membership.units import Headcount, Summary
 from muster.core.membership.watch import Watch
 from muster.core.squads.forming import halve
 from muster.core.squads.sizes import SizeLimits
-from muster.core.types import GroupId, Instant, Pose2D, RobotId, RobotProfile, TaskSpec, TaskState
+from muster.core.types import (
+    Blocker,
+    GroupId,
+    Instant,
+    Pose2D,
+    RobotId,
+    RobotProfile,
+    TaskSpec,
+    TaskState,
+)
 
 NOMINAL_WAY_S = 10.0
 """[s] on the way to a task, for a backlog that need not be exact."""
@@ -40,6 +49,7 @@ class Squad:
     """
 
     def __init__(self, coordinator: Coordinator, watch: Watch, sizes: SizeLimits) -> None:
+        self._coordinator = coordinator
         self._config = coordinator.config
         self._replica = coordinator.replica
         self._roster = Roster(coordinator.config, coordinator.ledger)
@@ -88,6 +98,10 @@ class Squad:
     def fallen(self, now: Instant) -> dict[RobotId, Pose2D]:
         """Who of it lies on the floor, and where."""
         return fallen_among(self._roster, self._watch, now)
+
+    def blockers(self, now: Instant) -> tuple[Blocker, ...]:
+        """Blockers that its robots are, or have met."""
+        return self._coordinator.own_blockers
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Who of it is not heard."""

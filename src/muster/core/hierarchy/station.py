@@ -58,6 +58,7 @@ TOLD_AT_THE_TOP = {
     'task_taken_back': Severity.INFO,
     'request_refused': Severity.WARNING,
     'lane_closed': Severity.WARNING,
+    'lane_blocked': Severity.WARNING,
     'lane_opened': Severity.INFO,
     'membership_pinned': Severity.INFO,
     'membership_unpinned': Severity.INFO,

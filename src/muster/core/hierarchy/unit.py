@@ -11,7 +11,7 @@ from typing import Protocol
 from muster.core.allocation.messages import Lot
 from muster.core.coordinator.replica import Replica
 from muster.core.membership.units import Headcount, Summary
-from muster.core.types import GroupId, Instant, Pose2D, RobotId, RobotProfile
+from muster.core.types import Blocker, GroupId, Instant, Pose2D, RobotId, RobotProfile
 
 
 class Unit(Protocol):
@@ -35,6 +35,9 @@ class Unit(Protocol):
 
     def fallen(self, now: Instant) -> dict[RobotId, Pose2D]:
         """Robots beneath that lie on the floor, and where."""
+
+    def blockers(self, now: Instant) -> tuple[Blocker, ...]:
+        """Blockers that robots beneath are, or have met."""
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Robots beneath that are not heard."""

@@ -12,6 +12,7 @@ import msgspec
 
 from muster.core.types import (
     UNREADABLE,
+    Blocker,
     Duty,
     GroupId,
     Outcome,
@@ -147,6 +148,15 @@ class FollowLanes(msgspec.Struct, frozen=True, tag='follow_lanes'):
 
     closed: tuple[tuple[str, str], ...]
     at: float
+
+
+class SetBlockers(msgspec.Struct, frozen=True, tag='blockers'):
+    """These things block lanes, and no others."""
+
+    blockers: tuple[Blocker, ...]
+    at: float
+    is_from_above: bool = False
+    """A group above has decided it."""
 
 
 class FollowDuty(msgspec.Struct, frozen=True, tag='follow_duty'):
@@ -465,6 +475,7 @@ Command: TypeAlias = (
     | AmendTask
     | TakeBackTask
     | SetLane
+    | SetBlockers
     | DismissRobot
     | PinMembership
     | SetPause

@@ -18,6 +18,7 @@ from typing import Any
 import msgspec
 
 from muster.core.ledger import (
+    blockers,
     commands,
     forgetting,
     homes,
@@ -40,6 +41,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.AmendTask: requests.amend,
     commands.TakeBackTask: requests.take_back,
     commands.SetLane: requests.set_lane,
+    commands.SetBlockers: blockers.set_blockers,
     commands.DismissRobot: requests.dismiss,
     commands.PinMembership: requests.pin,
     commands.SetPause: requests.set_pause,

@@ -20,6 +20,7 @@ import msgspec
 from muster.core.ledger.commands import RecoverTeam
 from muster.core.ledger.task import LIFE, Task
 from muster.core.types import (
+    Blocker,
     Duty,
     GroupId,
     RequestId,
@@ -171,6 +172,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     duty: Duty | msgspec.UnsetType = msgspec.UNSET
     overtaken: dict[int, int] | msgspec.UnsetType = msgspec.UNSET
     forgotten: Forgotten | msgspec.UnsetType = msgspec.UNSET
+    blockers: tuple[Blocker, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -210,6 +212,7 @@ class LedgerState:
         self.docks_above: dict[str, tuple[RobotId, ...]] = {}
         """Who wants each dock, by that word."""
         self.closed_lanes: frozenset[Lane] = frozenset()
+        self.blockers: tuple[Blocker, ...] = ()
         self.duty = Duty()
         """Who is to work at present."""
         self.awards_made = 0
@@ -247,6 +250,7 @@ class LedgerState:
             self.duty if self.duty != Duty() else msgspec.UNSET,
             dict(self.overtaken) or msgspec.UNSET,
             self.forgotten if self.forgotten.newest else msgspec.UNSET,
+            self.blockers or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -257,6 +261,7 @@ class LedgerState:
         self.paths = dict(contents.paths)
         self.docks_above = dict(contents.docks_above)
         self.closed_lanes = frozenset(contents.closed_lanes)
+        self.blockers = contents.blockers or ()
         self.awards_made = contents.awards_made
         self.turns_taken = contents.turns_taken
         self.members = dict(contents.members)

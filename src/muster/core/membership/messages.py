@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import msgspec
 
-from muster.core.types import Moment, Outlook, RobotReport
+from muster.core.types import Moment, Outlook, Pose2D, RobotReport
 
 
 class Heartbeat(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
@@ -43,6 +43,8 @@ class Grant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     `commit_index`."""
     at: Moment | None = None
     """[s] the team's time: robots go by it, not by their own clocks."""
+    leader_in_way_at: Pose2D | None = None
+    """Where the leader stands, if it would block a lane should it die there."""
 
 
 class Namesake(msgspec.Struct, frozen=True, array_like=True):

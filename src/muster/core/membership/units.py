@@ -18,6 +18,7 @@ import msgspec
 
 from muster.core.membership.admission import Admission
 from muster.core.types import (
+    Blocker,
     Duty,
     Moment,
     Outcome,
@@ -141,6 +142,10 @@ class UnitReport(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """Robots of `crews` that are not heard: nobody knows whether they stand."""
     duty: int = 0
     """`Duty.number`, as far as it knows."""
+    blockers: tuple[Blocker, ...] = ()
+    """That the unit's own robots are, or have met."""
+    blockers_known: int = 0
+    """`fingerprint_of_blockers` of those of the whole team, as its ledger has them."""
 
 
 class OrderGiven(msgspec.Struct, frozen=True, array_like=True):
@@ -196,6 +201,8 @@ class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """Who is to work; None when the unit knows."""
     at: Moment | None = None
     """[s] the team's time: the leader of the unit goes by it, and tells its members."""
+    blockers: tuple[Blocker, ...] | None = None
+    """Of the whole team; None when the unit knows them."""
 
 
 class AskThere(msgspec.Struct, frozen=True, array_like=True):
@@ -237,6 +244,11 @@ class HomeGiven(msgspec.Struct, frozen=True, array_like=True):
 def fingerprint_of_crews(crews: Mapping[str, Mapping[RobotId, RobotProfile]]) -> int:
     """Of who belongs to which squad, and what they have."""
     return zlib.crc32(msgspec.msgpack.encode(crews))
+
+
+def fingerprint_of_blockers(blockers: tuple[Blocker, ...]) -> int:
+    """0 for none."""
+    return zlib.crc32(msgspec.msgpack.encode(blockers)) if blockers else 0
 
 
 def fingerprint(known: Collection[str] | Collection[tuple[str, str | bool]]) -> int:

@@ -11,13 +11,13 @@ by the nearer end; one that faces a blocker may back out against the direction.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 import numpy as np
 
 from muster.core.site.graph import SAME_M, LaneGraph, Projection
-from muster.core.site.rules import IsClear, RouteConditions
+from muster.core.site.rules import IsClear, Penalty, RouteConditions
 from muster.core.types import Pose2D
 
 ON_LANE_M = 0.5
@@ -52,23 +52,40 @@ class Access:
     Parameters
     ----------
     access_m : how far from a lane a pose may be.
+    penalties : costs besides those of the blockers.
     """
 
     def __init__(
-        self, graph: LaneGraph, access_m: float, is_clear: IsClear, conditions: RouteConditions
+        self,
+        graph: LaneGraph,
+        access_m: float,
+        is_clear: IsClear,
+        conditions: RouteConditions,
+        penalties: Sequence[Penalty] = (),
     ) -> None:
         self._graph = graph
         self._access_m = access_m
         self._is_clear = is_clear
-        self.closed = {graph.segment_of[one] for one in conditions.closed}
-        self.blocked: dict[int, list[Projection]] = {}
-        """Blockers by segment."""
-        for blocker in conditions.blockers:
-            segments = [graph.segment_of[one] for one in blocker.lanes if one in graph.segment_of]
-            for spot in graph.project(blocker.at, np.array(segments, dtype=np.intp)):
-                self.blocked.setdefault(spot.segment, []).append(spot)
+        self._closed = {graph.segment_of[one] for one in conditions.closed}
+        self._tolls: dict[int, list[tuple[Projection, float]]] = {}
+        """By segment: where passing costs extra, and how much."""
+        blocked = (
+            Penalty(one.at, ends, BLOCKED_M) for one in conditions.blockers for ends in one.lanes
+        )
+        for at, ends, metres in (*blocked, *penalties):
+            if ends in graph.segment_of:
+                (spot,) = graph.project(at, np.array([graph.segment_of[ends]]))
+                self._tolls.setdefault(spot.segment, []).append((spot, metres))
         self._spots: dict[tuple[float, float, str], list[Projection]] = {}
         self._links: dict[tuple[tuple[float, float, str], bool], list[Link]] = {}
+
+    def extra_costs(self) -> dict[int, float]:
+        """[m] by segment for walking all of it; inf where it is closed."""
+        tolls = {
+            segment: min(sum(metres for _, metres in found), BLOCKED_M)
+            for segment, found in self._tolls.items()
+        }
+        return tolls | dict.fromkeys(self._closed, math.inf)
 
     def spots(self, pose: Pose2D) -> list[Projection]:
         """Where a pose joins, nearest first; none for a pose that is off the roadmap."""
@@ -112,11 +129,11 @@ class Access:
             walked = abs(b.along - a.along)
             factor = float(graph.factors[a.segment, int(b.along > a.along)])
             half = float(graph.lengths[a.segment]) / 2
-            if a.segment in self.closed and (a.along < half) != (b.along < half):
+            if a.segment in self._closed and (a.along < half) != (b.along < half):
                 continue
             if walked <= ON_LANE_M:
                 factor = 1.0
-            cost = BLOCKED_M if self._is_blocked(a.segment, a.along, b.along, goal) else 0.0
+            cost = self._toll(a.segment, a.along, b.along, goal)
             is_open_floor = a.segment >= len(graph.lanes)
             if (is_shortcut or is_open_floor or not is_off_lane) and self._is_clear(
                 start, goal, 0.2
@@ -130,22 +147,25 @@ class Access:
     def _is_restricted(self, spot: Projection) -> bool:
         segment = spot.segment
         is_regulated = bool(self._graph.factors[segment].max() > 1.0)
-        return is_regulated or segment in self.closed or segment in self.blocked
+        return is_regulated or segment in self._closed or segment in self._tolls
 
-    def _is_blocked(self, segment: int, a: float, b: float, goal: Pose2D | None) -> bool:
-        return any(
-            min(a, b) - SAME_M <= one.along <= max(a, b) + SAME_M
-            and (goal is None or self._graph.gap(one.foot, goal) > BESIDE_GOAL_M)
-            for one in self.blocked.get(segment, ())
+    def _toll(self, segment: int, a: float, b: float, goal: Pose2D | None) -> float:
+        """The extra cost between two points of a segment, given in metres along it."""
+        total = sum(
+            metres
+            for spot, metres in self._tolls.get(segment, ())
+            if min(a, b) - SAME_M <= spot.along <= max(a, b) + SAME_M
+            and (goal is None or self._graph.gap(spot.foot, goal) > BESIDE_GOAL_M)
         )
+        return min(total, BLOCKED_M)
 
     def _find_links(self, pose: Pose2D, is_start: bool) -> Iterator[Link]:
         graph, spots = self._graph, self.spots(pose)
-        has_open_lane = any(spot.segment not in self.closed for spot in spots)
+        has_open_lane = any(spot.segment not in self._closed for spot in spots)
         for spot in spots:
             length = float(graph.lengths[spot.segment])
-            blocked = [
-                self._is_blocked(spot.segment, spot.along, end, None if is_start else pose)
+            tolls = [
+                self._toll(spot.segment, spot.along, end, None if is_start else pose)
                 for end in (0.0, length)
             ]
             for side, walked in enumerate((spot.along, length - spot.along)):
@@ -154,18 +174,18 @@ class Access:
                 factor = float(graph.factors[spot.segment, side if is_start else 1 - side])
                 if walked <= ON_LANE_M:
                     factor = 1.0
-                elif spot.segment in self.closed:
+                elif spot.segment in self._closed:
                     is_too_deep = not is_start and straight > self._access_m
                     if has_open_lane or walked > length / 2 or is_too_deep:
                         continue
                     factor = 1.0
                 elif math.isinf(factor):
-                    if not (is_start and blocked[1 - side]):
+                    if not (is_start and tolls[1 - side] >= BLOCKED_M):
                         continue
                     factor = 1.0
                 is_straight = spot.offset <= ON_LANE_M or straight <= self._access_m
                 metres = straight * factor if is_straight else spot.offset + walked * factor
-                yield Link(place, metres + BLOCKED_M * blocked[side], spot.foot, is_straight)
+                yield Link(place, metres + tolls[side], spot.foot, is_straight)
 
     def _find_spots(self, pose: Pose2D) -> list[Projection]:
         near = self._graph.near(pose, min(ON_LANE_M, self._access_m))

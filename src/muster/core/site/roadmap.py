@@ -20,7 +20,7 @@ import numpy as np
 
 from muster.core.site.access import BLOCKED_M, ON_LANE_M, Access, Link
 from muster.core.site.graph import SAME_M, Floats, LaneGraph
-from muster.core.site.rules import IsClear, Lane, RouteConditions, SiteRules, lane
+from muster.core.site.rules import IsClear, Lane, Penalty, RouteConditions, SiteRules, lane
 from muster.core.site.shortest_paths import ShortestPaths
 from muster.core.types import Pose2D, Stop
 
@@ -60,6 +60,7 @@ class Roadmap:
         self._graph = graph = LaneGraph(places, lanes, rules)
         self.places = dict(zip(graph.names, graph.poses, strict=True))
         self.lanes: frozenset[Lane] = frozenset(graph.lanes)
+        self.levels = tuple(sorted({at.level for at in graph.poses} - {''}))
         self.access_m = access_m
         self.rules = rules
         self.is_clear = is_clear
@@ -80,19 +81,12 @@ class Roadmap:
         """
         return copy.copy(self)
 
-    def variant(
-        self, penalties: Mapping[Lane, float] | None = None, access_m: float | None = None
-    ) -> Roadmap:
-        """A copy in which some lanes cost more [m], or poses may lie farther from a lane."""
+    def variant(self, penalties: Sequence[Penalty] = (), access_m: float | None = None) -> Roadmap:
+        """A copy in which some lanes cost more, or poses may lie farther from a lane."""
         twin = self.copy()
-        if access_m is not None:
-            twin.access_m = access_m
-            twin._access = Access(self._graph, access_m, self.is_clear, self.conditions)
-        extra = dict(self._extra)
-        for ends, metres in (penalties or {}).items():
-            segment = self._graph.segment_of[ends]
-            extra[segment] = extra.get(segment, 0.0) + metres
-        twin._set_extra(extra)
+        if penalties or access_m is not None:
+            twin.access_m = self.access_m if access_m is None else access_m
+            twin._apply(penalties)
         return twin
 
     # Conditions
@@ -125,9 +119,7 @@ class Roadmap:
             return
         self.version += 1
         self.conditions = conditions
-        self._access = access = Access(self._graph, self.access_m, self.is_clear, conditions)
-        blocked = dict.fromkeys(access.blocked, BLOCKED_M)
-        self._set_extra(blocked | dict.fromkeys(access.closed, math.inf))
+        self._apply()
 
     # Routes
 
@@ -228,7 +220,11 @@ class Roadmap:
         if lane(a, b) not in self.lanes:
             raise ValueError(f'the roadmap has no lane between {a!r} and {b!r}')
 
-    def _set_extra(self, extra: dict[int, float]) -> None:
+    def _apply(self, penalties: Sequence[Penalty] = ()) -> None:
+        self._access = Access(
+            self._graph, self.access_m, self.is_clear, self.conditions, penalties
+        )
+        extra = self._access.extra_costs()
         changed = sorted({segment for segment, _ in extra.items() ^ self._extra.items()})
         if changed:
             ends = set(self._graph.ends[changed].ravel().tolist())

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 import msgspec
 
@@ -66,3 +66,11 @@ class RouteConditions(msgspec.Struct, frozen=True):
     """Never used."""
     blockers: tuple[Blocker, ...] = ()
     """Passed only when there is no other route."""
+
+
+class Penalty(NamedTuple):
+    """A cost for passing one point of a lane."""
+
+    at: Pose2D
+    lane: Lane
+    metres: float

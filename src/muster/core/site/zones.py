@@ -96,26 +96,33 @@ class Zones:
             wide.setdefault(a, []).append(b)
             wide.setdefault(b, []).append(a)
         owners, strips = [], []
-        spots: dict[str, list[Pose2D]] = {}
+        spots: list[tuple[Lane, str, Pose2D]] = []
         for name, one in self.marked.items():
             for ends in sorted({lane(a, b) for a, b in one.lanes}):
                 owners.append(name)
                 strips.append(_strip(places, ends, one.width_m / 2, wide))
             mouths = {place for ends in one.lanes for place in ends}
-            exits = ((end, other) for end in mouths for other in wide.get(end, ()))
-            in_order = sorted(exits, key=lambda arc: (lane(*arc), arc))
-            spots[name] = [_aside(places, end, other) for end, other in in_order]
+            exits = ((end, other) for end in sorted(mouths) for other in wide.get(end, ()))
+            spots += ((lane(*arc), name, _aside(places, *arc)) for arc in exits)
+        spots.sort(key=lambda spot: spot[0])
         for name, shaft in sorted(rules.lifts.items()):
-            floor, spots[name] = _lift_zone(places, shaft, wide)
+            floor, landings = _lift_zone(places, shaft, wide)
+            spots += ((('', ''), name, spot) for spot in landings)
             owners += [name] * len(floor)
             strips += floor
         self._lay(strips)
         names = self._joined(owners, strips)
         self._names = [names[owner] for owner in owners]
         """By strip."""
+        self._lanes: dict[str, list[Lane]] = {name: [] for name in self._names}
+        for owner, one in self.marked.items():
+            self._lanes[names[owner]] += sorted({lane(a, b) for a, b in one.lanes})
+        for owner, shaft in rules.lifts.items():
+            doors = (lane(cabin, lobby) for cabin in shaft.stops for lobby in wide.get(cabin, ()))
+            self._lanes[names[owner]] += doors
         self._refuges: dict[str, tuple[Pose2D, ...]] = {}
         for name in sorted(set(self._names)):
-            around = (spot for owner in spots if names[owner] == name for spot in spots[owner])
+            around = (spot for _, owner, spot in spots if names[owner] == name)
             self._refuges[name] = tuple(dict.fromkeys(one for one in around if not self.at(one)))
         for name, refuges in self._refuges.items():
             if not refuges:
@@ -130,6 +137,10 @@ class Zones:
     @property
     def names(self) -> tuple[str, ...]:
         return tuple(self._refuges)
+
+    def lanes_of(self, zone: str) -> Sequence[Lane]:
+        """The lanes that lead through a zone, or into it; none for an unknown name."""
+        return self._lanes.get(zone, ())
 
     def refuges(self, zone: str) -> tuple[Pose2D, ...]:
         """Where to wait for a zone, and to step out to, at all its ends."""

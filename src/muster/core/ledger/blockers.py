@@ -1,0 +1,40 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Applies the team's list of blocked lanes."""
+
+from __future__ import annotations
+
+from muster.core.ledger.commands import SetBlockers
+from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.types import Blocker
+
+CAUSES = {'lost': '{} is silent there', 'fallen': '{} has fallen there'}
+
+
+def set_blockers(state: LedgerState, command: SetBlockers) -> Applied:
+    """Replace the list. Only the team's own ledger tells which entries came and went."""
+    before, state.blockers = state.blockers, command.blockers
+    if before == command.blockers:
+        return Applied()
+    if command.is_from_above:
+        return Applied((Change('lanes_followed', detail=f'{len(state.blockers)} blocked'),))
+    gone = (_change('lane_cleared', one) for one in before if one not in state.blockers)
+    new = (_change('lane_blocked', one) for one in state.blockers if one not in before)
+    return Applied((*gone, *new))
+
+
+def _change(kind: str, blocker: Blocker) -> Change:
+    detail = ', '.join(f'{a} to {b}' for a, b in blocker.lanes)
+    if kind == 'lane_blocked':
+        detail += ': ' + CAUSES.get(blocker.cause, '{} met an obstacle').format(blocker.robot)
+    at = blocker.at
+    data = {
+        'robot': blocker.robot,
+        'cause': blocker.cause,
+        'lanes': [list(ends) for ends in blocker.lanes],
+        'x': at.x,
+        'y': at.y,
+        'level': at.level,
+    }
+    return Change(kind, detail=detail, data=data)

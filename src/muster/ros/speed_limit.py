@@ -1,0 +1,28 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Holds a body to the speed limit of its lane, whatever its skill commands (no ROS in here)."""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+
+from muster.core.site.roadmap import Roadmap
+from muster.core.types import Pose2D
+from muster.runtime.skills import SkillStep, Twist2D
+
+
+def within_speed_limit(step: SkillStep, here: Pose2D, roadmap: Roadmap) -> SkillStep:
+    """The step with its linear velocity scaled down to the limit in the direction of travel."""
+    command = step.command
+    speed = math.hypot(command.vx, command.vy)
+    if not speed:
+        return step
+    heading = here.yaw + math.atan2(command.vy, command.vx)
+    towards = Pose2D(here.x + math.cos(heading), here.y + math.sin(heading))
+    share = roadmap.speed_limit(here, towards) / speed
+    if share >= 1.0:
+        return step
+    slower = Twist2D(share * command.vx, share * command.vy, command.wz)
+    return dataclasses.replace(step, command=slower)
