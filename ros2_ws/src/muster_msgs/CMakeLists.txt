@@ -10,6 +10,8 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   action/ExecuteTask.action
   msg/Alert.msg
   msg/BodyLimits.msg
+  msg/BuildingRequest.msg
+  msg/BuildingState.msg
   msg/CostTerm.msg
   msg/Envelope.msg
   msg/Event.msg

@@ -123,7 +123,7 @@ class Robot:
             faults,
             config.zones,
             Brake(folder / 'stopped'),
-            team.robot(robot).level,
+            team_model.robot(robot).level,
         )
         if interfaces is not None:
             pilot = Nav2(self._skills, self._fuse, interfaces.action)
