@@ -1,0 +1,60 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Measures the room along the lanes of a world, for importing and for checking."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from muster.core.types import Pose2D
+from muster.runtime.floor import BODY_M, Floor
+from muster.runtime.world_file import Point
+
+FINE_M = 0.005
+"""[m] between the points at which a tight lane is probed again, so that no thin wall is missed."""
+MAX_PROBES = 100_000
+ROUNDING_M = 1e-9
+
+
+@dataclass(frozen=True)
+class Bottleneck:
+    """The point of a lane that is nearest to anything solid."""
+
+    at: Point
+    room_m: float
+    obstacle: str
+
+    @property
+    def is_blocked(self) -> bool:
+        """The lane touches or crosses the obstacle."""
+        return self.room_m <= FINE_M / 2
+
+    def __str__(self) -> str:
+        where = f'at ({self.at[0]:.2f}, {self.at[1]:.2f})'
+        if self.is_blocked:
+            return f'runs through {self.obstacle} {where}'
+        return (
+            f'passes {math.floor(self.room_m * 100) / 100:.2f} m from {self.obstacle} {where}, '
+            f'but a robot needs {BODY_M:g} m on each side'
+        )
+
+
+def bottlenecks(
+    floor: Floor, lines: Sequence[tuple[Point, Point]]
+) -> Iterator[tuple[int, Bottleneck]]:
+    """The index and the tightest point of each line that leaves a robot too little room."""
+    ends = np.array(lines, dtype=float).reshape(-1, 2, 2)
+    room = floor.line_clearance(ends[:, 0], ends[:, 1])
+    for index in np.flatnonzero(room < BODY_M - ROUNDING_M).tolist():
+        a, b = lines[index]
+        points = np.linspace(a, b, min(MAX_PROBES, math.ceil(math.dist(a, b) / FINE_M) + 2))
+        along = floor.clearance(points)
+        x, y = points[along.argmin()].tolist()
+        least = float(along.min())
+        obstacle = floor.obstacle_at(Pose2D(x, y), least + FINE_M)
+        yield index, Bottleneck((x, y), least, obstacle)

@@ -1,0 +1,48 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds the places of a world that robots can travel between, given one-way lanes and lifts."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterable
+
+import networkx as nx
+
+from muster.runtime.world_file import World
+
+
+def travel_graph(world: World) -> nx.DiGraph:
+    """Places, with an edge for each direction of a lane and for each ride in a lift."""
+    one_way = set(world.one_way)
+    arcs = [arc for a, b in world.lanes for arc in ((a, b), (b, a)) if arc[::-1] not in one_way]
+    return graph_of(world.places, arcs, (lift.places for lift in world.lifts.values()))
+
+
+def graph_of(
+    places: Iterable[str], arcs: Iterable[tuple[str, str]], lifts: Iterable[Iterable[str]]
+) -> nx.DiGraph:
+    """The travel graph of places, directed lanes, and the stops of each lift."""
+    graph = nx.DiGraph()
+    graph.add_nodes_from(places)
+    graph.add_edges_from(arcs)
+    for stops in lifts:
+        graph.add_edges_from(itertools.permutations(stops, 2))
+    return graph
+
+
+def largest_component(graph: nx.DiGraph) -> set[str]:
+    """The largest set of mutually reachable places; of equal ones, that with the first place."""
+    order = {name: index for index, name in enumerate(graph)}
+    return max(
+        nx.strongly_connected_components(graph),
+        key=lambda part: (len(part), -min(order[name] for name in part)),
+        default=set(),
+    )
+
+
+def connected_places(world: World) -> tuple[str, ...]:
+    """The largest set of places between which robots can travel both ways, in file order."""
+    main = largest_component(travel_graph(world))
+    return tuple(name for name in world.places if name in main)

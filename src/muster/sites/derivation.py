@@ -1,0 +1,271 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Derives a roadmap from the free space of a world.
+
+1. Waypoints are spread over the middle of the free space, the roomiest points first.
+2. Every free point is assigned to the place that it reaches most cheaply: a geodesic Voronoi
+   partition, found by one run of Dijkstra's algorithm.
+3. Places whose regions touch are joined: by one lane where the straight line has room, else along
+   the cheapest path, with a waypoint at each bend. So the roadmap is connected wherever the free
+   space is.
+4. A connection is skipped if the lanes so far make only a short detour (the greedy spanner of
+   Althoefer et al. 1993), which keeps the result readable.
+
+Time and memory grow about linearly with the area.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Iterator
+
+import networkx as nx
+import numpy as np
+from scipy.sparse import csgraph
+from scipy.spatial import KDTree
+
+from muster.core.types import ConfigurationError
+from muster.runtime.floor import BODY_M, Array, Floor
+from muster.runtime.world_file import Door, Place, World
+from muster.sites.free_space import BLOCK, FINE_M, LEAST_M, FreeSpace, Indices
+from muster.sites.site import listed
+
+SPACING_M = 2.6
+"""[m] between waypoints that see each other."""
+MIN_SPACING_M = 1.0
+"""[m] between waypoints on a floor that is too small for two at the usual spacing."""
+COMFORT_M = 0.7
+"""[m] of clearance that is enough for a lane even where a longer path has more."""
+STRAIGHTNESS = 0.85
+"""[1] of a path's clearance that the straight line must keep to replace it."""
+SNAP_M = 1.2
+"""[m] within which a bend reuses a place that is already there."""
+DETOUR = 1.5
+"""A connection is skipped when other lanes lead there within so many times its length."""
+ALONGSIDE = 1.05
+"""Two lanes run alongside a third when together they are at most so many times as long."""
+
+
+def derive_roadmap(world: World, left_out: list[str] | None = None) -> World:
+    """The world with lanes between its places, and with waypoints spread over the free space.
+
+    Its lanes are replaced, along with the directions, limits and zones that refer to them. Of each
+    level, only the area that holds its places is covered, or else the largest area; the other
+    areas are reported in `left_out`.
+
+    Raises
+    ------
+    ConfigurationError
+        a place has no room to stand, or is cut off from the others; the message names it.
+    """
+    places = dict(world.places)
+    free_names = (name for n in itertools.count(1) if (name := f'way_{n}') not in world.places)
+    lanes: list[tuple[str, str]] = []
+    for level in world.levels or ('',):
+        given = [name for name, at in world.places.items() if world.level_of(at.level) == level]
+        floor = Floor(world, level)
+        space = FreeSpace(floor, world.bounds, _standing_points(world, given, floor))
+        graph = _roadmap(floor, space, given, [] if left_out is None else left_out)
+        names = dict(enumerate(given))
+        for node in sorted(set(graph) - set(names)):
+            x, y = space.points[node].tolist()
+            names[node] = next(free_names)
+            places[names[node]] = Place(x=x, y=y, level=level)
+        lanes += sorted((names[min(pair)], names[max(pair)]) for pair in graph.edges)
+    joined = set(map(frozenset, lanes))
+    return world.model_copy(
+        update={
+            'places': places,
+            'lanes': tuple(lanes),
+            'one_way': (),
+            'speed_limits': (),
+            'zones': {},
+            'doors': tuple(
+                door if frozenset(door.lane) in joined else _between_posts(world, door)
+                for door in world.doors
+            ),
+        }
+    )
+
+
+def _between_posts(world: World, door: Door) -> Door:
+    """The same door, positioned without its lane."""
+    at = world.door_pose(door)
+    dx, dy = -math.sin(at.yaw) * door.width / 2, math.cos(at.yaw) * door.width / 2
+    posts = door.posts or ((at.x - dx, at.y - dy), (at.x + dx, at.y + dy))
+    return door.model_copy(update={'lane': (), 'posts': posts, 'level': at.level})
+
+
+def _standing_points(world: World, names: list[str], floor: Floor) -> Array:
+    points = np.array([(world.places[n].x, world.places[n].y) for n in names]).reshape(-1, 2)
+    for name, (x, y), room in zip(names, points, floor.clearance(points), strict=True):
+        if not room >= BODY_M:
+            raise ConfigurationError(
+                f'places.{name}: there is no room to stand at ({x:g}, {y:g}); move it'
+            )
+    return points
+
+
+def _roadmap(floor: Floor, space: FreeSpace, given: list[str], left_out: list[str]) -> nx.Graph:
+    """The lanes of one level, between nodes of its free space."""
+    if not len(space.points):
+        return nx.Graph()
+    matrix = space.matrix()
+    is_main = _main_area(space, csgraph.connected_components(matrix, False)[1], given, left_out)
+    seeds = _spread(space, space.central[is_main[space.central]], len(given), SPACING_M)
+    if len(seeds) < 2:
+        roomy = np.flatnonzero(is_main)
+        seeds = _spread(space, roomy[roomy >= len(given)], len(given), MIN_SPACING_M)
+    costs, previous, owners = csgraph.dijkstra(
+        matrix, directed=False, indices=seeds, return_predecessors=True, min_only=True
+    )
+    paths = list(_paths_between_regions(space, costs, previous.tolist(), owners))
+    lanes = _Lanes(floor, space, seeds)
+    starts, ends = (space.points[[path[end] for path in paths]] for end in (0, -1))
+    bent = []
+    for path, room in zip(paths, floor.line_clearance(starts, ends), strict=True):
+        if room >= lanes.room_wanted(path):
+            lanes.connect([path[0], path[-1]])
+        else:
+            bent.append(path)
+    for path in bent:
+        if not lanes.has_route(path):
+            lanes.connect(lanes.straightened(path))
+    _prune(lanes.graph, len(given))
+    return lanes.graph
+
+
+def _prune(graph: nx.Graph, given: int) -> None:
+    """Remove lanes that run alongside two others, and waypoints at the end of short stubs."""
+    for a, b, length in list(graph.edges(data='weight')):
+        around = (graph[a][c]['weight'] + graph[c][b]['weight'] for c in graph[a] if c in graph[b])
+        if min(around, default=math.inf) <= ALONGSIDE * length:
+            graph.remove_edge(a, b)
+    for node in [node for node in graph if node >= given]:
+        is_stub = graph.degree(node) == 1 and graph.degree(node, 'weight') < SNAP_M
+        if is_stub and len(graph) > 2:
+            graph.remove_node(node)
+
+
+def _main_area(
+    space: FreeSpace, areas: Indices, given: list[str], left_out: list[str]
+) -> np.ndarray:
+    """(nodes,) true in the area with most of the given places, or else in the largest."""
+    sizes = np.bincount(areas)
+    main = int(np.bincount(areas[: len(given)]).argmax() if given else sizes.argmax())
+    if lost := [name for name, area in zip(given, areas, strict=False) if area != main]:
+        first = given[int((areas == main).argmax())]
+        raise ConfigurationError(
+            f'places {listed(lost)}: no way leads there from {first}; make openings at least '
+            f'{2 * BODY_M + FINE_M:.1f} m wide'
+        )
+    others = np.delete(sizes, main) * (BLOCK * FINE_M) ** 2
+    if (others >= 1.0).any():
+        left_out.append(
+            f'free areas that a robot cannot reach from the main one ({(others >= 1.0).sum()}, '
+            f'{others[others >= 1.0].sum():.0f} square metres)'
+        )
+    return np.asarray(areas == main)
+
+
+def _spread(space: FreeSpace, candidates: Indices, given: int, spacing_m: float) -> list[int]:
+    """The given places, and each candidate that sees no earlier choice nearby."""
+    candidates = candidates[np.argsort(-space.room[candidates].round(2), kind='stable')]
+    points = space.points[candidates]
+    tree = KDTree(points, balanced_tree=False)
+    is_open = np.ones(len(candidates), dtype=bool)
+
+    def cover(point: Array) -> None:
+        near = np.array(tree.query_ball_point(point, spacing_m), dtype=np.intp)
+        near = near[is_open[near]]
+        is_beside = np.hypot(*(points[near] - point).T) < 2 * BODY_M
+        is_open[near[is_beside | space.sees(point, points[near], steps=12)]] = False
+
+    seeds = list(range(given))
+    for seed in seeds:
+        cover(space.points[seed])
+    for index, node in enumerate(candidates.tolist()):
+        if is_open[index]:
+            seeds.append(node)
+            cover(points[index])
+    return seeds
+
+
+def _paths_between_regions(
+    space: FreeSpace, costs: Array, previous: list[int], owners: Indices
+) -> Iterator[list[int]]:
+    """The cheapest path between each two seeds whose regions touch, the cheapest first."""
+
+    def to_seed(node: int) -> list[int]:
+        path = [node]
+        while previous[path[-1]] >= 0:
+            path.append(previous[path[-1]])
+        return path
+
+    crossing = np.flatnonzero(owners[space.edges[:, 0]] != owners[space.edges[:, 1]])
+    totals = costs[space.edges[crossing]].sum(axis=1) + space.costs[crossing]
+    edges = space.edges[crossing[np.argsort(totals.round(6), kind='stable')]]
+    pairs = np.sort(owners[edges], axis=1).astype(np.int64)
+    _, firsts = np.unique(pairs[:, 0] * len(owners) + pairs[:, 1], return_index=True)
+    for a, b in edges[np.sort(firsts)].tolist():
+        yield to_seed(a)[::-1] + to_seed(b)
+
+
+class _Lanes:
+    """The growing roadmap of one level."""
+
+    def __init__(self, floor: Floor, space: FreeSpace, seeds: list[int]) -> None:
+        self.graph = nx.Graph()
+        self.graph.add_nodes_from(seeds)
+        self._floor, self._space = floor, space
+
+    def room_wanted(self, path: list[int]) -> float:
+        """[m] of clearance that a lane needs to replace a path."""
+        room = float(self._space.room[path].min())
+        return max(min(LEAST_M, room), min(COMFORT_M, STRAIGHTNESS * room))
+
+    def has_route(self, path: list[int]) -> bool:
+        """True if the lanes so far join the ends of a path with only a short detour."""
+        limit = DETOUR * sum(itertools.starmap(self._length, itertools.pairwise(path)))
+        return path[-1] in nx.single_source_dijkstra_path_length(self.graph, path[0], limit)
+
+    def connect(self, path: list[int]) -> None:
+        """Add a lane for each step of a path, unless the lanes so far will do."""
+        if not self.has_route(path):
+            for a, b in itertools.pairwise(path):
+                self.graph.add_edge(a, b, weight=self._length(a, b))
+
+    def straightened(self, path: list[int]) -> list[int]:
+        """The few nodes by which straight lanes follow a path."""
+        if len(path) == 2 or self._room_between([path[0]], path[-1])[0] >= self.room_wanted(path):
+            return [path[0], path[-1]]
+        inner = path[1:-1]
+        nearby = {
+            node
+            for end in (path[0], path[-1])
+            if end in self.graph
+            for node in nx.single_source_shortest_path_length(self.graph, end, 2)
+        }
+        points = self._space.points
+        known = [
+            node
+            for node in sorted(nearby - {path[0], path[-1]})
+            if np.hypot(*(points[inner] - points[node]).T).min() <= SNAP_M
+        ]
+        for bends in (known, inner):
+            room = np.minimum(*(self._room_between(bends, end) for end in (path[0], path[-1])))
+            if len(room) and room.max() >= self.room_wanted(path):
+                return [path[0], bends[int(room.argmax())], path[-1]]
+        (dx, dy), offsets = points[path[-1]] - points[path[0]], points[inner] - points[path[0]]
+        split = 1 + int(np.abs(offsets[:, 0] * dy - offsets[:, 1] * dx).argmax())
+        return self.straightened(path[: split + 1])[:-1] + self.straightened(path[split:])
+
+    def _room_between(self, nodes: list[int], end: int) -> Array:
+        starts = self._space.points[nodes]
+        ends = np.broadcast_to(self._space.points[end], starts.shape)
+        return self._floor.line_clearance(starts, ends)
+
+    def _length(self, a: int, b: int) -> float:
+        return math.dist(self._space.points[a].tolist(), self._space.points[b].tolist())

@@ -1,0 +1,68 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The result of an import, and the options that steer it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
+
+from muster.runtime.world_file import PARKING, World
+
+
+@dataclass(frozen=True)
+class ImportOptions:
+    """Choices that a file leaves open. Each applies to some formats only."""
+
+    graph: int | None = None
+    """RMF building map: the navigation graph. By default, all graphs that are connected."""
+    keep_offset: bool = False
+    """Georeferenced RMF files: keep projected coordinates instead of subtracting the offset."""
+    map_file: Path | None = None
+    """Nav2 route graph: the `map_server` YAML that supplies the obstacles."""
+    vehicle_type: str = ''
+    """LIF: the vehicle type whose nodes and edges are read. By default, those of every type."""
+
+
+@dataclass(frozen=True)
+class Site:
+    """A world, with a report of how it differs from the file that it was read from."""
+
+    world: World
+    format: str
+    """The name of the file's format, for people."""
+    left_out: tuple[str, ...] = ()
+    """Elements of the file that are not in the world, each with the reason."""
+    notes: tuple[str, ...] = ()
+    """Assumptions that were made, and elements that were changed."""
+
+    @property
+    def found(self) -> dict[str, int]:
+        """How many elements of each kind the world has; absent kinds are omitted."""
+        world = self.world
+        counts = {
+            'levels': len(world.levels),
+            'places': len(world.places),
+            'lanes': len(world.lanes),
+            'one-way lanes': len(world.one_way),
+            'lanes with a speed limit': len(
+                {frozenset(ends) for limit in world.speed_limits for ends in limit.lanes}
+            ),
+            'docks': len(world.docks()),
+            'parking spots': sum(place.kind == PARKING for place in world.places.values()),
+            'doors': len(world.doors),
+            'lifts': len(world.lifts),
+            'zones': len(world.zones),
+            'walls': len(world.walls),
+            'occupancy maps': len(world.maps),
+        }
+        return {kind: count for kind, count in counts.items() if count}
+
+
+def listed(names: Iterable[str], most: int = 8) -> str:
+    """Names separated by commas; a long list is cut short and says by how many."""
+    every = list(names)
+    more = f' and {len(every) - most} more' if len(every) > most else ''
+    return ', '.join(every[:most]) + more
