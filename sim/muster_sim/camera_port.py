@@ -119,7 +119,9 @@ class CameraPort:
             self._detectors[robot].examine(picture, partial(self._tell, robot, state))
 
     def _tell(self, robot: int, state: Snapshot, seen: tuple[Sighting, ...]) -> None:
-        self._sightings[robot].publish(conversions.sightings(state, robot, seen))
+        self._sightings[robot].publish(
+            conversions.sightings(state, robot, seen, self._setup.layout)
+        )
 
     def _draw(
         self, robot: int, state: Snapshot, is_examined: bool

@@ -14,10 +14,12 @@ from muster_msgs.msg import BodyLimits, SensedObject, SensedObjects
 from sensor_msgs.msg import BatteryState, Imu, JointState, Temperature
 from std_msgs.msg import Header
 
+from muster.core.types import LEVEL_MARK
 from muster.runtime.skills import FALLEN, SHUT
 from muster_sim import rotations
 from muster_sim.battery import CellRow
-from muster_sim.doors import shut
+from muster_sim.doors import PASSABLE
+from muster_sim.levels import LevelLayout
 from muster_sim.odometry_form import odometry_form
 from muster_sim.sensors.fault import CAMERA
 from muster_sim.sight.sightings import Sighting
@@ -33,9 +35,12 @@ def stamp(time_s: float) -> Time:
     return Time(sec=nanoseconds // 10**9, nanosec=nanoseconds % 10**9)
 
 
-def odometry(state: Snapshot, robot: int, name: str) -> bytes:
+def odometry(state: Snapshot, robot: int, name: str, layout: LevelLayout = LevelLayout()) -> bytes:
     """The pose in the map, the velocity in base_link (REP-105), serialised."""
-    pose = state.position[robot].tobytes() + state.orientation[robot].tobytes()
+    position = state.position[robot]
+    if offset := layout.offset_at(position[0]):
+        position = position - (offset, 0.0, 0.0)
+    pose = position.tobytes() + state.orientation[robot].tobytes()
     return _odometry(state, robot, name, MAP, pose)
 
 
@@ -114,7 +119,9 @@ def computer_temperature(state: Snapshot, robot: int) -> Temperature:
     return Temperature(header=header, temperature=float(state.computer_c[robot]))
 
 
-def neighbours(state: Snapshot, robot: int, range_m: float) -> PoseArray:
+def neighbours(
+    state: Snapshot, robot: int, range_m: float, layout: LevelLayout = LevelLayout()
+) -> PoseArray:
     """Everybody else within range: one pose for who stands, three along the body of who lies, and
     some across what suddenly stands in the way; and people."""
     here = state.pose(robot)
@@ -130,6 +137,9 @@ def neighbours(state: Snapshot, robot: int, range_m: float) -> PoseArray:
         for x, y in (*state.obstacles.tolist(), *state.people[:, :2].tolist())
         if math.hypot(x - here.x, y - here.y) <= range_m
     ]
+    if offset := layout.offset_at(here.x):
+        for one in poses:
+            one.position.x -= offset
     return PoseArray(header=Header(stamp=stamp(state.time_s), frame_id=MAP), poses=poses)
 
 
@@ -151,14 +161,25 @@ def objects(state: Snapshot, robot: int, names: tuple[str, ...], setup: Setup) -
     ]
     doors = [
         SensedObject(name=SHUT + leaf.name, x=leaf.center[0], y=leaf.center[1], yaw=leaf.yaw)
-        for leaf in shut(map(setup.world.leaf, setup.world.doors), state.doors)
+        for number, door in enumerate(setup.world.doors)
+        if not door.automatic and state.doors[number] < PASSABLE
+        for leaf in (setup.world.leaf(door),)
     ]
-    return SensedObjects(stamp=stamp(state.time_s), objects=parcels + fallen + doors)
+    found, layout = parcels + fallen + doors, setup.layout
+    own_level = layout.level_at(state.position[robot, 0])
+    for one in found if len(layout.names) > 1 else ():
+        level = layout.level_at(one.x)
+        one.x -= layout.offset(level)
+        if level != own_level:
+            one.name += LEVEL_MARK + level
+    return SensedObjects(stamp=stamp(state.time_s), objects=found)
 
 
-def sightings(state: Snapshot, robot: int, seen: tuple[Sighting, ...]) -> SensedObjects:
+def sightings(
+    state: Snapshot, robot: int, seen: tuple[Sighting, ...], layout: LevelLayout = LevelLayout()
+) -> SensedObjects:
     """What a detector has seen in a picture that was taken then."""
-    here = state.pose(robot)
+    here = layout.in_site(state.pose(robot))
     objects = [
         SensedObject(name=one.kind, x=at.x, y=at.y) for one in seen for at in (one.on_map(here),)
     ]

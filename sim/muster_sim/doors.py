@@ -5,6 +5,9 @@
 
 Like grasping, opening is abstracted: a hand that closes on a handle in reach has the leaf slide
 aside, over a second and a half. Doors are not shut again, except by a failure.
+
+An automatic door rises instead when a robot asks for it, and closes when nobody has asked for a
+while and nobody stands in it.
 """
 
 from __future__ import annotations
@@ -31,6 +34,10 @@ PASSABLE = 0.95
 """[0..1] how far a door must be open."""
 AT_M = 0.3
 """[m] within which a pose means a door."""
+HELD_S = 2.0
+"""[s] for which one request holds an automatic door open."""
+DOORWAY_M = 0.5
+"""[m] from an automatic door within which a robot keeps it from closing."""
 
 
 class Doors:
@@ -46,6 +53,11 @@ class Doors:
         self._leaves = tuple(world.leaf(door) for door in world.doors)
         self.opened: Array = np.array([float(door.is_open) for door in world.doors])
         self._wanted = self.opened.copy()
+        self._automatic = [door.automatic for door in world.doors]
+        self._held_s = {
+            n: 0.0 for n, door in enumerate(world.doors) if door.automatic and door.is_open
+        }
+        """[s] left, of automatic doors that are not closing."""
         self._jammed: dict[int, float] = {}
         """Doors that are stuck, and how far open they had been."""
         self._bodies = [
@@ -66,18 +78,25 @@ class Doors:
         """Take the handle of a shut door in reach of a robot at (2,) [m]: its name, and whether it
         gives way; '' when there is none."""
         for number, leaf in enumerate(self._leaves):
-            if self._wanted[number] or _distance(leaf, hand) > REACH_M:
+            if self._wanted[number] or self._automatic[number] or _distance(leaf, hand) > REACH_M:
                 continue
             if number not in self._jammed:
                 self._wanted[number] = 1.0
             return leaf.name, number not in self._jammed
         return '', False
 
+    def hold_open(self, names: Iterable[str]) -> None:
+        """Open automatic doors, unless they jam."""
+        wanted = set(names)
+        for number, leaf in enumerate(self._leaves):
+            if leaf.name in wanted and self._automatic[number] and number not in self._jammed:
+                self._wanted[number], self._held_s[number] = 1.0, HELD_S
+
     def jam(self, at: Pose2D | None) -> bool:
         """Shut the door at a pose, and have it stick; None mends all. Returns whether there is
         one."""
         for number, before in self._jammed.items():
-            self._wanted[number] = before
+            self._wanted[number] = 0.0 if self._automatic[number] else before
         self._jammed.clear()
         for number, leaf in enumerate(self._leaves):
             if at is not None and math.dist(leaf.center, (at.x, at.y)) < AT_M:
@@ -87,8 +106,16 @@ class Doors:
                 return True
         return False
 
-    def tick(self, period_s: float) -> bool:
-        """Move those that are opening; returns whether one has come to be open."""
+    def tick(self, period_s: float, robots: Array) -> bool:
+        """Move the doors, with robots at (n, 3) [m]; returns whether one has opened or shut."""
+        for number in list(self._held_s):
+            self._held_s[number] -= period_s
+            if self._held_s[number] > 0.0:
+                continue
+            self._held_s[number] = HELD_S / 4
+            if all(_distance(self._leaves[number], at) > DOORWAY_M for at in robots):
+                self._wanted[number] = 0.0
+                del self._held_s[number]
         if np.array_equal(self.opened, self._wanted):
             return False
         before = self.opened >= PASSABLE
@@ -97,8 +124,10 @@ class Doors:
         return not np.array_equal(before, self.opened >= PASSABLE)
 
     def _move(self) -> None:
-        for body, leaf, opened in zip(self._bodies, self._leaves, self.opened, strict=True):
-            at, turn = leaf_pose(leaf, opened)
+        for body, leaf, opened, rises in zip(
+            self._bodies, self._leaves, self.opened, self._automatic, strict=True
+        ):
+            at, turn = leaf_pose(leaf, opened, rises)
             pybullet.resetBasePositionAndOrientation(body, at, turn, physicsClientId=self._client)
 
 
@@ -108,12 +137,13 @@ def shut(leaves: Iterable[Box], opened: Array) -> tuple[Box, ...]:
     return tuple(leaf for leaf, share in pairs if share < PASSABLE)
 
 
-def leaf_pose(leaf: Box, opened: float) -> tuple[list[float], list[float]]:
-    """Where the middle of a door's leaf is [m], and how it is turned: it slides to the left."""
-    aside = opened * leaf.size[1]
+def leaf_pose(leaf: Box, opened: float, rises: bool = False) -> tuple[list[float], list[float]]:
+    """Where the middle of a door's leaf is [m], and how it is turned: it slides to the left,
+    or rises."""
+    aside = 0.0 if rises else opened * leaf.size[1]
     x = leaf.center[0] - aside * math.sin(leaf.yaw)
     y = leaf.center[1] + aside * math.cos(leaf.yaw)
-    return [x, y, leaf.size[2] / 2], rotations.upright(leaf.yaw).tolist()
+    return [x, y, leaf.size[2] * (0.5 + opened * rises)], rotations.upright(leaf.yaw).tolist()
 
 
 def _distance(leaf: Box, point: Array) -> float:

@@ -80,6 +80,10 @@ class Kinematics:
         robots.rotation_rate[rows, 2] = self._speed[:, 2]
         self._move_bodies(holders)
 
+    def shift(self, robots: list[int], by: Array) -> None:
+        """Move those of the robots that are kinematic by (2,) [m] at once."""
+        self._pose[np.isin(self._robots.kinematic, robots), :2] += by
+
     def fence(self, world: World, boxes: tuple[Box, ...]) -> None:
         """Stop before these boxes as well from now on."""
         self._floor = Floor(world.model_copy(update={'boxes': (*world.boxes, *boxes)}))

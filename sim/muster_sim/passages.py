@@ -91,7 +91,11 @@ class Passages:
     def shut(self, state: Snapshot) -> set[Lane]:
         """Lanes whose doors are not open."""
         names = {leaf.name for leaf in shut(self._leaves, state.doors)}
-        return {lane(*door.lane) for door in self._world.doors if door.name in names}
+        return {
+            lane(*door.lane)
+            for door in self._world.doors
+            if door.name in names and door.lane and not door.automatic
+        }
 
     def witness(self, spot: Pose2D, state: Snapshot) -> int | None:
         """A robot on its feet that sees what is at a spot; None if nobody does."""

@@ -78,7 +78,16 @@ class Pause:
     is_paused: bool
 
 
-Order: TypeAlias = Command | CommandAll | Ask | SetHoist | SetPace | Pause | Step
+@dataclass(frozen=True)
+class UseBuilding:
+    """Hold these automatic doors open for a while, and send a lift to a level."""
+
+    doors: tuple[str, ...]
+    lift: str
+    level: str
+
+
+Order: TypeAlias = UseBuilding | Command | CommandAll | Ask | SetHoist | SetPace | Pause | Step
 
 
 @dataclass(frozen=True)

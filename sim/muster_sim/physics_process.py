@@ -30,6 +30,7 @@ from muster_sim.physics_messages import (
     SetPace,
     Start,
     Step,
+    UseBuilding,
 )
 from muster_sim.simulation_setup import FLEET
 from muster_sim.timeline import Timeline
@@ -78,6 +79,8 @@ def _obey(world: World, timeline: Timeline, pace: Pace, order: Order) -> None:
         timeline.submit(order.number, order.request)
     elif isinstance(order, CommandAll):
         world.command_all(order.velocities)
+    elif isinstance(order, UseBuilding):
+        world.use_building(order.doors, order.lift, order.level)
     elif isinstance(order, SetPace):
         pace.set_rate(order.rate)
     elif isinstance(order, Pause):

@@ -41,6 +41,7 @@ class Props:
         ]
         self.people = [build_figure(client, PERSON_COLOR) for _ in world.people]
         self._leaves = [world.leaf(door) for door in world.doors]
+        self._automatic = [door.automatic for door in world.doors]
         self.doors = [
             build_obstacle(client, leaf.size, (0.0, 0.0, 0.0), DOOR_COLOR) for leaf in self._leaves
         ]
@@ -62,8 +63,10 @@ class Props:
             self._put(body, at.tolist(), turn.tolist())
         for body, (x, y, yaw) in zip(self.people, people.tolist(), strict=True):
             self._put(body, (x, y, MIDDLE_M), rotations.upright(yaw).tolist())
-        for body, leaf, opened in zip(self.doors, self._leaves, doors.tolist(), strict=True):
-            self._put(body, *leaf_pose(leaf, opened))
+        for body, *door in zip(
+            self.doors, self._leaves, doors.tolist(), self._automatic, strict=True
+        ):
+            self._put(body, *leaf_pose(*door))
         points = obstacles[np.isfinite(obstacles).all(axis=1)].tolist()
         for body, (x, y) in zip(self._crates, points, strict=False):
             self._put(body, (x, y, CRATE_M[2] / 2), UPRIGHT)

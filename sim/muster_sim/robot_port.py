@@ -16,7 +16,7 @@ from rclpy.node import Node
 from rclpy.publisher import Publisher
 from rclpy.qos import qos_profile_sensor_data
 from sensor_msgs.msg import BatteryState, Imu, JointState, Temperature
-from std_msgs.msg import Bool
+from std_msgs.msg import Bool, String
 
 from muster_sim import conversions
 from muster_sim.physics_messages import Command, Ready
@@ -51,7 +51,7 @@ TOPICS = {
     'odom': Topic(
         Odometry,
         1,
-        lambda state, me: conversions.odometry(state, me.robot, me.name),
+        lambda state, me: conversions.odometry(state, me.robot, me.name, me.setup.layout),
         'odometry',
     ),
     'step_odom': Topic(
@@ -82,7 +82,14 @@ TOPICS = {
     'neighbours': Topic(
         PoseArray,
         5,
-        lambda state, me: conversions.neighbours(state, me.robot, me.sensing_range_m()),
+        lambda state, me: conversions.neighbours(
+            state, me.robot, me.sensing_range_m(), me.setup.layout
+        ),
+    ),
+    'level': Topic(
+        String,
+        5,
+        lambda state, me: String(data=me.setup.layout.level_at(state.position[me.robot, 0])),
     ),
     'is_fallen': Topic(Bool, 5, lambda state, me: Bool(data=bool(state.is_fallen[me.robot]))),
     'is_holding': Topic(Bool, 5, lambda state, me: Bool(data=bool(state.is_holding[me.robot]))),

@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
-import math
 from itertools import combinations
 
-from muster.core.types import ConfigurationError
-from muster.runtime.floor import Floor
+from muster.core.types import ConfigurationError, separation
+from muster.runtime.floor import floor_of
 from muster.runtime.share import find_config
 from muster.runtime.team_file import read_team
 from muster.runtime.world_file import read_world
@@ -37,17 +36,16 @@ def read_setup(
     described, place = read_team(find_config(team, 'teams'))
     if world is not None:
         place = read_world(find_config(world, 'worlds'))
-    floor = Floor(place)
     starts = {robot.name: described.start_pose(robot.name) for robot in described.robots}
     stuck = [
         f'{name} starts at ({pose.x:g}, {pose.y:g}), which leaves no room beside {obstacle}'
         for name, pose in starts.items()
-        if (obstacle := floor.obstacle_at(pose))
+        if (obstacle := floor_of(place, pose.level).obstacle_at(pose))
     ]
     stuck += [
         f'{one} and {other} start less than {ROOM_M:g} m from each other'
         for (one, here), (other, there) in combinations(starts.items(), 2)
-        if math.hypot(here.x - there.x, here.y - there.y) < ROOM_M
+        if separation(here, there) < ROOM_M
     ]
     if stuck:
         raise ConfigurationError('\n'.join(stuck))
@@ -62,6 +60,7 @@ def read_setup(
                 robot.tier,
                 described.motion_of(robot).battery_j,
                 described.motion_of(robot).charge_w,
+                robot.level,
             )
             for robot in described.robots
         ),

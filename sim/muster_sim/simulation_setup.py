@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from muster.runtime.world_file import World
 from muster_sim.battery import PowerModel
+from muster_sim.levels import LevelLayout
 
 FLEET = 32
 """Robots beyond which the team is told of in arrays, instead of in topics of each."""
@@ -30,6 +31,7 @@ class RobotStart:
     battery_j: float | None = None
     charge_w: float | None = None
     """Its own, where they are not those of the setup."""
+    level: str = ''
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,22 @@ class Setup:
     hoist_needs_company: bool = False
     """It is hoisted only while another robot stands by."""
     with_window: bool = False
+    site: World | None = None
+    """The world as it was given, if it has levels or maps. `world` and the robots' starts are
+    then laid out on one floor: see levels.py."""
+    layout: LevelLayout = field(default_factory=LevelLayout)
+
+    def __post_init__(self) -> None:
+        if not (self.world.levels or self.world.maps):
+            return
+        layout = LevelLayout.of(self.world)
+        robots = tuple(
+            replace(one, start=(one.start[0] + layout.offset(one.level), *one.start[1:]), level='')
+            for one in self.robots
+        )
+        flat = {'site': self.world, 'layout': layout, 'world': layout.flatten(self.world)}
+        for name, value in {**flat, 'robots': robots}.items():
+            object.__setattr__(self, name, value)
 
     def battery_j_of(self, robot: int) -> float:
         """[J] in one robot's full battery."""

@@ -13,6 +13,7 @@ from rosgraph_msgs.msg import Clock
 
 from muster.ros.model_news import ModelNews
 from muster.ros.parameters import Switch, declare, switch
+from muster_sim.building_port import BuildingPort
 from muster_sim.camera_port import CameraPort
 from muster_sim.conversions import stamp
 from muster_sim.fleet_port import FleetPort
@@ -59,7 +60,9 @@ class SimulatorNode(Node):
         self._setup = setup
         self._sensors = SensorSuite(len(setup.robots), setup.seed)
         self._model_news = ModelNews(self)
-        self._ports: list[RobotPort | FleetPort] = []
+        self._ports: list[RobotPort | FleetPort | BuildingPort] = []
+        if (setup.site and setup.site.lifts) or any(door.automatic for door in setup.world.doors):
+            self._ports.append(BuildingPort(self, setup, link.send))
         self.cameras: CameraPort | None = None
         if len(setup.robots) > FLEET:
             self._ports.append(FleetPort(self, len(setup.robots), link.send))

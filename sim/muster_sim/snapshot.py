@@ -73,6 +73,8 @@ class Snapshot(Whereabouts):
     """(k, 3) x, y [m] and yaw [rad] of who walks about."""
     dead_reckoning: Array | None = None
     """(n, 3) x, y [m], yaw [rad] from counted steps alone; sensors add it."""
+    lifts_open_at: tuple[str, ...] = ()
+    """For each lift the level at which it stands open, or ''."""
 
     def is_silent(self, robot: int, sensor: str) -> bool:
         """Whether a sensor tells nothing."""

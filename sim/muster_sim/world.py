@@ -19,7 +19,7 @@ from __future__ import annotations
 import contextlib
 import math
 import weakref
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 import numpy as np
 import pybullet
@@ -42,6 +42,7 @@ from muster_sim.guides import Guides
 from muster_sim.hoist import Hoist
 from muster_sim.humanoids import Humanoids
 from muster_sim.kinematics import Kinematics
+from muster_sim.lifts import Lifts, Transfer
 from muster_sim.locomotion import Locomotion
 from muster_sim.obstacles import OBSTACLES, Obstacles
 from muster_sim.parcels import REACH_M, Hands
@@ -108,6 +109,7 @@ class World:
         with unseen(client) if setup.with_window else contextlib.nullcontext():
             self._obstacles = Obstacles(client)
             self._doors = Doors(client, setup.world)
+            self._lifts = Lifts(setup)
             self._people = People(client, setup.world)
             self._scenery = build_scenery(client, setup.world)
             self._scenery |= self._obstacles.names | self._doors.names | self._people.names
@@ -211,6 +213,11 @@ class World:
         self._commands[told] = wanted[told]
         self._commanded_s[told] = self._attended_s[told] = self.time_s
 
+    def use_building(self, doors: Iterable[str], lift: str = '', level: str = '') -> None:
+        """Hold automatic doors open for the next seconds, and send a lift to a level."""
+        self._doors.hold_open(doors)
+        self._lifts.call(lift, level)
+
     def submit(self, number: int, request: Request) -> None:
         """Ask for something; exactly one verdict with this number comes from some later
         `verdicts`."""
@@ -285,6 +292,7 @@ class World:
             obstacles=self._obstacles.points(),
             doors=self._doors.opened.copy(),
             people=self._people.poses.copy(),
+            lifts_open_at=self._lifts.open_at(),
         )
 
     def contacts(self) -> set[Contact]:
@@ -335,8 +343,10 @@ class World:
             asked[self._batteries.is_empty] = 0.0
             self._kinematics.tick(asked * self._gains, self.hands.holders + self.beams.holders)
             power[self.robots.kinematic] = self._kinematics.power()
-        if self._doors.tick(TICK_S):
+        if self._doors.tick(TICK_S, self.robots.position):
             self._fence()
+        for transfer in self._lifts.tick(TICK_S):
+            self._transfer(transfer)
         self.hands.tick(TICK_S)
         self.beams.tick(TICK_S)
         for robot in self._hoist.tick(TICK_S) + self._seats.tick(TICK_S):
@@ -349,6 +359,21 @@ class World:
             added_ohm = self.failures.injuries.added_ohm
             self._batteries.drain(self._energy / period_s, period_s, self._supplied(), added_ohm)
             self._energy[:] = 0.0
+
+    def _transfer(self, transfer: Transfer) -> None:
+        """Move the robots and parcels in a lift's cabin, with their velocities."""
+        robots, client = self.robots, self._client
+        riders = transfer.takes(robots.position)
+        parcels = [self.hands.bodies[parcel] for parcel in transfer.takes(self.hands.poses()[0])]
+        for body in (*(robots.bodies[robot] for robot in riders), *parcels):
+            at, turn = pybullet.getBasePositionAndOrientation(body, physicsClientId=client)
+            velocity = pybullet.getBaseVelocity(body, physicsClientId=client)
+            there = (at[0] + transfer.shift[0], at[1] + transfer.shift[1], at[2])
+            pybullet.resetBasePositionAndOrientation(body, there, turn, physicsClientId=client)
+            pybullet.resetBaseVelocity(body, *velocity, physicsClientId=client)
+        robots.position[riders, :2] += transfer.shift
+        if self._kinematics is not None:
+            self._kinematics.shift(riders, transfer.shift)
 
     def _drive(self, asked: Array, sensed: Mapping[str, Array]) -> tuple[Array, Motion]:
         """The physics steps of one tick; returns the power (dynamic,) [W] drawn in it, and how

@@ -9,10 +9,11 @@ import math
 import xml.etree.ElementTree as Xml
 from collections.abc import Iterable, Sequence
 
-from muster.core.types import Pose2D
+from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.team_file import RobotEntry
 from muster.runtime.world_file import World
 from muster_sim.gazebo.crowd import Crowd
+from muster_sim.levels import LevelLayout
 
 SDF_VERSION = '1.9'
 STEP_S = 0.01
@@ -43,6 +44,12 @@ SYSTEMS = (
 def world_sdf(world: World, robots: Sequence[RobotEntry]) -> str:
     """The whole scene, as text. Robots and people have the topics `/model/<name>/cmd_vel` and
     `odometry`."""
+    if len(world.levels) > 1:
+        raise ConfigurationError(
+            f'{world.name} has {len(world.levels)} levels, and a Gazebo scene holds one: simulate '
+            'it with `muster up`'
+        )
+    world = LevelLayout.of(world).flatten(world)
     root = Xml.Element('sdf', version=SDF_VERSION)
     scene = Xml.SubElement(root, 'world', name=world.name)
     physics = Xml.SubElement(scene, 'physics', name='default', type='ignored')

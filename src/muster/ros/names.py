@@ -56,6 +56,8 @@ TEAM_TASK_CHANGES = '/team/task_changes'
 TEAM_EVENTS = '/team/events'
 TEAM_ALERTS = '/team/alerts'
 TEAM_MARKERS = '/team/markers'
+BUILDING_REQUESTS = '/building/requests'
+BUILDING_STATE = '/building/state'
 DIAGNOSTICS = '/diagnostics'
 HEALTH = 'health'
 """What a robot says there of its health is called `<robot>: health`."""

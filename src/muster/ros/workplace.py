@@ -22,6 +22,7 @@ from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.ros import names, qos
 from muster.ros.authority import Authority
 from muster.ros.body import Body
+from muster.ros.building_link import BuildingLink
 from muster.ros.conversions import spec_from_msg
 from muster.ros.event_log import EventLog
 from muster.ros.execution import Execution, Limits
@@ -31,6 +32,7 @@ from muster.ros.skill_server import NotHereError, SkillServer
 from muster.ros.speed_limit import within_speed_limit
 from muster.ros.steady import steady_now
 from muster.ros.switch import Switch
+from muster.runtime.building_access import BuildingAccess
 from muster.runtime.skills import Skill, SkillFactory, SkillStep, Trouble, Twist2D
 from muster.runtime.world_file import World
 
@@ -75,12 +77,16 @@ class Workplace:
         self._command = node.create_publisher(Twist, names.COMMAND, qos.COMMANDS)
         self._gripper = Switch(node, names.GRIP)
         self._seat = Switch(node, names.SIT)
+        self._access = BuildingAccess(world, zones)
+        self._building = BuildingLink(node, fuse, self._access.status) if self._access else None
         self._server = SkillServer(node, fuse, self._begin)
 
     def destroy(self) -> None:
         self._server.destroy()
         self._gripper.destroy()
         self._seat.destroy()
+        if self._building is not None:
+            self._building.destroy()
         self._node.destroy_publisher(self._command)
 
     def open(self) -> None:
@@ -116,18 +122,24 @@ class Workplace:
         self.stepped_at = steady_now()
         execution = self._server.execution
         cleared = self._authority.cleared(self.stepped_at)
+        if level := self._access.arrival():
+            self._body.change_level(level)
         if execution is None:
             if self._body.is_localised:
                 self.gate.stand(self._body.pose, cleared)
                 self._body.obstacles.update(self._body.pose, None, self._body.time())
+                self._use_building(SkillStep(), cleared.zone)
             self._move(Twist2D())
             self._body.look(False)
             if not self._is_frozen:
                 self._gripper.insist()
             return
         node_time = self._node_time()
-        view = self._body.view(node_time, self.gate.wait_at, self._authority.conditions)
+        view = self._body.view(
+            node_time, self.gate.wait_at, self._authority.conditions, self._access.is_held
+        )
         step = self.gate.let(execution.step(view, self.stepped_at), view.pose, cleared)
+        step = self._use_building(step, cleared.zone)
         if self._roadmap is not None:
             step = within_speed_limit(step, view.pose, self._roadmap)
         self._body.obstacles.update(view.pose, step.obstacle, self._body.time())
@@ -144,6 +156,13 @@ class Workplace:
             self._gripper.want(step.grip)
             self._seat.want(step.sit)
         self._server.tell(step)
+
+    def _use_building(self, step: SkillStep, zone: str) -> SkillStep:
+        """Ask for the doors and the lift on a step's path, and hold the body until they come."""
+        if self._building is not None:
+            step = self._access.let(step, self._body.pose, zone, self._body.time())
+            self._building.ask(self._access.needs, self._body.time())
+        return step
 
     def _begin(self, goal: ExecuteTask.Goal) -> Execution:
         """The execution of an attempt; it is told before it can send its first command."""

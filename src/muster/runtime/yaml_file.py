@@ -15,6 +15,7 @@ from pydantic import BaseModel, ConfigDict, ValidationError
 from pydantic_core import ErrorDetails
 
 from muster.core.types import ConfigurationError
+from muster.runtime.yaml_document import load_document
 
 NOT_YAML = (yaml.YAMLError, ValueError, LookupError, AttributeError, RecursionError)
 """PyYAML lets others than its own through where a value does not fit its tag: `!!bool maybe`."""
@@ -43,7 +44,7 @@ def read_yaml(path: Path, model: type[Model]) -> Model:
     every offence is listed with its path in the file, e.g. `team.yaml: robots[2].squad: ...`.
     """
     try:
-        document = yaml.safe_load(path.read_text(encoding='utf-8'))
+        document = load_document(path.read_text(encoding='utf-8'))
     except OSError as error:
         raise ConfigurationError(
             f'{path}: cannot be read ({error.strerror}); check the name'

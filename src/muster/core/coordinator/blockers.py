@@ -92,7 +92,14 @@ class BlockerSearch:
             yield Blocker(robot, cause, at, lanes)
 
     def _lanes_blocked_by_body(self, at: Pose2D) -> tuple[Lane, ...]:
-        near = self._config.roadmap.lanes_near(at, REACH_M)
+        roadmap, zones = self._config.roadmap, self._config.zones
+        for lift in roadmap.rules.lifts.values():
+            cabins = (roadmap.places[stop] for stop in lift.stops)
+            if any(separation(at, cabin) < lift.width_m / 2 for cabin in cabins):
+                return tuple(
+                    ends for ends in zones.lanes_of(zones.at(at)) if {*ends} & {*lift.stops}
+                )
+        near = roadmap.lanes_near(at, REACH_M)
         under = (ends for ends, offset in near if offset <= near[0][1] + JUNCTION_M)
         return tuple(sorted(ends for ends in under if not self._can_pass(at, ends)))
 

@@ -1,0 +1,195 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Takes a body through automatic doors and lifts, whatever its skill is (no I/O in here).
+
+The skill shows its path. Doors that the path crosses are asked to open, and the body is held
+before them until they have. Two poses of the path on different levels are a lift ride: once the
+team has leased the lift to this robot, the cabin is called, entered, sent and left.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import itertools
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from muster.core.site.zones import Zones
+from muster.core.types import Outcome, Pose2D, separation
+from muster.runtime.skills import SkillStep, Trouble, Twist2D
+from muster.runtime.world_file import World
+
+ASKS_M = 2.5
+"""[m] before a door at which it is asked to open."""
+HOLDS_M = 1.1
+"""[m] before a shut door or a lift's shaft at which the body stops."""
+DOORWAY_M = 0.7
+"""[m] from a door within which a body keeps it open."""
+ABOARD_M = 0.4
+"""[m] from the cabin's place within which a body may ride."""
+DOOR_PATIENCE_S = 20.0
+"""[s] after which a door that stays shut counts as an obstacle."""
+LIFT_PATIENCE_S = 120.0
+"""[s] without the cabin, after which the attempt fails."""
+
+
+@dataclass(frozen=True)
+class Needs:
+    """What a robot needs of the building at this moment."""
+
+    doors: frozenset[str] = frozenset()
+    lift: str = ''
+    level: str = ''
+    """Where the lift is to stand with open doors."""
+
+
+@dataclass
+class BuildingStatus:
+    """What controllers last told. A door that none has named is taken to open by itself."""
+
+    is_door_open: dict[str, bool] = field(default_factory=dict)
+    lift_open_at: dict[str, str] = field(default_factory=dict)
+    """The level at which each lift stands open for this team; empty if at none."""
+
+
+@dataclass(frozen=True)
+class _Door:
+    name: str
+    at: Pose2D
+    """Its middle, facing through it."""
+    half_m: float
+
+    def local(self, pose: Pose2D) -> tuple[float, float]:
+        """[m] ahead of the leaf, and along it."""
+        dx, dy = pose.x - self.at.x, pose.y - self.at.y
+        cos, sin = math.cos(self.at.yaw), math.sin(self.at.yaw)
+        return dx * cos + dy * sin, dy * cos - dx * sin
+
+    def distance(self, pose: Pose2D) -> float:
+        ahead, along = self.local(pose)
+        return math.hypot(ahead, max(0.0, abs(along) - self.half_m))
+
+    def is_crossed(self, path: Sequence[Pose2D]) -> bool:
+        """Within the first metres of a path."""
+        walked = 0.0
+        for a, b in itertools.pairwise(path):
+            (ahead_a, along_a), (ahead_b, along_b) = self.local(a), self.local(b)
+            if walked > 2 * ASKS_M or b.level != self.at.level:
+                return False
+            if ahead_a * ahead_b <= 0.0 and ahead_a != ahead_b:
+                along = along_a + (along_b - along_a) * ahead_a / (ahead_a - ahead_b)
+                if abs(along) <= self.half_m + 0.3:
+                    return True
+            walked += separation(a, b)
+        return False
+
+
+class BuildingAccess:
+    """Of one body."""
+
+    def __init__(self, world: World, zones: Zones) -> None:
+        self.status = BuildingStatus()
+        self.needs = Needs()
+        self.is_held = False
+        """The body waits for something that is expected to come."""
+        self._zones = zones
+        self._doors = [
+            _Door(door.name, world.door_pose(door), world.leaf(door).size[1] / 2)
+            for door in world.doors
+            if door.automatic
+        ]
+        self._cabins = [
+            (name, world.pose_of(place), lift.width / 2)
+            for name, lift in world.lifts.items()
+            for place in lift.places
+        ]
+        self._ride: tuple[str, str] | None = None
+        """The lift that it is in, and where that is going. A ride outlasts its attempt."""
+        self._waits: tuple[object, float] | None = None
+        """For what, and since when."""
+
+    def __bool__(self) -> bool:
+        return bool(self._doors or self._cabins)
+
+    def arrival(self) -> str:
+        """The level at which a ride has just ended; otherwise empty."""
+        if self._ride is None or self.status.lift_open_at.get(self._ride[0]) != self._ride[1]:
+            return ''
+        (_, level), self._ride = self._ride, None
+        return level
+
+    def let(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
+        """What the body may do of a step; an idle body passes an empty one.
+
+        Parameters
+        ----------
+        zone : that the robot has leased at present.
+        """
+        path = (here, *(at if at.level else _on(at, here.level) for at in step.path))
+        doors, shut = self._doors_ahead(path)
+        lift, level, must_wait = self._lift_ahead(path, zone)
+        self.needs = Needs(doors, lift, level)
+        awaited = (lift, level) if must_wait else shut
+        self.is_held = awaited is not None and step.outcome is None
+        if not self.is_held:
+            self._waits = None
+            return step
+        if self._waits is None or self._waits[0] != awaited:
+            self._waits = (awaited, now)
+        waited_s = now - self._waits[1]
+        name = lift if must_wait or shut is None else shut.name
+        doing = f'riding {name} to {level}' if self._ride else f'waiting for {name}'
+        held = dataclasses.replace(step, command=Twist2D(), activity=doing)
+        if must_wait and waited_s > LIFT_PATIENCE_S:
+            self._waits = None
+            detail = f'{lift} has not opened at {level} in {waited_s:.0f} s: check its controller'
+            return dataclasses.replace(
+                held, outcome=Outcome.TASK_FAILED, detail=detail, trouble=Trouble.WAY_BLOCKED
+            )
+        if not must_wait and shut is not None and waited_s > DOOR_PATIENCE_S:
+            self.is_held = False
+            return dataclasses.replace(held, obstacle=shut.at)
+        return held
+
+    def _doors_ahead(self, path: Sequence[Pose2D]) -> tuple[frozenset[str], _Door | None]:
+        """The doors to hold open, and one that the body has to wait for."""
+        here, wanted, shut = path[0], set(), None
+        for door in self._doors:
+            distance = door.distance(here) if door.at.level == here.level else math.inf
+            if distance > ASKS_M:
+                continue
+            is_crossed = door.is_crossed(path)
+            if is_crossed or (distance < DOORWAY_M and door.name in self.needs.doors):
+                wanted.add(door.name)
+            is_open = self.status.is_door_open.get(door.name, True)
+            if is_crossed and distance < HOLDS_M and not is_open:
+                shut = door
+        return frozenset(wanted), shut
+
+    def _lift_ahead(self, path: Sequence[Pose2D], zone: str) -> tuple[str, str, bool]:
+        """The lift to call, to which level, and whether the body has to wait for it."""
+        if self._ride is not None:
+            return (*self._ride, True)
+        here = path[0]
+        ride = next(
+            (pair for pair in itertools.pairwise(path) if pair[0].level != pair[1].level), None
+        )
+        for name, cabin, half_m in self._cabins if zone else ():
+            distance = separation(here, cabin)
+            if math.isinf(distance) or self._zones.at(cabin) != zone:
+                continue
+            is_there = self.status.lift_open_at.get(name) == here.level
+            is_next = any(separation(at, cabin) < 0.1 for at in path[1:])
+            if ride and is_there and separation(ride[0], cabin) < ABOARD_M and distance < ABOARD_M:
+                self._ride = (name, ride[1].level)
+                return (*self._ride, True)
+            is_inside = distance < half_m + DOORWAY_M and name == self.needs.lift
+            if is_next or is_inside or distance < half_m:
+                return name, here.level, not is_there and distance < half_m + HOLDS_M
+        return '', '', False
+
+
+def _on(pose: Pose2D, level: str) -> Pose2D:
+    return Pose2D(pose.x, pose.y, pose.yaw, level)
