@@ -17,7 +17,7 @@ from muster.runtime.floor import Floor
 from muster.runtime.occupancy import decode_map, to_world
 from muster.runtime.site_entries import SpeedLimit
 from muster.runtime.world_file import Door, Point, World, ZoneEntry
-from muster.sites.connectivity import graph_of, largest_component
+from muster.sites.connectivity import graph_of, largest_component, travel_graph
 from muster.sites.draft import STATION, Arc, Draft, distinct_lanes, unused
 from muster.sites.site import Site, listed
 from muster.sites.walkable import clear_lanes, clear_places, merge_stacked
@@ -48,7 +48,7 @@ def assemble(draft: Draft, format_name: str) -> Site:
             + '; '.join(draft.left_out[-3:])
         )
     world = _with_resources(_with_roadmap(shell, draft), draft)
-    main = largest_component(_graph(draft))
+    main = largest_component(travel_graph(world))
     if apart := [name for name in world.places if name not in main]:
         draft.notes.append(
             f'robots cannot travel both to and from {listed(apart)}; `muster check` says why'
@@ -96,6 +96,7 @@ def _graph(draft: Draft) -> nx.DiGraph:
 
 def _remove_unjoined(draft: Draft) -> None:
     joined = {name for arc in draft.arcs for name in arc}
+    joined.update(stop for lift in draft.lifts.values() for stop in lift.places)
     unjoined = [name for name in draft.places if name not in joined]
     if named := [name for name in unjoined if name in draft.reserved]:
         draft.left_out.append(f'{listed(named)}: on no lane')

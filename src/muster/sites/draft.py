@@ -65,19 +65,20 @@ class Draft:
         for zone in filter(None, zones):
             self.zones.setdefault(zone, []).append((a, b))
 
-    def add_path(
-        self, a: str, b: str, bends: Iterable[Point], speed: float = 0.0
-    ) -> list[tuple[str, str]]:
-        """Allow travel along a curve, through a new waypoint at each bend; returns the arcs."""
+    def add_to_zone(self, place: str, zone: str) -> None:
+        """Zones consist of lanes, so a place that no lane of the zone touches adds its own."""
+        if zone and not any(place in arc for arc in self.zones.get(zone, ())):
+            self.zones.setdefault(zone, []).extend(arc for arc in self.arcs if place in arc)
+
+    def add_path(self, a: str, b: str, bends: Iterable[Point], speed: float = 0.0) -> None:
+        """Allow travel along a curve, through a new waypoint at each bend."""
         level = self.places[a].level
         waypoints = [
             self.add_place('', Place(x=round(x, 3), y=round(y, 3), level=level), f'{a}_{b}_{n}')
             for n, (x, y) in enumerate(bends, start=1)
         ]
-        arcs = list(itertools.pairwise((a, *waypoints, b)))
-        for arc in arcs:
+        for arc in itertools.pairwise((a, *waypoints, b)):
             self.add_arc(*arc, speed)
-        return arcs
 
     def lanes(self) -> list[Arc]:
         """Each pair of joined places once, in the direction that was added first."""

@@ -5,26 +5,87 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
+from xml.etree.ElementTree import Element as XmlElement
 
 from muster.core.types import ConfigurationError
 from muster.runtime.world_file import read_world
-from muster.sites import nav2_map, rmf_building
+from muster.sites import lif, nav2_map, nav2_route, opentcs, rmf_building, rmf_graph
 from muster.sites.document import Element, read_document
 from muster.sites.site import ImportOptions, Site
 
+WORLD_FORMAT = 'muster world'
+FLAGS = {
+    'graph': '--graph',
+    'keep_offset': '--keep-offset',
+    'map_file': '--map',
+    'vehicle_type': '--vehicle-type',
+}
+"""The command line's name for each import option."""
+
+
+@dataclass(frozen=True)
+class Importer:
+    """A format, its reader, and the options that apply to it."""
+
+    name: str
+    read: Callable[[Any, Path, ImportOptions], Site] | None
+    """None for muster's own world files."""
+    options: tuple[str, ...] = ()
+
 
 def load_site(path: Path | str, **options: Any) -> Site:
-    """Read a site."""
-    path = Path(path)
+    """Read a site from a file of any supported format, or from a world file.
+
+    Parameters
+    ----------
+    options : fields of `ImportOptions`.
+
+    Raises
+    ------
+    ConfigurationError
+        the file cannot be imported; the message names the file, the element and the cause.
+    """
+    path, chosen = Path(path), ImportOptions(**options)
     try:
         document = read_document(path)
-        assert isinstance(document, Element)
-        if document['image']:
-            return nav2_map.read_map(document, path, ImportOptions(**options))
-        if not document['places']:
-            return rmf_building.read_building(document, path, ImportOptions(**options))
+        importer = _importer_for(document)
+        for name, default in asdict(ImportOptions()).items():
+            if getattr(chosen, name) != default and name not in importer.options:
+                raise ConfigurationError(
+                    f'{FLAGS[name]} does not apply to its format ({importer.name}); leave it out'
+                )
+        if importer.read is not None:
+            return importer.read(document, path, chosen)
     except ConfigurationError as error:
         raise ConfigurationError(f'{path}: {error}') from error
-    return Site(read_world(path), 'muster world')
+    return Site(read_world(path), WORLD_FORMAT)
+
+
+def _importer_for(document: Element | XmlElement) -> Importer:
+    if not isinstance(document, Element):
+        if document.tag == 'model':
+            return Importer(opentcs.FORMAT, opentcs.read_plant_model)
+    elif not document:
+        raise ConfigurationError('is empty; check the name')
+    elif isinstance(fields := document.value, dict):
+        if fields.keys() & {'places', 'bounds'}:
+            return Importer(WORLD_FORMAT, None)
+        if 'levels' in fields and rmf_graph.is_graph(document):
+            return Importer(rmf_graph.FORMAT, rmf_graph.read_graph, ('keep_offset',))
+        if 'levels' in fields:
+            options = ('graph', 'keep_offset')
+            return Importer(rmf_building.FORMAT, rmf_building.read_building, options)
+        if fields.keys() & {'image', 'resolution'}:
+            return Importer(nav2_map.FORMAT, nav2_map.read_map)
+        if 'features' in fields:
+            return Importer(nav2_route.FORMAT, nav2_route.read_route_graph, ('map_file',))
+        if fields.keys() & {'layouts', 'metaInformation'}:
+            return Importer(lif.FORMAT, lif.read_lif, ('vehicle_type',))
+    raise ConfigurationError(
+        'is in no known format; give an Open-RMF building map or navigation graph, a Nav2 map '
+        'YAML or route graph, a LIF layout, an openTCS plant model, or a muster world'
+    )

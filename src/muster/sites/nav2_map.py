@@ -66,9 +66,9 @@ def read_grid(document: Element, path: Path) -> tuple[OccupancyMap, OccupancyMap
     grey, is_opaque = _pixels(document['image'], path)
     shades = np.arange(256)
     occupancy = shades / 100 if mode == 'raw' else (shades if negate else 255 - shades) / 255
-    classes = np.select([occupancy > occupied, occupancy < free], [OCCUPIED, FREE], UNKNOWN)
+    classes = np.select([occupancy <= free, occupancy >= occupied], [FREE, OCCUPIED], UNKNOWN)
     if mode == 'raw':
-        classes[0], classes[101:] = FREE, UNKNOWN
+        classes[101:] = UNKNOWN
     cells: Cells = classes.astype(np.uint8)[grey]
     cells[~is_opaque] = UNKNOWN
     grid = encode_map(cells, resolution, (x, y, yaw))

@@ -59,7 +59,7 @@ def read_building(building: Element, path: Path, options: ImportOptions) -> Site
             draft.add_arc(b, a, speed, zones)
     for (level, index), place in names.items():
         vertex = levels[level]['vertices'][index]
-        add_vertex_mutex(draft, place, parameter(vertex[4], 'mutex').text(''))
+        draft.add_to_zone(place, parameter(vertex[4], 'mutex').text(''))
     for name, lift in building['lifts'].fields().items():
         _add_lift(draft, name, lift, _cabin(building, lift, frames))
     oriented = sum(bool(parameter(lane[2], 'orientation')) for _, lane in lanes)
@@ -82,12 +82,6 @@ def vertex_kind(name: str, value_of: Callable[[str], Element]) -> str:
         return PARKING
     is_passed = value_of('is_passthrough_point').flag()
     return STATION if is_workcell or (name and not is_passed) else WAYPOINT
-
-
-def add_vertex_mutex(draft: Draft, place: str, group: str) -> None:
-    """Zones consist of lanes, so a vertex that no lane of its group touches adds its own."""
-    if group and not any(place in arc for arc in draft.zones.get(group, ())):
-        draft.zones.setdefault(group, []).extend(arc for arc in draft.arcs if place in arc)
 
 
 def add_door(draft: Draft, name: str, posts: tuple[Point, Point], level: str) -> None:

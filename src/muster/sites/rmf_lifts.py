@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from muster.runtime.site_entries import Lift
-from muster.runtime.world_file import Point, Wall
+from muster.runtime.world_file import WAYPOINT, Point, Wall
 from muster.sites.document import Element
 from muster.sites.draft import DIGITS, Draft
 
@@ -78,7 +78,7 @@ def add_lift(draft: Draft, name: str, inside: Sequence[str], cabin: Cabin | None
         x, y = draft.point(stop)
         for other in here:
             draft.update(other, x=x, y=y)
-        draft.update(stop, kind='waypoint')
+        draft.update(stop, kind=WAYPOINT)
     if len(stops) < 2:
         draft.left_out.append(f'lift {name}: lanes lead into it on fewer than two levels')
     elif cabin:

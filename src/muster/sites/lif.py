@@ -1,0 +1,185 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Imports VDMA's Layout Interchange Format (LIF), the track layouts of VDA 5050 vehicles.
+
+Nodes keep their ids as names. Edges are directed; a curved one is followed through waypoints, and
+edges between levels become lifts.
+"""
+
+from __future__ import annotations
+
+import math
+from pathlib import Path
+
+import numpy as np
+from scipy.interpolate import BSpline
+
+from muster.core.types import ConfigurationError
+from muster.runtime.floor import Array
+from muster.runtime.world_file import DOCK, WAYPOINT, Place, Point
+from muster.sites.assembly import assemble
+from muster.sites.document import Element
+from muster.sites.draft import STATION, Draft
+from muster.sites.levels import add_levels, lifts_from_arcs
+from muster.sites.site import ImportOptions, Site, listed
+
+FORMAT = 'LIF layout'
+CHARGING = 'startCharging'
+CURVE_TOLERANCE_M = 0.1
+"""[m] by which lanes may deviate from a trajectory."""
+CURVE_SAMPLES = 129
+MAX_DEGREE = 20
+NODE_TYPES, EDGE_TYPES = 'vehicleTypeNodeProperties', 'vehicleTypeEdgeProperties'
+
+
+def read_lif(document: Element, path: Path, options: ImportOptions) -> Site:
+    """The site of all layouts in a file."""
+    draft = Draft(document['metaInformation']['projectIdentification'].text(path.stem))
+    layouts = document['layouts'].entries()
+    nodes = [(layout, node) for layout in layouts for node in layout['nodes'].entries()]
+    edges = [edge for layout in layouts for edge in layout['edges'].entries()]
+    wanted = options.vehicle_type
+    _report_types(draft, edges, wanted)
+    levels = _levels(nodes)
+    add_levels(draft, filter(None, levels))
+    for (_, node), level in zip(nodes, levels, strict=True):
+        _add_node(draft, node, level, wanted)
+    for edge in edges:
+        _add_edge(draft, edge, wanted)
+    for layout in layouts:
+        for station in layout['stations'].entries():
+            _add_station(draft, station)
+    lifts_from_arcs(draft)
+    of_edges = [one for edge in edges for one in _properties(edge[EDGE_TYPES], wanted)]
+    of_nodes = [one for _, node in nodes for one in _properties(node[NODE_TYPES], wanted)]
+    actions = [
+        name for one in (*of_nodes, *of_edges) for name in _actions(one) if name != CHARGING
+    ]
+    draft.skip(len(actions), f'actions: {listed(dict.fromkeys(actions))}')
+    for what, fields in (
+        ('load restrictions of edges', ('loadRestriction',)),
+        ('height limits of edges', ('minHeight', 'maxHeight')),
+        ('vehicle orientations on edges', ('vehicleOrientation',)),
+    ):
+        draft.skip(sum(any(one[field] for field in fields) for one in of_edges), what)
+    return assemble(draft, FORMAT)
+
+
+def _report_types(draft: Draft, edges: list[Element], wanted: str) -> None:
+    types = {one['vehicleTypeId'].text() for edge in edges for one in edge[EDGE_TYPES].entries()}
+    if wanted and wanted not in types:
+        raise ConfigurationError(
+            f'no edge is for the vehicle type {wanted!r}; choose one of {listed(sorted(types))}'
+        )
+    if not wanted and len(types) > 1:
+        draft.notes.append(
+            f'the edges of {listed(sorted(types))} are merged; pass --vehicle-type to import '
+            'those of one'
+        )
+
+
+def _levels(nodes: list[tuple[Element, Element]]) -> list[str]:
+    """The level of each node: its layout's level where layouts name one, else its map."""
+    if any(layout['layoutLevelId'] for layout, _ in nodes):
+        levels = [
+            layout['layoutLevelId'].text('') or layout['layoutId'].text() for layout, _ in nodes
+        ]
+    else:
+        levels = [node['mapId'].text('map') for _, node in nodes]
+    return levels if len(set(levels)) > 1 else [''] * len(levels)
+
+
+def _properties(by_type: Element, wanted: str) -> list[Element]:
+    return [one for one in by_type.entries() if wanted in ('', one['vehicleTypeId'].text(''))]
+
+
+def _actions(properties: Element) -> list[str]:
+    return [action['actionType'].text() for action in properties['actions'].entries()]
+
+
+def _add_node(draft: Draft, node: Element, level: str, wanted: str) -> None:
+    name = node['nodeId'].text()
+    if name in draft.reserved:
+        node['nodeId'].fail(f'is {name!r}, like that of an earlier node; rename one')
+    draft.reserved.add(name)
+    properties = _properties(node[NODE_TYPES], wanted)
+    if wanted and not properties:
+        draft.left_out.append(f'node {name} and its edges: it is not for {wanted}')
+        return
+    x, y = (node['nodePosition'][axis].number() for axis in 'xy')
+    yaw = next((one['theta'].number() for one in properties if one['theta']), 0.0)
+    kind = DOCK if any(CHARGING in _actions(one) for one in properties) else WAYPOINT
+    draft.add_place(name, Place(x=x, y=y, yaw=yaw, kind=kind, level=level))
+
+
+def _node_named(draft: Draft, reference: Element) -> str:
+    if reference.text() not in draft.reserved:
+        reference.fail(f'is {reference.text()!r}, but no node has that id; add the node')
+    return reference.text()
+
+
+def _add_edge(draft: Draft, edge: Element, wanted: str) -> None:
+    a, b = (_node_named(draft, edge[end]) for end in ('startNodeId', 'endNodeId'))
+    properties = _properties(edge[EDGE_TYPES], wanted)
+    if a not in draft.places or b not in draft.places:
+        return
+    if wanted and not properties:
+        draft.left_out.append(f'edge {edge["edgeId"].text(f"{a} - {b}")}: it is not for {wanted}')
+        return
+    speed = min((one['maxSpeed'].positive() for one in properties if one['maxSpeed']), default=0.0)
+    curve = next((one['trajectory'] for one in properties if one['trajectory']), None)
+    bends = []
+    if curve and draft.places[a].level == draft.places[b].level:
+        bends = _bends(np.array([draft.point(a), *_sampled(curve), draft.point(b)]))
+    draft.add_path(a, b, bends, speed)
+
+
+def _add_station(draft: Draft, station: Element) -> None:
+    names = [_node_named(draft, one) for one in station['interactionNodeIds'].entries()]
+    names = [name for name in names if name in draft.places]
+    for name in names:
+        if draft.places[name].kind == WAYPOINT:
+            draft.update(name, kind=STATION)
+    if names:
+        draft.notes.append(f'station {station["stationId"].text()} is at {listed(names)}')
+
+
+def _sampled(trajectory: Element) -> Array:
+    """Points (k, 2) along a NURBS curve."""
+    degree = trajectory['degree'].integer(1)
+    knots = [knot.number() for knot in trajectory['knotVector'].entries()]
+    weighted = []
+    for point in trajectory['controlPoints'].entries():
+        weight = point['weight'].number(1.0)
+        weighted.append((point['x'].number() * weight, point['y'].number() * weight, weight))
+    count = len(weighted)
+    if not 1 <= degree <= min(MAX_DEGREE, count - 1):
+        trajectory['degree'].fail(
+            f'is {degree}, but must be from 1 to {MAX_DEGREE} and below the number of control '
+            f'points, {count}'
+        )
+    if len(knots) != count + degree + 1 or knots != sorted(knots) or knots[degree] >= knots[count]:
+        trajectory['knotVector'].fail(
+            f'must have {count + degree + 1} rising values: control points + degree + 1'
+        )
+    along = np.union1d(
+        np.linspace(knots[degree], knots[count], CURVE_SAMPLES), knots[degree:count]
+    )
+    curve = BSpline(knots, weighted, degree)(along)
+    curve = curve[curve[:, 2] > 1e-9]
+    return np.asarray(curve[:, :2] / curve[:, 2:])
+
+
+def _bends(points: Array) -> list[Point]:
+    """The inner points that the Douglas-Peucker algorithm keeps of a line."""
+    kept, spans = [], [(0, len(points) - 1)]
+    while spans:
+        first, last = spans.pop()
+        chord, offsets = points[last] - points[first], points[first:last] - points[first]
+        shares = np.clip(offsets @ chord / max(math.hypot(*chord) ** 2, 1e-12), 0, 1)
+        apart = np.hypot(*(offsets - shares[:, np.newaxis] * chord).T)
+        if apart.max() > CURVE_TOLERANCE_M:
+            kept.append(first + int(apart.argmax()))
+            spans += [(first, kept[-1]), (kept[-1], last)]
+    return [(x, y) for x, y in points[sorted(kept)].tolist()]

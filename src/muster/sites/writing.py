@@ -1,0 +1,92 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Writes world files: one entry per line, like the files that ship, and never half a file."""
+
+from __future__ import annotations
+
+import math
+import re
+import uuid
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from muster.core.types import ConfigurationError
+from muster.runtime.world_file import World
+
+PLAIN = re.compile(r'[A-Za-z_][A-Za-z0-9_./-]*')
+KEYWORDS = frozenset(('y', 'n', 'yes', 'no', 'on', 'off', 'true', 'false', 'null'))
+"""Words that some YAML reader takes for something other than text."""
+MAX_SIMPLE_KEY = 1000
+"""Characters; YAML needs a longer key to be marked with a question mark."""
+
+
+def world_text(world: World, comment: str = '') -> str:
+    """YAML that `read_world` reads back as an equal world; defaults are left out."""
+    printable = ''.join(one if one.isprintable() else ' ' for one in comment)
+    lines = [f'# {printable}'] if comment else []
+    for key, value in world.model_dump(exclude_defaults=True).items():
+        if value and isinstance(value, dict):
+            lines.append(f'{key}:')
+            for name, entry in value.items():
+                text = _flow(name)
+                text = f'? {text}\n  ' if len(text.encode()) > MAX_SIMPLE_KEY else text
+                lines.append(f'  {text}: {_flow(entry)}')
+        elif value and isinstance(value, tuple) and isinstance(value[0], (dict, tuple)):
+            lines.append(f'{key}:')
+            lines += [f'  - {_flow(entry)}' for entry in value]
+        else:
+            lines.append(f'{key}: {_flow(value)}')
+    return '\n'.join(lines) + '\n'
+
+
+def _flow(value: Any) -> str:
+    """PyYAML's emitter takes seconds for a large roadmap, so it is used only to quote text."""
+    if isinstance(value, dict):
+        return '{' + ', '.join(f'{field}: {_flow(one)}' for field, one in value.items()) + '}'
+    if isinstance(value, (tuple, list)):
+        return '[' + ', '.join(map(_flow, value)) + ']'
+    if isinstance(value, float) and math.isfinite(value) and 'e' not in repr(float(value)):
+        return repr(float(value))
+    if isinstance(value, str) and PLAIN.fullmatch(value) and value.lower() not in KEYWORDS:
+        return value
+    style = '"' if isinstance(value, str) else None
+    value = float(value) if isinstance(value, float) else value
+    text = yaml.safe_dump(value, default_style=style, allow_unicode=True, width=math.inf)
+    return str(text).removesuffix('...\n').strip()
+
+
+def write_files(contents: Mapping[Path, bytes]) -> None:
+    """Write files under temporary names, and rename them once all are complete.
+
+    Raises
+    ------
+    ConfigurationError
+        one cannot be written; files that were there are unchanged.
+    """
+    drafts: dict[Path, Path] = {}
+    path = Path()
+    try:
+        for path, data in contents.items():
+            if path.exists() and not path.is_file():  # a device or a pipe cannot be replaced
+                path.write_bytes(data)
+                continue
+            path.resolve().parent.mkdir(parents=True, exist_ok=True)
+            drafts[path] = path.resolve().with_name(f'.muster-{uuid.uuid4().hex}')
+            drafts[path].write_bytes(data)
+            if path.exists():
+                drafts[path].chmod(path.stat().st_mode)
+        for path, draft in drafts.items():
+            draft.replace(path.resolve())
+    except OSError as error:
+        raise ConfigurationError(
+            f'{path}: cannot be written ({error.strerror}); choose another place'
+        ) from error
+    finally:
+        for draft in drafts.values():
+            with suppress(OSError):
+                draft.unlink()
