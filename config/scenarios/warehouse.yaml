@@ -19,5 +19,5 @@ tasks:
   - {name: visit-yard, at: 50, kind: go_to, stops: [[0.2, 2.6, 0.0]]}
 faults:
   - {at: 14, target: follower, failure: push, severity: 20, direction: 1.571}
-  - {at: 24, target: leader, failure: process_kill, restart_after_s: 12}
+  - {at: 24, target: leader, failure: process_kill, restart_after_s: 12, while_working: true}
   - {at: 30, target: follower, failure: torque_loss, severity: 0.7, duration_s: 8}

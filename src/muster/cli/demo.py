@@ -12,6 +12,7 @@ import click
 from muster.cli.exits import ExitCode
 from muster.cli.options import dashboard_option, gui_option, rate_option
 from muster.cli.output import json_option
+from muster.cli.site_options import site_options
 
 
 @click.command()
@@ -43,6 +44,7 @@ from muster.cli.output import json_option
     help='Folder that gets a folder for each run.',
 )
 @json_option
+@site_options('scenario')
 def demo(
     scenario: str,
     faults: str,
@@ -67,6 +69,7 @@ def demo(
     \b
     Examples:
       muster demo
+      muster demo --site office.building.yaml --robots 4 --tasks 8
       muster demo --faults random-kill --repeat 20 --no-view
     """
     from muster.cli.play.performance import Performance, play_all

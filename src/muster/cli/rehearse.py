@@ -17,6 +17,7 @@ from muster.cli.output import json_option
 from muster.cli.run_progress import RunProgress
 from muster.cli.seeds import Seeds
 from muster.cli.simulation_report import failure_text, team_summary
+from muster.cli.site_options import site_options
 
 
 @click.command()
@@ -29,6 +30,7 @@ from muster.cli.simulation_report import failure_text, team_summary
 )
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
 @json_option
+@site_options('scenario')
 def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json: bool) -> None:
     """Play a scenario in virtual time, once per seed, and check muster's invariants after every
     event.

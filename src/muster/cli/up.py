@@ -11,6 +11,7 @@ import click
 
 from muster.cli.options import dashboard_option, gui_option, rate_option
 from muster.cli.output import json_option
+from muster.cli.site_options import site_options
 
 
 @click.command()
@@ -28,6 +29,7 @@ from muster.cli.output import json_option
     help='Folder that gets a folder for this run.',
 )
 @json_option
+@site_options('team')
 def up(
     team: str,
     seed: int,

@@ -131,6 +131,9 @@ class Fault(Strict):
     lane: tuple[str, ...] = ()
     restart_after_s: float | None = Field(default=None, gt=0)
     """process_kill: [s] until the robot's process is started again."""
+    while_working: bool = False
+    """Wait until the target is in the first half of a task; if it gets none, hit a robot that
+    is. A robot killed so stays away until another one has taken that task over."""
 
     def upon(self, robot: RobotId, companions: tuple[RobotId, ...]) -> Failure:
         """What to ask the simulator for, once it is known whom it hits."""
@@ -244,7 +247,7 @@ def _offences_of(fault: Fault, team: Team, world: World) -> Iterator[tuple[str, 
         yield 'target', f'is {fault.target!r}, but targets are {", ".join(targets)}'
     if fault.lane and set(fault.lane) not in map(set, world.lanes):
         yield 'lane', f'is {", ".join(fault.lane)}, which is no lane of {world.name}'
-    most = len(team.robots) - 2
+    most = max(0, len(team.robots) - 2)
     if fault.companions > most:
         yield 'companions', f'is {fault.companions}, but only {most} can be cut off with it'
     if fault.failure == 'process_kill' and fault.restart_after_s is None:

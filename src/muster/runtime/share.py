@@ -48,7 +48,7 @@ def find_config(name: str, kind: str, beside: Path | None = None) -> Path:
     """
     candidates = [Path(os.path.expanduser(name))]  # noqa: PTH111 (raises for `~nobody`)
     if beside is not None:
-        candidates.append(beside / name)
+        candidates.insert(0, beside / name)
     shipped = share_folder() / 'config' / kind
     candidates += [shipped / name, shipped / f'{name}.yaml']
     for candidate in candidates:

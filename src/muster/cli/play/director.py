@@ -13,12 +13,19 @@ from __future__ import annotations
 import heapq
 import itertools
 import random
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TypeAlias
 
-from muster.core.types import RobotId, Submit
+from muster.core.types import RobotId, Submit, TaskId
 from muster.runtime.scenario_file import FOLLOWER, LEADER, RANDOM, Arrival, Fault, Scenario
+
+EARLY = 0.5
+"""[0..1] of a task, before which a fault still interrupts it."""
+TARGET_PATIENCE_S = 10.0
+"""[s] that a fault waits for its own target to be at work, before it takes another robot."""
+WORK_PATIENCE_S = 120.0
+"""[s] that a fault waits for anybody to be at work, and a restart for the takeover."""
 
 
 @dataclass(frozen=True)
@@ -61,6 +68,12 @@ class Scene:
     """Robots whose process runs and whose leader hears them."""
     busy: Collection[RobotId] = ()
     """Those that are at a task."""
+    starting: Mapping[RobotId, TaskId] = field(default_factory=dict)
+    """Those that the ledger shows at a task, with less than `EARLY` of it done."""
+    unbegun: Collection[TaskId] = ()
+    """Tasks that wait for an award, or in a schedule."""
+    executing: Mapping[TaskId, Collection[RobotId]] = field(default_factory=dict)
+    """Tasks under way by the ledger, with who is at them."""
 
 
 @dataclass
@@ -80,6 +93,7 @@ class Director:
     _asked: dict[str, Submit] = field(default_factory=dict)
     _hit: set[RobotId] = field(default_factory=set)
     _awaited: int = 0
+    _interrupted: dict[RobotId, TaskId] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         for arrival in self.scenario.tasks:
@@ -100,7 +114,7 @@ class Director:
         postponed = []
         while self._agenda and self._agenda[0][0] <= scene.now:
             entry = heapq.heappop(self._agenda)
-            action = self._act(entry[2], scene)
+            action = self._act(entry[2], scene, scene.now - entry[0])
             if action is None:
                 postponed.append(entry)
             else:
@@ -115,16 +129,22 @@ class Director:
         if action.fault.restart_after_s is not None:
             self._plan(now + action.fault.restart_after_s, Restart(action.robot))
 
-    def _act(self, due: Arrival | Fault | Restart, scene: Scene) -> Action | None:
+    def _act(self, due: Arrival | Fault | Restart, scene: Scene, late_s: float) -> Action | None:
         if isinstance(due, Arrival):
             return Ask(self._submit(due, scene))
         if isinstance(due, Restart):
-            return due
-        robot = self._target(due, scene)
+            task = self._interrupted.get(due.robot, '')
+            is_open = task in scene.unbegun or due.robot in scene.executing.get(task, ())
+            return None if is_open and late_s < WORK_PATIENCE_S else due
+        if due.while_working and late_s < WORK_PATIENCE_S:
+            robot = self._working_target(due, scene, late_s)
+        else:
+            robot = self._target(due, scene)
         others = sorted(set(scene.alive) - {robot})
         if robot is None or len(others) < due.companions:
             return None
         self._hit.add(robot)
+        self._interrupted[robot] = scene.starting.get(robot, '') if due.while_working else ''
         self._awaited += 1
         return Break(due, robot, tuple(self.rng.sample(others, due.companions)))
 
@@ -133,6 +153,18 @@ class Director:
             spec = arrival.spec(scene.node_time)
             self._asked[arrival.name] = Submit(f'{self.run_id}/{arrival.name}', spec)
         return self._asked[arrival.name]
+
+    def _working_target(self, fault: Fault, scene: Scene, late_s: float) -> RobotId | None:
+        working = sorted(robot for robot in scene.starting if robot in scene.alive)
+        named = {
+            LEADER: [scene.leader],
+            FOLLOWER: [robot for robot in working if robot != scene.leader],
+            RANDOM: working,
+        }.get(fault.target, [fault.target])
+        candidates = [robot for robot in working if robot in named]
+        if not candidates and late_s > TARGET_PATIENCE_S:
+            candidates = working
+        return self.rng.choice(candidates) if candidates else None
 
     def _target(self, fault: Fault, scene: Scene) -> RobotId | None:
         if fault.target == LEADER:

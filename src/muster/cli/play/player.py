@@ -11,11 +11,11 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.cli.play.director import Ask, Break, Director, Restart, Scene
+from muster.cli.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.cli.request_desk import RequestDesk
 from muster.cli.requester import Bite, Injector, Requester
 from muster.cli.team_run import TeamRun
-from muster.core.types import Request, Response, RobotId, Submit
+from muster.core.types import Request, Response, RobotId, Submit, TaskState
 from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_SENT
 
 PATIENCE_S = 15.0
@@ -68,12 +68,21 @@ class Player:
         """Carry out what is due now."""
         run = self._run
         team = run.observer.team
+        tasks = run.observer.tasks
+        executing = {task.id: task.crew for task in tasks if task.state is TaskState.EXECUTING}
         scene = Scene(
             now=run.now - self._ready_at,
             node_time=run.now,
             leader=team.leader if team else '',
             alive=run.alive,
             busy=frozenset(name for name, view in run.observer.robots.items() if view.task_id),
+            starting={
+                name: view.task_id
+                for name, view in run.observer.robots.items()
+                if name in executing.get(view.task_id, ()) and view.progress < EARLY
+            },
+            unbegun={task.id for task in tasks if task.state < TaskState.EXECUTING},
+            executing=executing,
         )
         for action in self._director.step(scene):
             match action:
