@@ -47,14 +47,17 @@ setup(
         'matplotlib',
         'mcap>=1.6',
         'msgspec',
+        'networkx',
         'numpy',
+        'pillow',
         'psutil',
         'pydantic>=2',
+        'pyproj',
         'pyyaml',
         'rich',
         'scipy',
     ],
-    extras_require={'test': ['pytest', 'hypothesis', 'networkx']},
+    extras_require={'test': ['pytest', 'hypothesis']},
     zip_safe=False,
     entry_points={
         'console_scripts': [

@@ -28,7 +28,7 @@ from muster.core.coordinator.effects import Report
 from muster.dashboard.ros_session import RosSession
 from muster.ros import names, qos
 from muster.ros.conversions import report_to_msg, robot_view_to_msg, team_view_to_msg
-from muster_sim.worlds.roadmap import derive_roadmap
+from muster.sites.derivation import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 
 ROBOTS = 50

@@ -30,7 +30,7 @@ from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.runtime.share import find_config
 from muster.runtime.team_file import read_team
-from muster_sim.worlds.roadmap import derive_roadmap
+from muster.sites.derivation import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 
 PERIOD_S = 0.2

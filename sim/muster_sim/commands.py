@@ -14,8 +14,6 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from muster.core.types import ConfigurationError
-
 if TYPE_CHECKING:
     from muster.runtime.world_file import World
 
@@ -212,9 +210,9 @@ def render(run: Path, output: Path, **wishes: Any) -> None:
 
 
 def _give(world: World, output: Path | None, comment: str) -> None:
+    from muster.sites.derivation import derive_roadmap
+    from muster.sites.writing import world_text
     from muster_sim.worlds.narrow import mark_narrow
-    from muster_sim.worlds.roadmap import derive_roadmap
-    from muster_sim.worlds.world_text import world_text
 
     world = mark_narrow(derive_roadmap(world))
     text = world_text(world, f'Generated: {comment}.')
@@ -229,9 +227,7 @@ def _give(world: World, output: Path | None, comment: str) -> None:
 
 
 def _write(path: Path, text: str, detail: str = 'written') -> None:
-    try:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, encoding='utf-8')
-    except OSError as error:
-        raise ConfigurationError(f'{path}: cannot be written ({error.strerror})') from error
+    from muster.sites.writing import write_files
+
+    write_files({path: text.encode()})
     click.echo(f'{path}: {detail}')

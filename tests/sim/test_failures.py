@@ -18,6 +18,7 @@ from muster.runtime.failures import FAILURES, MEND, Failure, Lasts
 from muster.runtime.floor import Floor
 from muster.runtime.skills import BodyView, Twist2D
 from muster.runtime.world_file import Box
+from muster.sites.derivation import derive_roadmap
 from muster_sim import conversions
 from muster_sim.failure_port import WITHOUT_PHYSICS
 from muster_sim.failures.injuries import Injuries
@@ -33,7 +34,6 @@ from muster_sim.snapshot import Snapshot
 from muster_sim.verdict import Verdict
 from muster_sim.world import World
 from muster_sim.worlds.office import office as generate_office
-from muster_sim.worlds.roadmap import derive_roadmap
 
 from .stage import open_floor, warehouse
 

@@ -17,11 +17,11 @@ from muster.cli.main import cli
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.floor import BODY_M, Floor
 from muster.runtime.world_file import Box, Place, Wall, World, read_world
+from muster.sites.derivation import derive_roadmap
 from muster_sim.skills.routing import gap
 from muster_sim.worlds.disaster import disaster
 from muster_sim.worlds.narrow import mark_narrow
 from muster_sim.worlds.office import office
-from muster_sim.worlds.roadmap import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 
 GENERATORS = (warehouse, office, disaster)

@@ -11,6 +11,7 @@ command, so that `--help` and completion answer at once. No error reaches a user
 from __future__ import annotations
 
 import importlib
+import keyword
 import os
 import sys
 from collections.abc import Iterable
@@ -25,6 +26,8 @@ from muster.core.types import ConfigurationError, MusterError
 COMMANDS = (
     'demo',
     'up',
+    'import',
+    'check',
     'submit',
     'submit-all',
     'amend',
@@ -92,7 +95,7 @@ class Commands(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in COMMANDS:
             return _load(cmd_name)
-        name = cmd_name.replace('-', '_')
+        name = cmd_name.replace('-', '_') + ('_' if keyword.iskeyword(cmd_name) else '')
         command: click.Command = getattr(importlib.import_module(f'muster.cli.{name}'), name)
         return command
 

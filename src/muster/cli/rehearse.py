@@ -12,6 +12,7 @@ import time
 
 import click
 
+from muster.cli.check import check_before_run
 from muster.cli.exits import ExitCode
 from muster.cli.output import json_option
 from muster.cli.run_progress import RunProgress
@@ -54,7 +55,8 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     from muster.simulation.crew import results_of
 
     file = find_config(scenario, 'scenarios')
-    read_scenario(file)
+    stage = read_scenario(file)
+    check_before_run(stage.team, stage.world)
     if trace:
         run = rehearse_one((file, seeds[0]))
         click.echo('\n'.join(run.trace))

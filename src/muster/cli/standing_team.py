@@ -10,6 +10,7 @@ from pathlib import Path
 
 import click
 
+from muster.cli.check import check_before_run
 from muster.cli.exits import FailedError
 from muster.cli.lookout.address import plain_address, shown_address
 from muster.cli.lookout.port import free_port
@@ -41,7 +42,8 @@ def run_until_stopped(
         if the team does not get ready, or the simulator ends.
     """
     team_file = find_config(team_name, 'teams')
-    team, _ = read_team(team_file)
+    team, world = read_team(team_file)
+    check_before_run(team, world)
     folder = new_folder(runs)
     plan = RunPlan(
         team,

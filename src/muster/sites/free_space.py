@@ -49,7 +49,7 @@ class FreeSpace:
         if not extent.prod() <= MAX_AREA_M2:
             raise ConfigurationError(
                 f'bounds: the floor is {extent[0]:.0f} m by {extent[1]:.0f} m, but a roadmap is '
-                f'derived for at most {MAX_AREA_M2:,.0f} square metres; check the scale, or crop it'
+                f'derived for at most {MAX_AREA_M2:,.0f} square metres; check its scale'
             )
         self._fine = self._measure(np.ceil(extent / FINE_M / BLOCK).astype(int) * BLOCK)
         cells, room = _roomiest(self._fine)

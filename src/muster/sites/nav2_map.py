@@ -44,7 +44,14 @@ def read_map(document: Element, path: Path, options: ImportOptions) -> Site:
         )
     draft.notes.append('the roadmap is derived from the free space; rename places as needed')
     world = world.model_copy(update={'maps': (grid,)})
-    return Site(world, FORMAT, tuple(draft.left_out), tuple(draft.notes))
+    return Site(
+        world, FORMAT, tuple(draft.left_out), tuple(draft.notes), (image_of(document, path),)
+    )
+
+
+def image_of(document: Element, path: Path) -> Path:
+    """The image that a map file names."""
+    return path.parent / document['image'].text()
 
 
 def read_grid(document: Element, path: Path) -> tuple[OccupancyMap, OccupancyMap | None]:
@@ -63,7 +70,7 @@ def read_grid(document: Element, path: Path) -> tuple[OccupancyMap, OccupancyMap
             f'is {free:g}; it must be below occupied_thresh, {occupied:g}'
         )
     negate = document['negate'].flag()
-    grey, is_opaque = _pixels(document['image'], path)
+    grey, is_opaque = _pixels(document['image'], image_of(document, path))
     shades = np.arange(256)
     occupancy = shades / 100 if mode == 'raw' else (shades if negate else 255 - shades) / 255
     classes = np.select([occupancy <= free, occupancy >= occupied], [FREE, OCCUPIED], UNKNOWN)
@@ -87,9 +94,8 @@ def _share(threshold: Element) -> float:
     return value
 
 
-def _pixels(name: Element, beside: Path) -> tuple[NDArray[np.uint8], Mask]:
+def _pixels(name: Element, path: Path) -> tuple[NDArray[np.uint8], Mask]:
     """The mean of the colours and the opacity of each pixel, bottom row first."""
-    path = beside.parent / name.text()
     try:
         if not path.is_file():
             name.fail(f'{path} does not exist; the name is relative to the YAML file')

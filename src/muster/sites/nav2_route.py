@@ -10,6 +10,7 @@ ignores a line's own coordinates and the file's `crs`.
 from __future__ import annotations
 
 from collections import Counter
+from dataclasses import replace
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
@@ -18,7 +19,7 @@ from muster.runtime.world_file import WAYPOINT, Place, World
 from muster.sites.assembly import assemble
 from muster.sites.document import Element, read_document
 from muster.sites.draft import STATION, Draft
-from muster.sites.nav2_map import read_grid
+from muster.sites.nav2_map import image_of, read_grid
 from muster.sites.site import ImportOptions, Site, listed
 
 FORMAT = 'Nav2 route graph'
@@ -54,9 +55,10 @@ def read_route_graph(graph: Element, path: Path, options: ImportOptions) -> Site
     )
     if options.map_file is None:
         draft.notes.append('a route graph has no obstacles; pass --map to add its Nav2 map')
-    else:
-        draft.maps.append(_map(Path(options.map_file)))
-    return assemble(draft, FORMAT)
+        return assemble(draft, FORMAT)
+    grid, image = _map(Path(options.map_file))
+    draft.maps.append(grid)
+    return replace(assemble(draft, FORMAT), sources=(Path(options.map_file), image))
 
 
 def _add_nodes(draft: Draft, nodes: list[Element]) -> dict[int, str]:
@@ -93,11 +95,11 @@ def _speed(metadata: Element) -> float:
     return min((limit for limit in limits if limit > 0), default=0.0)
 
 
-def _map(path: Path) -> OccupancyMap:
+def _map(path: Path) -> tuple[OccupancyMap, Path]:
     try:
         document = read_document(path)
         if not isinstance(document, Element):
             raise ConfigurationError('is XML; give the YAML file of a Nav2 map')
-        return read_grid(document, path)[0]
+        return read_grid(document, path)[0], image_of(document, path)
     except ConfigurationError as error:
         raise ConfigurationError(f'the map {path}: {error}') from error

@@ -37,6 +37,8 @@ class Site:
     """Elements of the file that are not in the world, each with the reason."""
     notes: tuple[str, ...] = ()
     """Assumptions that were made, and elements that were changed."""
+    sources: tuple[Path, ...] = ()
+    """Further files that were read, such as the image of a map."""
 
     @property
     def found(self) -> dict[str, int]:

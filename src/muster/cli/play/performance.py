@@ -17,6 +17,7 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
+from muster.cli.check import check_before_run
 from muster.cli.exits import FailedError
 from muster.cli.lookout.address import shown_address
 from muster.cli.lookout.port import free_port
@@ -53,6 +54,7 @@ class Performance:
 def play_all(performance: Performance, repeat: int) -> bool:
     """Play `repeat` times with seeds that follow each other; whether all passed."""
     stage = read_scenario(find_config(performance.scenario, 'scenarios'))
+    check_before_run(stage.team, stage.world)
     summaries: list[tuple[Path, RunSummary]] = []
     for number in range(repeat):
         one = replace(performance, seed=performance.seed + number)

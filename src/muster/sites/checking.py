@@ -1,0 +1,143 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks a scenario, team, world or importable file, with the files that it names.
+
+Nothing is started. Checking goes on after an error wherever the rest can still be read.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from muster.core.types import ConfigurationError
+from muster.runtime.configure import coordinator_config
+from muster.runtime.health_file import read_health
+from muster.runtime.scenario_file import Scenario, read_scenario
+from muster.runtime.share import find_config
+from muster.runtime.team_file import Team, read_team
+from muster.runtime.world_file import World, read_world
+from muster.runtime.yaml_file import read_yaml
+from muster.sites.document import Element, read_document
+from muster.sites.loading import load_site
+from muster.sites.team_checks import check_tasks, check_team
+from muster.sites.world_checks import PREVENT_RUN, Finding, Severity, check_world
+
+KINDS = {
+    'scenario': {'tasks', 'time_limit_s', 'faults'},
+    'team': {'robots', 'skills', 'team', 'world'},
+}
+"""Fields by which a file is recognised."""
+REPORTED_BY_READERS = {'place_blocked': ', but there is ', 'dock_in_zone': ': the dock '}
+"""Problems at which the readers of team files stop too, and a part of their message."""
+
+
+@dataclass(frozen=True)
+class FileReport:
+    """The result of checking one file."""
+
+    file: str
+    kind: str
+    """scenario, team, or the name of a site format; empty if the file cannot be read."""
+    findings: tuple[Finding, ...]
+
+    def count(self, severity: Severity) -> int:
+        """The number of findings of one severity."""
+        return sum(finding.severity is severity for finding in self.findings)
+
+
+def check_file(path: Path, **options: Any) -> FileReport:
+    """Every problem that can be found in a file; `options` are those of `load_site`."""
+    kind, findings = _kind_of(path), []
+    try:
+        if kind == 'scenario':
+            _check_scenario(path, findings)
+        elif kind == 'team':
+            _check_team(path, findings)
+        else:
+            site = load_site(path, **options)
+            kind = site.format
+            left_out = (f'left out on import: {one}' for one in site.left_out)
+            findings += _in(path, (Finding(Severity.WARNING, 'left_out', one) for one in left_out))
+            findings += _in(path, check_world(site.world))
+    except ConfigurationError as error:
+        findings += _invalid(path, error)
+    ordered = sorted(dict.fromkeys(findings), key=lambda one: one.severity is Severity.WARNING)
+    return FileReport(str(path), kind, tuple(ordered))
+
+
+def require_runnable(world: World, name: str) -> list[str]:
+    """Refuse a world in which a run would mislead, and return its other errors.
+
+    Raises
+    ------
+    ConfigurationError
+        listing lanes through walls, openings that are too narrow and stacked places.
+    """
+    errors = [finding for finding in check_world(world) if finding.severity is Severity.ERROR]
+    lines = [f'{name}: {finding.message}' for finding in errors]
+    if any(finding.rule in PREVENT_RUN for finding in errors):
+        raise ConfigurationError('\n'.join(lines))
+    return lines
+
+
+def _kind_of(path: Path) -> str:
+    try:
+        document = read_document(path)
+    except ConfigurationError:
+        return ''
+    if not isinstance(document, Element) or not isinstance(document.value, dict):
+        return ''
+    if 'places' in document.value:
+        return ''
+    return next((kind for kind, fields in KINDS.items() if fields & document.value.keys()), '')
+
+
+def _check_scenario(path: Path, findings: list[Finding]) -> None:
+    team_file = find_config(read_yaml(path, Scenario).team, 'teams', beside=path.parent)
+    try:
+        _check_team(team_file, findings)
+    except ConfigurationError as error:
+        findings += _invalid(team_file, error)
+    try:
+        read_team(team_file)
+    except ConfigurationError:
+        return  # reported above; tasks cannot be checked against an invalid team
+    findings += _in(path, check_tasks(read_scenario(path)))
+
+
+def _check_team(path: Path, findings: list[Finding]) -> None:
+    team = read_yaml(path, Team)
+    world_file = find_config(team.world, 'worlds', beside=path.parent)
+    try:
+        world = read_world(world_file)
+        findings += _in(world_file, check_world(world))
+    except ConfigurationError as error:
+        findings += _invalid(world_file, error)
+        return
+    findings += _in(path, check_team(team, world))
+    try:
+        team, world = read_team(path)
+        coordinator_config(team, world, team.robots[0].name)
+        health = find_config(team.health, 'health', beside=path.parent)
+        read_health(health, team.robots[0].capabilities)
+    except ConfigurationError as error:
+        said = (REPORTED_BY_READERS.get(finding.rule) for finding in findings)
+        if not any(words and words in str(error) for words in said):
+            raise
+
+
+def _in(path: Path, findings: Iterable[Finding]) -> Iterator[Finding]:
+    return (replace(finding, file=str(path)) for finding in findings)
+
+
+def _invalid(path: Path, error: ConfigurationError) -> Iterator[Finding]:
+    """A reader's error has one mistake per line, each after the file's name."""
+    lines = str(error).splitlines()
+    prefixes = (f'{path}: ', f'{path.name}: ')
+    for line in lines if all(one.startswith(prefixes) for one in lines) else [' '.join(lines)]:
+        message = line.removeprefix(prefixes[0]).removeprefix(prefixes[1])
+        yield Finding(Severity.ERROR, 'invalid', message, str(path))

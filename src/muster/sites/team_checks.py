@@ -1,0 +1,156 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds robots that cannot start, and tasks that no robot can do."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Iterator, Mapping, Sequence
+
+import networkx as nx
+
+from muster.core.site.roadmap import Roadmap
+from muster.core.types import Pose2D, Stop
+from muster.runtime.configure import team_capabilities
+from muster.runtime.floor import BODY_M, floor_of
+from muster.runtime.scenario_file import Arrival, Stage
+from muster.runtime.team_file import RobotEntry, Team
+from muster.runtime.world_file import World
+from muster.sites.site import listed
+from muster.sites.world_checks import Finding, Severity
+
+
+def check_team(team: Team, world: World) -> Iterator[Finding]:
+    """Problems with where robots start, and with what skills require."""
+    roadmap = world.roadmap()
+    starts = {
+        robot.name: roadmap.on_level(team.start_pose(robot.name))
+        for robot in team.robots
+        if not robot.level or robot.level in world.levels
+    }
+    for name, at in starts.items():
+        start = f'robot {name}: it starts at ({at.x:g}, {at.y:g}),'
+        if not math.isfinite(at.x * at.x + at.y * at.y):
+            yield Finding(Severity.ERROR, 'start_blocked', f'{start} which is no position; fix it')
+        elif obstacle := floor_of(world, at.level).obstacle_at(at):
+            message = f'{start} in or within {BODY_M:g} m of {obstacle}; move its start'
+            yield Finding(Severity.ERROR, 'start_blocked', message)
+        elif not roadmap.is_reachable(at):
+            message = f'{start} with no lane in sight within {world.access_m:g} m; move its start'
+            yield Finding(Severity.ERROR, 'start_off_roadmap', message)
+    for (one, here), (other, there) in itertools.combinations(starts.items(), 2):
+        if here.level == there.level and math.hypot(here.x - there.x, here.y - there.y) < BODY_M:
+            message = f'robots {one}, {other}: they start within {BODY_M:g} m; move one'
+            yield Finding(Severity.ERROR, 'starts_overlap', message)
+    capabilities = team_capabilities(team)
+    for kind, skill in team.skills.items():
+        if not _able(team.robots, capabilities, skill.requires, skill.needs):
+            yield Finding(
+                Severity.WARNING,
+                'skill_unusable',
+                f'skills.{kind}: no robot has {_demands(skill.requires, skill.needs)}; give that '
+                'to one, unless such a robot joins later',
+            )
+
+
+def check_tasks(stage: Stage) -> Iterator[Finding]:
+    """The tasks of a scenario that its team cannot do."""
+    roadmap, capabilities = stage.world.roadmap(), team_capabilities(stage.team)
+    limit_s = stage.scenario.time_limit_s
+    for task in stage.scenario.tasks:
+        causes = [
+            _unstaffed(task, stage, capabilities, roadmap),
+            *_bad_stops(task, stage, roadmap),
+        ]
+        if task.at >= limit_s:
+            causes.append(
+                f'it arrives at {task.at:g} s, but time_limit_s is {limit_s:g}; raise it'
+            )
+        for cause in filter(None, causes):
+            yield Finding(Severity.ERROR, 'task_impossible', f'task {task.name}: {cause}')
+
+
+def _able(
+    robots: Sequence[RobotEntry],
+    capabilities: Mapping[str, tuple[str, ...]],
+    requires: Sequence[str],
+    needs: Mapping[str, float],
+) -> list[RobotEntry]:
+    return [
+        robot
+        for robot in robots
+        if set(requires) <= set(capabilities[robot.name])
+        and all(robot.quantities.get(name, 0.0) >= least for name, least in needs.items())
+    ]
+
+
+def _demands(requires: Sequence[str], needs: Mapping[str, float]) -> str:
+    amounts = (f'{name} of {least:g}' for name, least in needs.items())
+    return ' and '.join([*dict.fromkeys(requires), *amounts])
+
+
+def _unstaffed(
+    task: Arrival, stage: Stage, capabilities: Mapping[str, tuple[str, ...]], roadmap: Roadmap
+) -> str:
+    """The reason why too few robots can take a task; empty if there are enough."""
+    team, skill = stage.team, stage.team.skills[task.kind]
+    requires = (*skill.requires, *task.capabilities)
+    needs = {
+        name: max(skill.needs.get(name, 0.0), task.quantities.get(name, 0.0))
+        for name in (*skill.needs, *task.quantities)
+    }
+    robots = _able(team.robots, capabilities, requires, needs)
+    if len(robots) < task.robots_needed:
+        return (
+            f'it needs {task.robots_needed} with {_demands(requires, needs)}, but the team has '
+            f'{len(robots)}; change the task, or the capabilities of a robot'
+        )
+    if task.roles:
+        fits = nx.Graph()
+        fits.add_nodes_from(range(len(task.roles)))
+        for number, role in enumerate(task.roles):
+            able = _able(robots, capabilities, role.capabilities, role.quantities)
+            fits.add_edges_from((number, robot.name) for robot in able)
+        filled = nx.bipartite.maximum_matching(fits, range(len(task.roles)))
+        if open_roles := [role.name for n, role in enumerate(task.roles) if n not in filled]:
+            return f'no robot is left for the role {listed(open_roles)}; add one that fits it'
+    stops = task.spec(0.0).stops
+    first = roadmap.pose_of(stops[0]) if stops else None
+    if first is not None and _is_finite(first) and roadmap.is_reachable(first):
+        starts = filter(_is_finite, (team.start_pose(robot.name) for robot in robots))
+        count = sum(roadmap.is_connected(roadmap.on_level(start), first) for start in starts)
+        if count < task.robots_needed:
+            return (
+                f'{count} of the capable robots can reach {_named(stops[0])} from their starts, '
+                f'but it needs {task.robots_needed}; add a lane, or move a start'
+            )
+    return ''
+
+
+def _bad_stops(task: Arrival, stage: Stage, roadmap: Roadmap) -> Iterator[str]:
+    usable = []
+    for stop in task.spec(0.0).stops:
+        at = roadmap.pose_of(stop)
+        if at is None or not _is_finite(at):
+            yield f'{_named(stop)} is no position; fix it'
+        elif not stop.place and (
+            obstacle := floor_of(stage.world, at.level).obstacle_at(at, stage.world.room_m)
+        ):
+            yield f'{obstacle} leaves no room at {_named(stop)}; move the stop'
+        elif not roadmap.is_reachable(at):
+            yield f'{_named(stop)} is off the roadmap; move the stop, or add a lane'
+        else:
+            usable.append((stop, at))
+    for (stop, here), (following, there) in itertools.pairwise(usable):
+        if not roadmap.is_connected(here, there):
+            yield f'no route leads from {_named(stop)} to {_named(following)}; add a lane'
+
+
+def _is_finite(pose: Pose2D) -> bool:
+    return math.isfinite(pose.x * pose.x + pose.y * pose.y)
+
+
+def _named(stop: Stop) -> str:
+    return stop.place or f'({stop.pose.x:g}, {stop.pose.y:g})'
