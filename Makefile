@@ -93,7 +93,7 @@ bench: ready ## Each benchmark, with a table at its end (BENCH_ARGS)
 		-r requirements/fleet.txt || \
 		echo 'What is compared with pybullet-fleet will not be measured: it could not be installed.' >&2
 	@set -e; for program in consensus allocation awards recovery inference simulation operators trust \
-		talk scale; do \
+		talk scale sites; do \
 		echo "bench/$$program.py"; $(BIN)/python bench/$$program.py $(BENCH_ARGS); \
 	done
 

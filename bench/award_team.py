@@ -38,9 +38,22 @@ LATER_S = 50.0
 PATIENCE_S = 60.0
 BUSY = 0.5
 """Share of a processor that no robot wants at rest."""
-PLACES = tuple(f'p{row}{column}' for row in range(5) for column in range(5))
 STEP_M = 0.4
 """Between places: so near that nobody sets out yet to be there in time."""
+
+
+def grid_world(side: int) -> str:
+    """A world file with side x side places, each joined to its neighbours."""
+    cells = [(row, column) for row in range(side) for column in range(side)]
+    places = ''.join(f'  p{r}_{c}: {{x: {STEP_M * r:g}, y: {STEP_M * c:g}}}\n' for r, c in cells)
+    lanes = ''.join(
+        f'  - [p{row}_{column}, p{r}_{c}]\n'
+        for row, column in cells
+        for r, c in ((row, column + 1), (row + 1, column))
+        if max(r, c) < side
+    )
+    edge = 16 + STEP_M * side
+    return f'name: grid\nbounds: [-2, -2, {edge}, {edge}]\nplaces:\n{places}lanes:\n{lanes}'
 
 
 class TeamError(Exception):
@@ -57,6 +70,7 @@ class AwardTeam:
     timing : profile of consensus.
     keys : by which the robots know each other, if they do.
     prelude : Python that runs in each robot's process before the robot, with its name in `robot`.
+    side : places along each side of the world. Robots are as much faster as it is larger.
     """
 
     def __init__(
@@ -66,6 +80,7 @@ class AwardTeam:
         timing: str = 'lan',
         keys: TeamKeys | None = None,
         prelude: str = '',
+        side: int = 5,
     ) -> None:
         self.awarded_at: dict[str, float] = {}
         """[s] monotonic, by request: when the operator heard of its award."""
@@ -77,6 +92,7 @@ class AwardTeam:
         self._timing = timing
         self._keys = keys
         self._prelude = prelude
+        self._side = side
         self._environment = dict(
             os.environ,
             ROS_DOMAIN_ID=str(domain),
@@ -165,7 +181,7 @@ class AwardTeam:
         """Publish one request."""
         self._publisher.publish(request)
 
-    def submit(self, request_ids: list[str]) -> float:
+    def submit(self, request_ids: list[str], first: int = 0) -> float:
         """Ask for one task per id, all at once; returns the moment before."""
         begins = time.time() + LATER_S
         messages = [
@@ -174,7 +190,11 @@ class AwardTeam:
                 operation=TaskRequest.SUBMIT,
                 spec=TaskSpec(
                     kind='go_to',
-                    stops=[Stop(place=PLACES[number * 7 % len(PLACES)])],
+                    stops=[
+                        Stop(
+                            place='p{}_{}'.format(*divmod(number * 7 % self._side**2, self._side))
+                        )
+                    ],
                     robots_needed=1,
                     priority=100,
                     earliest_start_s=begins,
@@ -184,7 +204,7 @@ class AwardTeam:
                     requester='bench',
                 ),
             )
-            for number, request_id in enumerate(request_ids)
+            for number, request_id in enumerate(request_ids, first)
         ]
         asked_at = time.monotonic()
         for message in messages:
@@ -260,19 +280,7 @@ class AwardTeam:
         )
 
     def _write_files(self) -> Path:
-        places = ''.join(
-            f'  {name}: {{x: {STEP_M * int(name[1])}, y: {STEP_M * int(name[2])}}}\n'
-            for name in PLACES
-        )
-        lanes = ''.join(
-            f'  - [{a}, {b}]\n'
-            for a in PLACES
-            for b in PLACES
-            if a < b and abs(int(a[1]) - int(b[1])) + abs(int(a[2]) - int(b[2])) == 1
-        )
-        (self._folder / 'grid.yaml').write_text(
-            f'name: grid\nbounds: [-2, -2, 18, 18]\nplaces:\n{places}lanes:\n{lanes}'
-        )
+        (self._folder / 'grid.yaml').write_text(grid_world(self._side))
         robots = ''.join(
             f'  - {{name: {robot}, squad: alpha, start: [{STEP_M * number}, 0, 0], '
             'capabilities: [walk]}\n'
@@ -286,6 +294,7 @@ class AwardTeam:
         path.write_text(
             f'team: five\nworld: grid.yaml\n{keys}robots:\n{robots}'
             'skills:\n  go_to: {requires: [walk], stops: [1, 8]}\n'
+            f'motion: {{speed: {0.11 * self._side:g}}}\n'
             f'coordination: {{timing: {self._timing}, schedule_capacity: {CAPACITY}}}\n'
         )
         return path

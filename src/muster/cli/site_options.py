@@ -27,7 +27,7 @@ OPTIONS = (
         '--robots', type=click.IntRange(1), default=4, show_default=True, help='With --site.'
     ),
     click.option(
-        '--tasks', type=click.IntRange(1), default=8, show_default=True, help='With --site.'
+        '--tasks', type=click.IntRange(0), default=8, show_default=True, help='With --site.'
     ),
 )
 
@@ -35,7 +35,9 @@ OPTIONS = (
 def site_options(argument: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
     """Add the options to a command whose `argument`, `team` or `scenario`, names a file.
 
-    With `--site` the command gets the name of the generated file there. The files go into the
+    With `--site` the command gets the name of the generated file there; one that takes a
+    team also gets the scenario with the tasks, as `work`.
+    The files go into the
     command's `--runs` folder, or else into a temporary one that is kept.
     """
 
@@ -47,18 +49,22 @@ def site_options(argument: str) -> Callable[[Callable[..., Any]], Callable[..., 
                 _refuse(('robots', 'tasks', *IMPORT_OPTIONS), 'has no meaning without --site')
                 return command(**given)
             _refuse((argument,), 'and --site both say what to run: give one of them')
+            if not tasks and argument != 'team':
+                raise click.UsageError('--tasks is 0, which leaves nothing to do: give 1 or more')
             from muster.sites import load_site
             from muster.sites.trial import write_trial
 
             loaded = load_site(site, **options)
             folder = _new_folder(given.get('runs'))
-            trial = write_trial(loaded.world, folder, robots, tasks, given.get('seed', 0))
+            trial = write_trial(loaded.world, folder, robots, tasks or 1, given.get('seed', 0))
             found = ', '.join(f'{count} {kind}' for kind, count in loaded.found.items())
             click.echo(f'{site.name}: {found}; the generated files are in {folder}', err=True)
             if loaded.left_out:
                 click.echo('Parts of it were left out: `muster import` lists them.', err=True)
-            file = trial.team_file if argument == 'team' else trial.scenario_file
-            return command(**{**given, argument: str(file)})
+            if argument != 'team':
+                return command(**{**given, argument: str(trial.scenario_file)})
+            work = trial.scenario_file if tasks else None
+            return command(**{**given, argument: str(trial.team_file)}, work=work)
 
         for option in reversed((*OPTIONS, import_options)):
             with_site = option(with_site)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import random
 import sys
 from pathlib import Path
 
@@ -15,9 +16,12 @@ from muster.cli.exits import FailedError
 from muster.cli.lookout.address import plain_address, shown_address
 from muster.cli.lookout.port import free_port
 from muster.cli.output import print_json
+from muster.cli.play.director import Director
+from muster.cli.play.player import Player
 from muster.cli.team_run import RunPlan, TeamRun, new_folder
 from muster.dashboard.views import Board, view_of
 from muster.runtime.process_specs import RestartPolicy, SimulatorOptions
+from muster.runtime.scenario_file import read_scenario
 from muster.runtime.share import find_config
 from muster.runtime.stop_signals import StopSignals
 from muster.runtime.team_file import read_team
@@ -33,8 +37,10 @@ def run_until_stopped(
     is_quiet: bool,
     runs: Path,
     as_json: bool,
+    work: Path | None = None,
 ) -> None:
-    """Start a team and keep it running until a signal comes.
+    """Start a team and keep it running until a signal comes. It is asked for the tasks of the
+    scenario `work`, without its faults.
 
     Raises
     ------
@@ -53,14 +59,20 @@ def run_until_stopped(
         RestartPolicy(),
         free_port() if has_dashboard else None,
     )
+    director = None
+    if work is not None:
+        scenario = read_scenario(work).scenario.model_copy(update={'faults': ()})
+        director = Director(scenario, folder.name, random.Random(seed))
     with StopSignals() as stop:
         try:
-            _run(plan, stop, is_quiet, as_json)
+            _run(plan, stop, is_quiet, as_json, director)
         except KeyboardInterrupt:
             click.echo(f'team {team.team}: stopped', err=True)
 
 
-def _run(plan: RunPlan, stop: StopSignals, is_quiet: bool, as_json: bool) -> None:
+def _run(
+    plan: RunPlan, stop: StopSignals, is_quiet: bool, as_json: bool, director: Director | None
+) -> None:
     team, folder = plan.team, plan.folder
     with TeamRun(plan, stop) as run:
         where = f'logs in {folder}, ROS_DOMAIN_ID={run.live.domain_id}'
@@ -75,7 +87,10 @@ def _run(plan: RunPlan, stop: StopSignals, is_quiet: bool, as_json: bool) -> Non
                 board.now = run.now
                 view.refresh()
 
+            player = Player(run, director) if director is not None else None
             run.wait_until_ready(show)
+            if player is not None:
+                player.begin()
             board.started_at = run.now
             if is_quiet:
                 click.echo(f'team {team.team}: ready', err=True)
@@ -91,6 +106,8 @@ def _run(plan: RunPlan, stop: StopSignals, is_quiet: bool, as_json: bool) -> Non
                 )
             given_up: set[str] = set()
             while not run.dead.keys() >= {robot.name for robot in team.robots}:
+                if player is not None and not player.has_asked_all:
+                    player.step()
                 run.work()
                 show()
                 for name in run.dead.keys() - given_up:

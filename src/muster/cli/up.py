@@ -39,11 +39,14 @@ def up(
     quiet: bool,
     runs: Path,
     as_json: bool,
+    work: Path | None = None,
 ) -> None:
     """Run a simulated team until Ctrl-C.
 
     TEAM is a file, or the name of one in config/teams. Ask it for work from another terminal with
     `muster submit`: it is found by itself. A robot whose process dies is started again.
+
+    With --site the team is made for that map, and is given --tasks tasks to begin with.
 
     With --json, where it is to be found is printed once it is ready, and nothing else.
     """
@@ -58,4 +61,5 @@ def up(
         is_quiet=quiet or as_json,
         runs=runs,
         as_json=as_json,
+        work=work,
     )

@@ -47,10 +47,19 @@ class Player:
         self._ready_at = 0.0
         run.observer.hear_responses(self._note_answer)
 
+    @property
+    def has_asked_all(self) -> bool:
+        """The scenario has no more actions, and every request has its answer."""
+        return self._director.is_over and self._desk.is_clear
+
+    def begin(self) -> None:
+        """The team is ready: the scenario's times count from now."""
+        self._ready_at = self._run.now
+
     def play(self, show: Callable[[], None] = lambda: None) -> bool:
         """Play to the end. The team must be ready. False when the time limit came first."""
         run = self._run
-        self._ready_at = run.now
+        self.begin()
         limit = run.now + self._director.scenario.time_limit_s
         while not self._is_over():
             if run.now > limit:
@@ -119,8 +128,7 @@ class Player:
         known = {task.request_id: task for task in run.observer.tasks}
         accepted = [request for request, answer in self._desk.answers.items() if answer.accepted]
         return (
-            self._director.is_over
-            and self._desk.is_clear
+            self.has_asked_all
             and all(request in known for request in accepted)
             and all(task.state.is_final for task in known.values())
             and len(run.alive | set(run.dead)) >= len(run.plan.team.robots)
