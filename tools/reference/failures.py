@@ -9,15 +9,15 @@ from muster.cli.inject import option_of
 from muster.runtime.failures import KINDS, FailureKind, Lasts
 
 LASTS = {
-    Lasts.AN_INSTANT: 'over at once',
-    Lasts.UNTIL_MENDED: 'as long as told, or until mended',
-    Lasts.AS_TOLD: 'as long as told',
+    Lasts.AN_INSTANT: 'instant',
+    Lasts.UNTIL_MENDED: 'for a duration, or until cleared',
+    Lasts.AS_TOLD: 'for a duration',
 }
 
 
 def describe_failures() -> str:
     """A table: each failure, how bad it is, how long it lasts, and what else it takes."""
-    lines = ['| failure | what happens | severity | lasts | takes |', '|---|---|---|---|---|']
+    lines = ['| failure | what happens | severity | lasts | options |', '|---|---|---|---|---|']
     for kind in KINDS:
         takes = ', '.join(f'`{option_of(field)}`' for field in sorted(kind.takes))
         lines.append(

@@ -9,12 +9,12 @@ from muster.core.ledger.task import LIFE
 from muster.core.types import TaskState
 
 MEANING = {
-    TaskState.PENDING: 'Waits for an auction, for the first time or again',
+    TaskState.PENDING: 'Waiting for an auction',
     TaskState.AWARDED: "In a robot's schedule",
-    TaskState.EXECUTING: "A robot's body is at it",
-    TaskState.DONE: 'Over, done',
-    TaskState.FAILED: 'Over, with a reason: its retries are used up, or it can never be done',
-    TaskState.CANCELLED: 'Over, taken back by an operator',
+    TaskState.EXECUTING: 'A robot is working on it',
+    TaskState.DONE: 'Completed',
+    TaskState.FAILED: 'Its retries are used up, or it can never be done',
+    TaskState.CANCELLED: 'Cancelled by an operator',
 }
 
 
