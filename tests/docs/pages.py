@@ -34,7 +34,8 @@ class Block:
 
 def all_pages() -> list[Path]:
     """Everything that is documentation, inside and outside docs/."""
-    return [*sorted(ROOT.glob('*.md')), *sorted(DOCS.rglob('*.md'))]
+    readmes = (ROOT / folder / 'README.md' for folder in ('bench', 'sim'))
+    return [*sorted(ROOT.glob('*.md')), *readmes, *sorted(DOCS.rglob('*.md'))]
 
 
 def relative(page: Path) -> str:

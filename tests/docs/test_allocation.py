@@ -13,7 +13,7 @@ from muster.core.allocation.config import AuctionConfig, MotionProfile
 from muster.core.allocation.costs import Term
 from muster.runtime.team_file import Allocation, Coordination, Motion
 
-from .pages import DOCS, table, unquoted
+from .pages import DOCS, REFERENCE, table, unquoted
 
 PAGE = DOCS / 'allocation.md'
 SECTIONS = {'coordination': Coordination, 'allocation': Allocation, 'motion': Motion}
@@ -22,7 +22,7 @@ SECTIONS = {'coordination': Coordination, 'allocation': Allocation, 'motion': Mo
 def tuning() -> dict[str, tuple[str, str]]:
     """Name in the team file and default, by field."""
     found = {}
-    for row in table(PAGE, 'Tuning'):
+    for row in table(REFERENCE / 'allocation.md', 'Tuning'):
         columns = (row['field'], row['team file'], row['default'])
         names, places, defaults = (cell.split(', ') for cell in columns)
         for name, place, default in zip(names, places, defaults, strict=True):
@@ -47,5 +47,6 @@ def test_constants_are_found_where_the_page_says(name: str) -> None:
 
 
 def test_every_term_of_a_cost_is_described() -> None:
-    described = {unquoted(row['term']) for row in table(PAGE, 'What a plan costs')}
+    rows = table(PAGE, 'Costs')
+    described = {name for row in rows for name in unquoted(row['term']).split(', ')}
     assert described == {term.name.lower() for term in Term}

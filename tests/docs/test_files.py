@@ -90,6 +90,5 @@ def test_the_wait_before_work_is_given_away_is_the_one_stated() -> None:
         f'{times.lease_s} x {1 + times.clock_drift} / '
         f'{1 - times.clock_drift} + {times.lease_grace_s} = {wait:.1f} s'
     )
-    assert formula in ' '.join((DOCS / 'architecture.md').read_text(encoding='utf-8').split())
-    for page in ('resilience.md', 'decisions/0003-authority-leases.md'):
-        assert f'{wait:.1f} s' in (DOCS / page).read_text(encoding='utf-8')
+    assert formula in ' '.join((DOCS / 'leases.md').read_text(encoding='utf-8').split())
+    assert f'{wait:.1f} s' in (DOCS / 'guarantees.md').read_text(encoding='utf-8')

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The cost of the how-to page is a package that installs, is found and passes its own test."""
+"""The cost of the manual is a package that installs, is found and passes its own test."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from muster.runtime.team_file import Team
 
 from .pages import DOCS, ROOT, blocks
 
-PAGE = DOCS / 'howto' / 'own_cost.md'
+PAGE = DOCS / 'extending.md'
 FIND = """
 import sys
 from muster.runtime.configure import coordinator_config

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A robot with the driver of the how-to page does work, and stops when muster dies."""
+"""A robot with the driver of the manual does work, and stops when muster dies."""
 
 from __future__ import annotations
 
@@ -52,17 +52,17 @@ class Robot:
 
 
 def titled(page: str, title: str) -> str:
-    (code,) = (one.code for one in blocks(DOCS / 'howto' / page) if one.title == title)
+    (code,) = (one.code for one in blocks(DOCS / page) if one.title == title)
     return code
 
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
     """The files of the page, with a team of one."""
-    (tmp_path / 'body.py').write_text(titled('own_robot.md', 'body.py'), encoding='utf-8')
+    (tmp_path / 'body.py').write_text(titled('deploying.md', 'body.py'), encoding='utf-8')
     (tmp_path / 'my_robot.py').write_text(LIBRARY, encoding='utf-8')
-    (tmp_path / 'lab.yaml').write_text(titled('worlds.md', 'lab.yaml'), encoding='utf-8')
-    team = yaml.safe_load(titled('own_robot.md', 'my_team.yaml'))
+    (tmp_path / 'lab.yaml').write_text(titled('sites.md', 'lab.yaml'), encoding='utf-8')
+    team = yaml.safe_load(titled('deploying.md', 'my_team.yaml'))
     team['robots'] = team['robots'][:1]
     (tmp_path / 'my_team.yaml').write_text(yaml.safe_dump(team), encoding='utf-8')
     return tmp_path

@@ -61,7 +61,7 @@ def test_parameters_are_described_as_declared(heading: str, declared: Declared) 
     rows = {unquoted(row['parameter']): row for row in table(PAGE, heading)}
     described = {name: (row['default'], row['range']) for name, row in rows.items()}
     assert described == declared
-    assert all(row['what it is, and which way to turn it'] for row in rows.values())
+    assert all(row['description'] for row in rows.values())
 
 
 def test_the_file_of_parameters_that_ships_holds_the_defaults() -> None:

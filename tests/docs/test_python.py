@@ -26,9 +26,8 @@ from .pages import DOCS, ROOT, all_blocks, blocks, relative
 SAMPLES = {
     'CONTRIBUTING.md': 2,
     'docs/architecture.md': 1,
-    'docs/howto/nav2.md': 1,
-    'docs/howto/own_cost.md': 2,  # test_own_cost.py
-    'docs/howto/own_robot.md': 1,  # test_own_robot.py
+    'docs/deploying.md': 1,  # test_own_robot.py
+    'docs/extending.md': 3,  # the last two: test_own_cost.py
     'docs/inference.md': 2,
     'docs/simulation.md': 2,
     'docs/tutorial.md': 2,  # test_tutorial.py
@@ -65,7 +64,7 @@ def test_a_coordinator_takes_events_and_time() -> None:
 def test_a_skill_can_have_its_way_found_by_a_pilot() -> None:
     pilot = Pilot()
     spec = TaskSpec(kind='listen', stops=(Stop('a'),), duration_s=2.0)
-    skill = run(DOCS / 'howto' / 'nav2.md', 0)['Listen'](pilot, spec, WORLD)
+    skill = run(DOCS / 'extending.md', 0)['Listen'](pilot, spec, WORLD)
 
     def step(now: float) -> Any:
         return skill.step(BodyView(now, Pose2D(0.0, 0.0), Twist2D(), 1.0, is_fallen=False))

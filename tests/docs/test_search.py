@@ -14,7 +14,7 @@ pytestmark = pytest.mark.browser
 PATIENCE_MS = 60_000
 
 
-@pytest.mark.parametrize('page', ['index.html', 'howto/keys.html'])
+@pytest.mark.parametrize('page', ['index.html', 'reference/files.html'])
 def test_a_site_on_a_disk_is_searched_without_a_network(site: Path, page: str) -> None:
     asked: list[str] = []
     with open_browser() as browser:
@@ -23,6 +23,6 @@ def test_a_site_on_a_disk_is_searched_without_a_network(site: Path, page: str) -
         tab.on('request', lambda request: asked.append(request.url))
         tab.goto((site / page).as_uri())
         tab.get_by_role('textbox', name='Search').fill('revoked robot')
-        found = tab.locator('.md-search-result__item', has_text='Have robots know each other')
+        found = tab.locator('.md-search-result__item', has_text='Revoke a robot')
         playwright.expect(found.first).to_be_visible(timeout=PATIENCE_MS)
     assert asked and not [url for url in asked if not url.startswith('file://')]

@@ -25,7 +25,7 @@ NOT_RUN = {
     r'muster keys distribute\b': 'logs in on other computers',
     r'muster (simulate|rehearse)\b': 'takes minutes; tests/cli makes shorter runs',
     r'muster completion fish|.*\(muster completion zsh': 'is for other shells',
-    r'muster_inference|ros2 |rviz2 |.*\bcolcon build|source install/': 'needs ROS and robots',
+    r'muster_(inference|sim) |ros2 |.*\bcolcon build|source install/': 'needs ROS and robots',
     r'make |micromamba |pre-commit |cd muster|source \.venv': 'prepares a clone',
     r'pip install .*|pytest |python3 body\.py': 'is run by the tests of its page',
     r'\.venv/bin/python bench/': 'measures for minutes',

@@ -31,7 +31,7 @@ def main() -> None:
         if second == 40:
             team.silent.add('g1_3')
         if second == 46:
-            detail = 'not heard for 4.9 s'
+            detail = 'not heard for 3.7 s'
             team.say('robot_lost', Severity.WARNING, subject='g1_3', detail=detail)
         team.step(1.0)
         while team.records:
