@@ -119,7 +119,7 @@ class SkillEntry(Strict):
 
 
 class Coordination(Strict):
-    """Time constants; see docs/reference/parameters.md for which way to turn each."""
+    """Time constants; see docs/reference/files.md for which way to turn each."""
 
     model_config = FINITE
 

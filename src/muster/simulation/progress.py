@@ -43,7 +43,7 @@ class ProgressReferee:
         self._able: tuple[frozenset[RobotId], frozenset[RobotId]] | None = None
         self._stuck_since: dict[Hashable, float] = {}
         self._is_time_lost = False
-        """The team's time may have jumped (decision 87): all robots were off at once, or one was
+        """The team's time may have jumped (docs/architecture.md): all robots were off, or one was
         elected before it was told the time. Earliest starts may be far off now."""
 
     def check(self) -> None:

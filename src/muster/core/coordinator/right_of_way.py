@@ -9,7 +9,7 @@ while the ledger gives it the zone and the authority lease runs, as for docks (i
 I6); where the lease lapses it stands still.
 
 Robots can never wait for each other's zones: each has one at a time, and whoever has one needs
-nothing else to leave it (decision 28). So a robot that has nothing to do, or that has to wait for
+nothing else to leave it (docs/resources.md). So a robot that has nothing to do, or has to wait for
 anything, does not tarry in a zone but makes way: it walks to the nearest refuge. It gives a zone
 back when its body has said that it is outside, and knows that it may not enter any more.
 

@@ -6,12 +6,12 @@
 A robot asks for all that it needs of one kind in one entry, and has it all at once or waits with
 nothing of it. Waiting robots stand in one order (`LedgerState.turn_of`) in the queues of all
 resources, so among them nobody waits for a later one. What a robot has of one kind while it waits
-for another is for the robots to keep free of circles (decision 28). Should they fail, the youngest
+for another is for robots to keep free of circles (docs/resources.md). If they fail, the youngest
 wait of a circle is broken here, on every robot alike: its task is given back, and with it
 whatever its robot had.
 
 Where several groups share resources, one ledger has the queues: that at the top. The ledgers
-beneath hold what their robots have asked for, and follow its word (decision 46).
+beneath hold what their robots have asked for, and follow its word (docs/resources.md).
 """
 
 from __future__ import annotations

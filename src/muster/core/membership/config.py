@@ -82,7 +82,7 @@ class MembershipConfig:
         this leader's runs fast.
 
         Where the member is a squad, its leader grants leases for as long as it has one itself, so
-        the last of them ends `beneath_s` later (decision 26).
+        the last of them ends `beneath_s` later (docs/leases.md).
         """
         slack = (1.0 + self.clock_drift) / (1.0 - self.clock_drift)
         return self.authority_s * slack + self.grace_s
