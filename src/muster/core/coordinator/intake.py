@@ -218,7 +218,7 @@ def _places(
         if not roadmap.is_reachable(pose):
             yield (
                 f'stops[{index}]: ({pose.x:.1f}, {pose.y:.1f}) is more than '
-                f'{roadmap.access_m:.1f} m from every place and lane of the roadmap'
+                f'{roadmap.access_m:.1f} m from every place of the roadmap, and from its lanes'
             )
             return
         # Whoever has fallen may lie anywhere, and robots know where to stand beside it.

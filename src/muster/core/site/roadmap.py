@@ -11,7 +11,6 @@ lane with a blocker is used only when no other route exists, however long that o
 
 from __future__ import annotations
 
-import copy
 import itertools
 import math
 from collections.abc import Iterable, Mapping, Sequence
@@ -79,7 +78,9 @@ class Roadmap:
 
         What has been computed is shared until one of the two changes it.
         """
-        return copy.copy(self)
+        twin = Roadmap.__new__(Roadmap)
+        twin.__dict__.update(self.__dict__)
+        return twin
 
     def variant(self, penalties: Sequence[Penalty] = (), access_m: float | None = None) -> Roadmap:
         """A copy in which some lanes cost more, or poses may lie farther from a lane."""
