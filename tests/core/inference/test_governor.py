@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import pairwise
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from muster.core.inference.governor import SAFE, Change, Governor
@@ -147,6 +147,19 @@ def test_a_rung_that_took_charge_too_late_for_a_question_has_the_next() -> None:
     assert change == Change('small', SAFE, 'no good answer for 40 ms')
 
 
+def test_an_answer_on_trial_does_not_renew_the_last_good_answer() -> None:
+    """The caller discards it, so all that the caller could repeat is from before the outage."""
+    robot = Robot(lambda now: 1000.0 if 1.0 <= now < 2.0 else 1.0)
+    robot.run(2.0)
+    assert robot.governor.is_safe
+    while robot.governor.is_safe and robot.now < 60.0:
+        robot.run(PERIOD_S)
+    assert not robot.governor.is_safe
+    assert not robot.governor.may_repeat(robot.now)
+    robot.run(PERIOD_S)
+    assert robot.governor.may_repeat(robot.now)
+
+
 def test_when_questions_make_sense_again_their_model_answers_at_once() -> None:
     governor = Governor(LADDER, 0.0)
     governor.record(0, 0.02, 1.0)
@@ -200,6 +213,17 @@ def test_what_there_is_no_power_for_is_left_alone() -> None:
 @given(
     st.lists(st.tuples(st.floats(0.02, 3.0), st.floats(0.5, 2000.0)), min_size=1, max_size=12),
     st.sets(st.sampled_from(['full', 'int8', 'small'])),
+)
+@example(
+    spells=[
+        (1.0, 6.0),
+        (2.09375, 26.0),
+        (1.625, 1.0),
+        (1.15625, 1.0),
+        (1.71875, 1.0),
+        (1.0, 26.0),
+    ],
+    broken=set(),
 )
 def test_whatever_happens_no_old_answer_is_acted_on_and_quiet_mends_all(
     spells: list[tuple[float, float]], broken: set[str]

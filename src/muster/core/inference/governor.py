@@ -80,6 +80,7 @@ class Governor:
         self._is_new = False
         """What is in charge has not yet had a question from its beginning."""
         self._good_at = now
+        """Time of the last good answer that the caller used; answers on trial do not count."""
         self._power_w = math.inf
         self._on_trial = -1
         self._trials_passed = 0
@@ -190,7 +191,6 @@ class Governor:
         self._trials_passed += 1
         if self._trials_passed < self._caution.trial_calls:
             return None
-        self._good_at = now
         return self._change(rung, now, f'{self._trials_passed} answers on trial were good')
 
     def _failed(self, now: float, flaw: str) -> Change | None:
