@@ -1,0 +1,175 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The processes that each launch file describes, checked with stand-ins for `launch`."""
+
+import sys
+import tempfile
+from pathlib import Path
+from types import SimpleNamespace
+from xml.etree import ElementTree
+
+import click
+import pytest
+import stand_ins
+import yaml
+from stand_ins import FOLDER, LaunchContext, Node, Shutdown, processes
+
+from muster.cli.main import cli
+from muster.core.types import ConfigurationError
+from muster.runtime.process_specs import process_specs
+from muster.runtime.share import find_config
+from muster.runtime.supervisor import CANNOT_START
+from muster.runtime.team_file import read_team
+
+EVERYTHING = {
+    'gazebo': {'scenario': 'partition'},
+    'inference': {'robot': 'g1_1', 'shares': 'true'},
+    'open_rmf': {'fleet': 'a', 'server': 'ws://localhost:8000', 'beside_dispatcher': 'true'},
+    'sim': {'detector': 'g1_walk'},
+    'team': {'dashboard': 'true'},
+}
+"""Arguments with which each file starts every kind of process that it can."""
+
+
+@pytest.fixture(autouse=True)
+def launch(monkeypatch, tmp_path):
+    monkeypatch.setattr(tempfile, 'tempdir', str(tmp_path))
+    monkeypatch.setattr('shutil.which', lambda name: name)
+    for name in ('ROS_DOMAIN_ID', 'ROS_AUTOMATIC_DISCOVERY_RANGE'):
+        monkeypatch.delenv(name, raising=False)
+    with stand_ins.installed(monkeypatch):
+        yield
+
+
+def programs(described):
+    return [one.cmd[0].rpartition('/')[2] for one in described]
+
+
+def option(process, name):
+    return process.cmd[process.cmd.index(name) + 1]
+
+
+def after_exit(process, returncode, is_shutdown=False):
+    event = SimpleNamespace(returncode=returncode)
+    return process.on_exit(event, LaunchContext(is_shutdown=is_shutdown))
+
+
+def test_every_launch_file_is_tested():
+    assert {path.name for path in FOLDER.glob('*.py')} == {f'{n}.launch.py' for n in EVERYTHING}
+
+
+@pytest.mark.parametrize('name', EVERYTHING)
+def test_the_programs_are_installed_and_muster_accepts_its_arguments(name):
+    described = processes(name, **EVERYTHING[name])
+    assert described
+    for process in described:
+        package, _, program = process.cmd[0].partition('/')
+        if package in ('muster', 'muster_sim'):
+            assert Path(sys.executable).with_name(program).is_file()
+        if program == 'muster':
+            command = cli.get_command(click.Context(cli), process.cmd[1])
+            command.make_context(process.cmd[1], process.cmd[2:])
+
+
+def test_the_team_is_what_muster_up_starts(tmp_path):
+    team_file = find_config('warehouse', 'teams')
+    specs = process_specs(read_team(team_file)[0], team_file, tmp_path / 'warehouse')
+    robots = processes('team', data=str(tmp_path))
+    assert [one.cmd for one in robots] == [['muster/muster_robot', *s.arguments] for s in specs]
+    assert [one.namespace for one in robots] == [f'/{spec.robot}' for spec in specs]
+
+
+def test_one_robot_gets_its_options(tmp_path):
+    parameters = str(tmp_path / 'own.yaml')
+    (robot,) = processes(
+        'team', robot='g1_2', join='a b', nav2='true', use_sim_time='true', parameters=parameters
+    )
+    assert (option(robot, '--robot'), option(robot, '--params-file')) == ('g1_2', parameters)
+    assert {'--join=a', '--join=b', '--nav2', 'use_sim_time:=true'} <= set(robot.cmd)
+
+
+@pytest.mark.parametrize('name', ['team', 'inference'])
+def test_an_unknown_robot_is_refused(name):
+    with pytest.raises(ConfigurationError, match='g1_9'):
+        processes(name, robot='g1_9')
+
+
+def test_namespaces_reach_nodes_and_other_processes():
+    above = {'robot': 'g1_1', 'ros_namespace': '/site', 'namespace': 'hall'}
+    robot, page = processes('team', dashboard='true', **above)
+    (models,) = processes('inference', **above)
+    assert robot.namespace == models.namespace == '/site/hall/g1_1'
+    assert not isinstance(page, Node)
+    assert page.environment['MUSTER_NAMESPACE'] == '/site/hall'
+
+
+@pytest.mark.parametrize('name', ['team', 'inference'])
+def test_a_process_that_crashes_is_restarted_each_time(name):
+    (process,) = processes(name, robot='g1_1')
+    for _ in range(2):
+        (timer,) = after_exit(process, -9)
+        (restarted,) = timer.actions
+        assert timer.period > 0
+        assert restarted is not process
+        assert (restarted.cmd, restarted.namespace) == (process.cmd, process.namespace)
+        process = restarted
+
+
+@pytest.mark.parametrize('name', ['team', 'inference'])
+def test_nothing_is_restarted_after_a_configuration_error_or_during_shutdown(name):
+    (process,) = processes(name, robot='g1_1')
+    assert after_exit(process, CANNOT_START) == []
+    assert after_exit(process, -9, is_shutdown=True) == []
+
+
+def test_simulated_robots_follow_the_simulator_and_end_with_it():
+    simulator, *robots = processes('sim', team='trio', seed='7', rate='2', gui='true')
+    assert programs([simulator, *robots]) == ['muster_sim', *['muster_robot'] * 3]
+    assert (option(simulator, '--seed'), option(simulator, '--rate')) == ('7', '2.0')
+    assert '--gui' in simulator.cmd
+    assert simulator.parameters == {'robots_detect': False}
+    assert isinstance(simulator.on_exit, Shutdown)
+    assert all('use_sim_time:=true' in robot.cmd for robot in robots)
+
+
+def test_each_simulation_starts_with_empty_logs():
+    first, second = (option(processes('sim')[1], '--data') for _ in range(2))
+    assert first != second
+
+
+def test_each_simulated_robot_can_have_a_detector():
+    simulator, *rest = processes('sim', team='trio', detector='mine')
+    assert programs(rest) == ['muster_robot'] * 3 + ['muster_inference'] * 3
+    assert simulator.parameters == {'robots_detect': True}
+    assert [option(one, '--robot') for one in rest[3:]] == ['g1_1', 'g1_2', 'g1_3']
+    for detector in rest[3:]:
+        assert option(detector, '--ladder') == 'mine'
+        assert '--share-with' in detector.cmd
+        assert detector.parameters == {'use_sim_time': True}
+
+
+def test_gazebo_gets_a_scene_a_bridge_and_the_team_of_its_scenario():
+    gazebo, bridge, bodies, *robots, player = processes(
+        'gazebo', scenario='partition', headless='true'
+    )
+    assert gazebo.cmd[:4] == ['gz', 'sim', '-r', '-s']
+    assert ElementTree.parse(gazebo.cmd[4]).getroot().tag == 'sdf'
+    assert yaml.safe_load(Path(bridge.parameters['config_file']).read_text())
+    assert option(bodies, '--team').endswith('five.yaml')
+    assert programs(robots) == ['muster_robot'] * 5
+    assert player.cmd[1:4] == ['submit-all', 'partition', '--faults']
+    assert all(isinstance(one.on_exit, Shutdown) for one in (gazebo, bridge, bodies, player))
+
+
+def test_a_missing_gazebo_is_reported(monkeypatch):
+    monkeypatch.setattr('shutil.which', lambda name: None)
+    with pytest.raises(ConfigurationError, match='gz is not on the PATH'):
+        processes('gazebo')
+
+
+def test_the_open_rmf_adapter_runs_in_the_domain_of_the_launch(monkeypatch):
+    monkeypatch.setenv('ROS_DOMAIN_ID', '12')
+    (adapter,) = processes('open_rmf', fleet='tall', beside_dispatcher='true')
+    assert adapter.cmd[1:] == ['open-rmf', '--fleet=tall', '--level=L1', '--beside-dispatcher']
+    assert adapter.environment == {'ROS_DOMAIN_ID': '12'}
