@@ -19,7 +19,7 @@ from allocation_page import PageError, write_table
 from allocation_repair import repairs
 from allocation_results import Measured, measured_repairs, measured_samples, report
 from allocation_trials import FULL, MUSTER, QUICK, TRIALS, Effort, Sample, Trial
-from harness import parser, publish
+from harness import exit_status, parser, publish
 from peers.solvers import Solvers
 from routing import muster_side
 from routing.clock import Clock
@@ -145,7 +145,7 @@ def main() -> int:
         except (OSError, PageError) as error:
             tell(str(error))
             return 1
-    return 0
+    return exit_status([failure for result in results for failure in result.failures])
 
 
 if __name__ == '__main__':

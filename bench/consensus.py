@@ -19,9 +19,9 @@ from pathlib import Path
 from shutil import which
 
 from consensus_aims import AIMS
-from consensus_trials import FULL, QUICK, TRIALS, Effort, Raw, Trial, median_of_turns
+from consensus_trials import FULL, LIMIT, QUICK, TRIALS, Effort, Raw, Trial, median_of_turns
 from contenders import MUSTER, Contenders, peer_versions
-from harness import Report, parser, publish
+from harness import Report, exit_status, parser, publish
 from limits.fsync import IN_MEMORY, file_system
 from peers import etcd_tool
 from peers.group import GroupError
@@ -192,7 +192,9 @@ def main() -> int:
         tell('interrupted')
         return 130
     publish(report(results, versions), options.json)
-    return 0
+    own_sides = {MUSTER, LIMIT} - left_out.keys()
+    failures = [why for one in results for side, why in one.failures.items() if side in own_sides]
+    return exit_status(failures)
 
 
 if __name__ == '__main__':

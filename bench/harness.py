@@ -112,6 +112,16 @@ def publish(report: Report, as_json: bool) -> None:
         print(json.dumps(document), flush=True)
 
 
+def exit_status(failures: Sequence[str]) -> int:
+    """Print the failures of muster's own side to standard error; 1 if there are any, else 0.
+
+    A missed aim and a peer that is missing or fails are results, not failures.
+    """
+    for failure in failures:
+        print(f"muster's side failed: {failure}", file=sys.stderr)
+    return 1 if failures else 0
+
+
 def machine() -> dict[str, str | int | float]:
     """What the figures depend on."""
     return {

@@ -124,12 +124,14 @@ def miss_rate(ladder: Path, seconds: float, kind: str) -> float:
         loop.stdout.readline()
     hog = [sys.executable, '-c', 'while True: pass']
     hogs = [subprocess.Popen(hog) for _ in os.sched_getaffinity(0)]
-    for loop in loops:
-        loop.stdin.write('go\n')
-        loop.stdin.flush()
-    missed = sum(int(loop.stdout.readline()) for loop in loops)
-    for one in hogs:
-        one.kill()
+    try:
+        for loop in loops:
+            loop.stdin.write('go\n')
+            loop.stdin.flush()
+        missed = sum(int(loop.stdout.readline()) for loop in loops)
+    finally:
+        for one in hogs:
+            one.kill()
     for one in (*hogs, *loops):
         one.wait()
     return missed / (ROBOTS * seconds / PERIOD_S)

@@ -37,6 +37,7 @@ from muster.core.coordinator.events import EnvelopeReceived, StorageFailed
 from muster.core.coordinator.replica import decode_records, encode_records
 from muster.core.coordinator.wire import decode_message, encode_message
 from muster.core.raft import Entry, Message, NotLeaderError, RaftConfig, RaftNode
+from muster.core.types import RobotProfile
 from muster.ros.event_log import EventLog
 from muster.ros.fuse import Fuse
 from muster.ros.mail import Mail
@@ -67,8 +68,7 @@ class Member:
         config = CoordinatorConfig(
             me=me,
             team='bench',
-            squads=dict.fromkeys(names, 'all'),
-            capabilities=dict.fromkeys(names, ()),
+            founders=dict.fromkeys(names, RobotProfile(squad='all')),
             skills={},
             roadmap=Roadmap({}, ()),
             raft=raft_config,

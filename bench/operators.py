@@ -34,6 +34,7 @@ from muster_sim.worlds.roadmap import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 
 PERIOD_S = 0.2
+QUICK_S = 5.0
 CHROMIUM = shutil.which('chromium')
 AIMS = {
     'page_ms_per_frame': 16.0,
@@ -49,9 +50,8 @@ PROBE = Path(__file__).with_name('page_probe.js')
 def main() -> None:
     chosen = parser(__doc__).parse_args()
     if CHROMIUM is None:
-        print('Not measured: there is no Chromium. `apt-get install chromium`', file=sys.stderr)
-        return
-    seconds = 5.0 if chosen.quick else 30.0
+        sys.exit('Not measured: there is no Chromium. `apt-get install chromium`')
+    seconds = QUICK_S if chosen.quick else 30.0
     report = Report(
         benchmark='operators',
         title="The operators' page, 5 documents a second",

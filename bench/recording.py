@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from contextlib import ExitStack
 from pathlib import Path
 
 import psutil
@@ -38,7 +39,10 @@ def recording_figures(seconds: float) -> dict[str, float]:
                     stdout=subprocess.DEVNULL,
                     stderr=subprocess.DEVNULL,
                 ) as recorder,
+                ExitStack() as cleanup,
             ):
+                cleanup.callback(team.kill)
+                cleanup.callback(recorder.terminate)
                 deadline = time.monotonic() + START_S
                 while not files_in(recording):
                     if time.monotonic() > deadline:
@@ -49,9 +53,8 @@ def recording_figures(seconds: float) -> dict[str, float]:
                 time.sleep(seconds)
                 used = _used(recorder.pid) - used
                 said = len(list(said_in(recording))) - said
-                recorder.terminate()
-                recorder.wait()
-                team.kill()
+                if recorder.poll() is not None:
+                    raise RuntimeError(f'muster record ended with status {recorder.returncode}')
     return {'record_overhead': used / seconds, 'recorded_messages_s': said / seconds}
 
 

@@ -23,7 +23,7 @@ from pathlib import Path
 import auth_meter
 from aims import Aim, Bound
 from award_team import ROBOTS, AwardTeam, TeamError
-from harness import Peer, Report, parser, publish
+from harness import Peer, Report, exit_status, parser, publish
 
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
@@ -144,7 +144,8 @@ def main() -> int:
     if chosen.fuzz_seconds:
         fuzz(report, 2 if chosen.quick else chosen.fuzz_seconds)
     publish(report, chosen.json)
-    return 0
+    findings = report.figures.get('fuzz_findings', 0)
+    return exit_status([f'{findings} fuzzing findings, see build/fuzz'] if findings else [])
 
 
 if __name__ == '__main__':

@@ -1,0 +1,149 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""muster's side of every benchmark runs for a few seconds, and a failure is a non-zero status.
+
+No figure is compared with an aim here.
+"""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).parents[2]
+REAL_TIME = (pytest.mark.ros, pytest.mark.team)
+NO_PEERS = "bench.peer_versions = lambda: ({}, dict.fromkeys(('etcd', 'pysyncobj'), 'left out'))"
+NO_SETTLING = 'bench.AwardTeam.settle = lambda team: None'
+CONSENSUS = '--quick --domain {domain} --folder {folder} --only'
+
+
+def short_run(program, arguments, prelude, figures, marks=()):
+    """`prelude` is Python that shortens the run; in it, `bench` is the program's module."""
+    return pytest.param(program, arguments, prelude, figures, marks=marks, id=program)
+
+
+SHORT_RUNS = (
+    short_run(
+        'allocation',
+        '--quick --only gap_min_sum ms_repair --folder {folder} --solvers {folder}',
+        'import allocation_repair as repair, allocation_trials as trials\n'
+        'repair.KINDS = trials.KINDS = trials.KINDS[:1]',
+        ('ms_repair',),
+    ),
+    short_run(
+        'awards',
+        '--quick --domain {domain} --folder {folder}',
+        f'{NO_SETTLING}\n'
+        'bench.IDLE_S, bench.BATCHES, bench.LATENCIES, bench.BURST = 0.2, 1, 25, 100',
+        ('award_latency_ms_p50', 'tasks_per_second_ros', 'bytes_per_task'),
+        REAL_TIME,
+    ),
+    short_run(
+        'consensus',
+        f'{CONSENSUS} commit_p50_vs_limit throughput_vs_etcd_3 failover_median_s',
+        f'{NO_PEERS}; bench.QUICK = bench.replace(bench.QUICK, kills=1, throughput_s=0.5)',
+        ('commit_p50_vs_limit', 'failover_median_s'),
+        REAL_TIME,
+    ),
+    short_run('inference', '--quick --only calls sharing', '', ()),
+    short_run(
+        'operators',
+        '--quick',
+        'bench.QUICK_S = 1.0; whole = bench.bytes_per_second\n'
+        'bench.bytes_per_second = lambda team, seconds: whole(team, 5.0)',
+        ('page_ms_per_frame', 'event_to_screen_ms_p50', 'recorded_messages_s'),
+        (
+            *REAL_TIME,
+            pytest.mark.browser,
+            pytest.mark.skipif(not shutil.which('chromium'), reason='Chromium is not installed'),
+        ),
+    ),
+    short_run(
+        'recovery',
+        '--kills 1 --domain {domain} --folder {folder}',
+        'bench.ANSWERS = 100',
+        ('reaward_s', 'reaward_of_leader_s'),
+        REAL_TIME,
+    ),
+    short_run(
+        'scale',
+        '--quick --sizes 8 --work 8 16 --crash 8 --loss 8 2',
+        '',
+        ('virtual_s_to_allocate', 'detect_s_p50'),
+    ),
+    short_run(
+        'simulation',
+        '--quick --only dynamic tracking camera',
+        '',
+        ('rtf_8_dynamic', 'camera_ms'),
+        (*REAL_TIME, pytest.mark.physics),
+    ),
+    short_run('talk', '', 'bench.SEEDS = 1', ('envelopes_wifi_working',)),
+    short_run(
+        'trust',
+        '--domain {domain} --fuzz-seconds 0',
+        f"{NO_SETTLING}; bench.WORK_S = 2.0; bench.WAYS = {{'': 'default', 'ed25519': 'peer'}}",
+        ('sign_verify_us', 'auth_cpu_share'),
+        REAL_TIME,
+    ),
+)
+
+
+@pytest.fixture
+def run(domain, tmp_path):
+    """Runs a benchmark's `main` in a process of its own."""
+
+    def run_program(program, arguments, prelude):
+        code = (
+            f'import sys\nsys.path.insert(0, {str(ROOT / "bench")!r})\n'
+            f'import {program} as bench\n'
+            # The logs of a test need no disk.
+            'bench.IN_MEMORY = ()\n'
+            f'{prelude}\nsys.exit(bench.main())'
+        )
+        values = {'domain': os.environ['ROS_DOMAIN_ID'], 'folder': tmp_path / 'data'}
+        words = [word.format(**values) for word in arguments.split()]
+        command = [sys.executable, '-c', code, '--json', *words]
+        return subprocess.run(command, capture_output=True, text=True, timeout=170)
+
+    return run_program
+
+
+def test_every_benchmark_of_make_bench_has_a_short_run():
+    listed = re.search(r'^BENCHMARKS := (.*)$', (ROOT / 'Makefile').read_text(), re.MULTILINE)
+    assert sorted(listed[1].split()) == [one.id for one in SHORT_RUNS]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(('program', 'arguments', 'prelude', 'figures'), SHORT_RUNS)
+def test_a_benchmark_measures_muster(run, program, arguments, prelude, figures):
+    finished = run(program, arguments, prelude)
+    assert finished.returncode == 0, finished.stderr
+    measured = json.loads(finished.stdout.splitlines()[-1])['figures']
+    assert measured
+    assert set(figures) <= measured.keys()
+
+
+def test_consensus_fails_when_a_member_of_muster_does_not_start(run):
+    broken = f"{NO_PEERS}\nimport muster_group; muster_group.MEMBER = 'missing.py'"
+    finished = run('consensus', f'{CONSENSUS} idle_cpu_percent', broken)
+    assert finished.returncode == 1
+    assert "muster's side failed: muster: m0 ended" in finished.stderr
+
+
+def test_consensus_does_not_fail_for_sides_that_are_left_out(run):
+    finished = run('consensus', f'{CONSENSUS} idle_cpu_percent --peers-only', NO_PEERS)
+    assert finished.returncode == 0, finished.stderr
+
+
+def test_allocation_fails_when_muster_has_no_valid_plan(run):
+    broken = "bench.repair = lambda effort: bench.Measured('ms_repair', failures=['a: too late'])"
+    finished = run('allocation', '--only ms_repair --folder {folder} --solvers {folder}', broken)
+    assert finished.returncode == 1
+    assert "muster's side failed: a: too late" in finished.stderr
