@@ -3,7 +3,6 @@
 PYTHON ?= python3
 DEMO_ARGS ?=
 TEST_ARGS ?=
-RERUNS ?= 0
 SIM_ARGS ?=
 BENCH_ARGS ?=
 MUTANT_ARGS ?=
@@ -11,6 +10,8 @@ FUZZ_ARGS ?=
 BIN := .venv/bin
 SOLVERS := build/bench/solvers
 FLEET := build/bench/fleet
+GAZEBO := gz-sim9 gz-transport14-python gz-msgs11-python python=3.11
+BENCHMARKS := consensus allocation awards recovery inference simulation operators trust talk scale
 
 # A Python that somebody asked for is used as it is; else a better one may be picked (tools/bootstrap).
 THIS_PYTHON := $(if $(filter command environment,$(firstword $(origin PYTHON))),--this-python)
@@ -20,7 +21,7 @@ unexport AMENT_PREFIX_PATH CMAKE_PREFIX_PATH COLCON_PREFIX_PATH LD_LIBRARY_PATH
 unexport PYTHONHOME PYTHONPATH RMW_IMPLEMENTATION _ROS_WHEELS_BOOTSTRAP_COMPLETE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup ready demo sim test test-slow scenarios coverage mutants fuzz lint fmt type bench docs lock clean distclean
+.PHONY: help setup ready demo sim test test-slow soak scenarios coverage mutants fuzz lint fmt type bench docs lock clean distclean
 
 help: ## List what can be made
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
@@ -42,11 +43,20 @@ demo: ready ## Four simulated humanoids share out work and survive losing one (D
 sim: ready ## A simulated team that waits for work, until Ctrl-C (SIM_ARGS)
 	@$(BIN)/muster up $(SIM_ARGS)
 
-test: ready ## All tests but the slow ones (TEST_ARGS)
-	@tools/run_tests 'not slow' $(RERUNS) $(TEST_ARGS)
+test: ready ## The quick tests, and their coverage of the safety code (TEST_ARGS)
+	@tools/run_tests quick $(TEST_ARGS)
 
 test-slow: ready ## The slow tests: long simulations, crashes, whole teams (TEST_ARGS)
-	@tools/run_tests slow $(RERUNS) $(TEST_ARGS)
+	@tools/run_tests slow $(TEST_ARGS)
+
+soak: ready ## What CI has no time for: many and fresh seeds, Gazebo, all scenarios, mutants (TEST_ARGS)
+	@test -x "$${GAZEBO_HOME:-build/gazebo}/bin/gz" || \
+		micromamba create -y -q -p "$${GAZEBO_HOME:-$$PWD/build/gazebo}" -c conda-forge $(GAZEBO) || \
+		echo 'The tests in Gazebo will be skipped: micromamba could not install it.' >&2
+	@failed=; tools/run_tests soak $(TEST_ARGS) || failed=' tests'; \
+	for target in $(if $(TEST_ARGS),,scenarios mutants); do \
+		$(MAKE) --no-print-directory $$target || failed="$$failed $$target"; \
+	done; test -z "$$failed" || { echo "Failed:$$failed" >&2; exit 1; }
 
 scenarios: ready ## Play and judge every scenario in PyBullet, one after the other (DEMO_ARGS)
 	@failed=; for file in config/scenarios/*.yaml; do \
@@ -55,7 +65,7 @@ scenarios: ready ## Play and judge every scenario in PyBullet, one after the oth
 
 coverage: ready ## Lines and branches of consensus, ledger, membership and keys that tests reach
 	@$(BIN)/python -W 'ignore:Unable to activate pytest branch coverage' -m slipcover \
-		-m pytest -W 'ignore:Module already imported:pytest.PytestAssertRewriteWarning' -m 'not slow' \
+		-m pytest -W 'ignore:Module already imported:pytest.PytestAssertRewriteWarning' -m 'not slow and not soak' \
 		$(patsubst %,tests/core/%,ledger membership raft trust) $(TEST_ARGS)
 
 mutants: ready ## Break consensus in many ways; the tests must notice each (MUTANT_ARGS)
@@ -92,10 +102,9 @@ bench: ready ## Each benchmark, with a table at its end (BENCH_ARGS)
 		$(FLEET)/bin/python -m pip install --quiet --disable-pip-version-check --require-hashes --no-deps \
 		-r requirements/fleet.txt || \
 		echo 'What is compared with pybullet-fleet will not be measured: it could not be installed.' >&2
-	@set -e; for program in consensus allocation awards recovery inference simulation operators trust \
-		talk scale; do \
-		echo "bench/$$program.py"; $(BIN)/python bench/$$program.py $(BENCH_ARGS); \
-	done
+	@failed=; for program in $(BENCHMARKS); do \
+		echo "bench/$$program.py"; $(BIN)/python bench/$$program.py $(BENCH_ARGS) || failed="$$failed $$program"; \
+	done; test -z "$$failed" || { echo "Failed:$$failed" >&2; exit 1; }
 
 docs: ready ## The documentation, in build/docs
 	@NO_MKDOCS_2_WARNING=1 $(BIN)/mkdocs build --strict --site-dir build/docs

@@ -59,11 +59,12 @@ class Shell:
 
 
 @pytest.fixture
-def start(tmp_path):
+def start(tmp_path, domain_id):
     """Starts a fake team in a domain of its own that commands find by themselves."""
     (tmp_path / 'muster').mkdir()
     children = []
-    with LiveRuns(tmp_path / 'muster').claim('fake', tmp_path, 'LOCALHOST', {}) as run:
+    reserved = {'ROS_DOMAIN_ID': str(domain_id)}
+    with LiveRuns(tmp_path / 'muster').claim('fake', tmp_path, 'LOCALHOST', reserved) as run:
 
         def begin(*arguments: str) -> Shell:
             children.append(

@@ -172,12 +172,14 @@ def test_a_model_that_does_not_load_is_named(monkeypatch, tmp_path):
     assert 'broken.onnx does not run' in finding.detail
 
 
+@pytest.mark.team
 @pytest.mark.ros
 def test_two_processes_hear_each_other():
     finding = check_discovery()
     assert finding.is_well, finding.detail
 
 
+@pytest.mark.team
 @pytest.mark.ros
 def test_two_processes_in_different_domains_do_not(monkeypatch):
     monkeypatch.setattr('muster.cli.checkup.discovery.FIND_S', 2.0)
@@ -198,6 +200,7 @@ def _in_another_domain():
     return start
 
 
+@pytest.mark.team
 @pytest.mark.ros
 @pytest.mark.physics
 def test_the_simulator_starts():

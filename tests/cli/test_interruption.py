@@ -15,7 +15,7 @@ import pytest
 
 from muster.cli.live_runs import LiveRuns
 
-pytestmark = [pytest.mark.ros, pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow, pytest.mark.timeout(400)]
 
 MARK = 'MUSTER_TEST_MARK'
 START_S = 90.0

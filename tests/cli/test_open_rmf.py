@@ -99,8 +99,9 @@ class Stage:
 
 
 @pytest.fixture
-def domain(tmp_path: Path) -> Iterator[dict[str, str]]:
-    with LiveRuns(tmp_path).claim('fake', tmp_path, 'LOCALHOST', {}) as run:
+def domain(tmp_path: Path, domain_id: int) -> Iterator[dict[str, str]]:
+    reserved = {'ROS_DOMAIN_ID': str(domain_id)}
+    with LiveRuns(tmp_path).claim('fake', tmp_path, 'LOCALHOST', reserved) as run:
         yield run.environment
 
 

@@ -16,7 +16,13 @@ from pathlib import Path
 import pytest
 from docs.pages import DOCS, blocks, conversation
 
-pytestmark = [pytest.mark.ros, pytest.mark.physics, pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [
+    pytest.mark.ros,
+    pytest.mark.team,
+    pytest.mark.physics,
+    pytest.mark.slow,
+    pytest.mark.timeout(400),
+]
 
 MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
 SHORT = """

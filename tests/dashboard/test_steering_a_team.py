@@ -25,6 +25,7 @@ from .page_hands import click_map, open_browser, playwright
 pytestmark = [
     pytest.mark.browser,
     pytest.mark.ros,
+    pytest.mark.team,
     pytest.mark.physics,
     pytest.mark.slow,
     pytest.mark.timeout(900),

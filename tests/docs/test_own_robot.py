@@ -20,7 +20,7 @@ from rmw_test_fixture_implementation import RMWTestIsolator
 
 from .pages import DOCS, blocks
 
-pytestmark = [pytest.mark.ros, pytest.mark.slow, pytest.mark.timeout(400)]
+pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow, pytest.mark.timeout(400)]
 
 LIBRARY = """
 import math

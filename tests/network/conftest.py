@@ -34,7 +34,7 @@ class Stage:
             self._team = None
 
 
-@pytest.fixture(scope='session')
+@pytest.fixture(scope='package')
 def stage(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stage]:
     reason = reason_to_skip()
     if reason:

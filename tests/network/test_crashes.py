@@ -17,6 +17,7 @@ from .team import HostedTeam
 pytestmark = [
     pytest.mark.network,
     pytest.mark.ros,
+    pytest.mark.team,
     pytest.mark.slow,
     pytest.mark.timeout(600),
 ]

@@ -14,6 +14,7 @@ from .team import HostedTeam
 pytestmark = [
     pytest.mark.network,
     pytest.mark.ros,
+    pytest.mark.team,
     pytest.mark.slow,
     pytest.mark.timeout(600),
 ]

@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from rmw_test_fixture_implementation import RMWTestIsolator
 from wire import Body, RobotProcesses, Wire
 
 from muster.core.types import Pose2D
@@ -22,14 +21,6 @@ from muster.core.types import Pose2D
 ROBOTS = ('r1', 'r2', 'r3')
 SIMULATED = ('-p', 'use_sim_time:=true')
 Start = Callable[..., subprocess.Popen[str]]
-
-
-@pytest.fixture
-def domain(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    """A domain id that nobody else uses, in the environment of this process and its children."""
-    monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
-    with RMWTestIsolator():
-        yield
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from wire import Body, RobotProcesses, Wire
 
 from muster.core.types import Pose2D
 
-pytestmark = [pytest.mark.ros, pytest.mark.slow]
+pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 SQUADS = {'r1': 'alpha', 'r2': 'alpha', 'r3': 'alpha', 'r4': 'beta'}
 
 

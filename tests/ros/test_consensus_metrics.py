@@ -61,6 +61,7 @@ def submit(wire: Wire, request_id: str) -> None:
     )
 
 
+@pytest.mark.team
 @pytest.mark.slow
 def test_numbers_of_a_team_are_alive(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body]

@@ -62,7 +62,7 @@ from muster.ros.conversions import (
     warning_to_msg,
 )
 
-examples = settings(max_examples=30, derandomize=True, database=None, deadline=None)
+examples = settings(max_examples=30, deadline=None)
 
 TEXT = st.text(st.characters(exclude_categories=['Cs'], exclude_characters='\0'), max_size=20)
 ANY_TEXT = st.text(max_size=20)

@@ -123,7 +123,7 @@ def test_the_status_has_the_numbers_of_the_message_in_plain_text() -> None:
     assert values['commit_p50_s'] == 'nan'
 
 
-@settings(max_examples=30, derandomize=True, database=None, deadline=None)
+@settings(max_examples=30, deadline=None)
 @example('a\ud800b\0c', -1, math.inf)
 @given(st.text(st.characters(exclude_categories=[])), st.integers(-(2**70), 2**70), st.floats())
 def test_whatever_a_robot_shows_can_be_told(text: str, whole: int, real: float) -> None:

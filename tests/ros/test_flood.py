@@ -33,6 +33,7 @@ print(sent)
 """
 
 
+@pytest.mark.team
 @pytest.mark.slow
 def test_a_flood_does_not_stop_the_time_of_a_robot(robots: RobotProcesses, wire: Wire) -> None:
     robots.only('r1')

@@ -11,7 +11,7 @@ import pytest
 from muster_msgs.msg import TaskRequest
 from wire import RobotProcesses, Wire
 
-pytestmark = [pytest.mark.ros]
+pytestmark = [pytest.mark.ros, pytest.mark.team]
 
 
 def without(team_file: Path, *robots: str) -> Path:

@@ -12,7 +12,7 @@ from wire import Body, RobotProcesses, Wire
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.runtime.key_file import write_keys
 
-pytestmark = [pytest.mark.ros]
+pytestmark = [pytest.mark.ros, pytest.mark.team]
 
 
 @pytest.mark.slow

@@ -17,7 +17,7 @@ from wire import Body, RobotProcesses, Wire
 from muster.dashboard.resources import ResourceObserver
 from muster.ros import names
 
-pytestmark = [pytest.mark.ros]
+pytestmark = [pytest.mark.ros, pytest.mark.team]
 
 
 def ask(wire: Wire, robot: str, task_id: str) -> ExplainTask.Response:

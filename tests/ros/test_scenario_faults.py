@@ -16,7 +16,7 @@ from wire import RobotProcesses, Wire
 from muster.dashboard.readings import seconds
 from muster.ros import qos
 
-pytestmark = [pytest.mark.ros, pytest.mark.physics, pytest.mark.slow]
+pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.physics, pytest.mark.slow]
 
 WORK = 'tasks: [{name: stay, at: 0, kind: go_to, stops: [middle]}]'
 MANY = """

@@ -19,7 +19,7 @@ from muster.cli.requester import Bite, Injector
 from muster.ros import qos
 from muster.runtime.failures import Failure
 
-pytestmark = [pytest.mark.ros, pytest.mark.physics, pytest.mark.slow]
+pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.physics, pytest.mark.slow]
 
 FILES = {
     'studio.yaml': """

@@ -11,7 +11,7 @@ import pytest
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
 from wire import Body, RobotProcesses, Wire
 
-pytestmark = [pytest.mark.ros, pytest.mark.slow]
+pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 SQUADS = {'r1': 'alpha', 'r2': 'beta', 'r3': 'gamma'}
 
 

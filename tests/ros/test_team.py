@@ -15,14 +15,16 @@ from wire import Body, RobotProcesses, Wire
 
 from muster.runtime.wal import WriteAheadLog
 
-pytestmark = [pytest.mark.ros]
+pytestmark = [pytest.mark.ros, pytest.mark.team]
 ALL = ('r1', 'r2', 'r3')
+LOAD_KERNELS = 'from muster.core.allocation.search import warm; warm()'
+"""A robot loads them in its first seconds. On a busy host that can depose the first leader."""
 
 
 def start_all(robots: RobotProcesses, wire: Wire) -> str:
     """Start the team; returns its leader once everybody follows it and has been heard."""
     for robot in ALL:
-        robots.start(robot)
+        robots.start(robot, prelude=LOAD_KERNELS)
     wire.until(lambda: agreed_leader(wire), 'a leader that all follow')
     wire.until(
         lambda: wire.team is not None and all(one.is_fit for one in wire.team.robots),

@@ -21,7 +21,8 @@ from muster.ros import qos
 
 pytestmark = [
     pytest.mark.ros,
-    pytest.mark.slow,
+    pytest.mark.soak,
+    pytest.mark.team,
     pytest.mark.skipif(
         not (HOME / 'bin' / 'gz').exists(), reason='Gazebo is not installed (CONTRIBUTING.md)'
     ),

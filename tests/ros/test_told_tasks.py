@@ -14,7 +14,7 @@ from muster.core.types import TaskState
 from muster.dashboard.observer import TeamObserver
 from muster.ros import names, qos
 
-pytestmark = [pytest.mark.ros]
+pytestmark = [pytest.mark.ros, pytest.mark.team]
 TASKS = 300
 
 

@@ -97,6 +97,7 @@ def test_only_what_the_team_has_signed_is_heard_and_only_once(
     assert 'envelope_dropped' not in wire.kinds()
 
 
+@pytest.mark.team
 @pytest.mark.slow
 def test_a_revoked_robot_is_lost_to_the_others_until_it_has_new_keys(
     robots: RobotProcesses, wire: Wire, tmp_path: Path
@@ -167,6 +168,7 @@ def test_a_robot_that_is_sent_to_nobody_asks_on(robots: RobotProcesses, wire: Wi
     assert not robots.has_ended('r1')
 
 
+@pytest.mark.team
 def test_a_robot_of_another_team_cannot_join_and_does_not_disturb(
     robots: RobotProcesses, wire: Wire
 ) -> None:

@@ -20,7 +20,7 @@ from muster.cli.team_link import TeamLink
 from muster.core.types import Pose2D
 from muster.dashboard.recording.listener import TOLD, Listener
 
-pytestmark = [pytest.mark.ros]
+pytestmark = [pytest.mark.ros, pytest.mark.team]
 
 
 @pytest.fixture

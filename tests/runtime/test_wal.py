@@ -62,7 +62,7 @@ def test_what_was_appended_is_read_back_in_order(tmp_path: Path) -> None:
     assert records_of(tmp_path / 'log') == (*RECORDS, b'entry 4')
 
 
-@settings(max_examples=50, derandomize=True, database=None, deadline=None)
+@settings(max_examples=50, deadline=None)
 @given(groups=st.lists(st.lists(st.binary(max_size=200), max_size=4), max_size=12))
 def test_any_groups_survive_segments_and_restarts(
     tmp_path_factory: pytest.TempPathFactory, groups: list[list[bytes]]

@@ -96,7 +96,7 @@ def test_a_log_without_its_beginning_is_refused(tmp_path: Path) -> None:
         WriteAheadLog(tmp_path, OWNER)
 
 
-@settings(max_examples=60, derandomize=True, database=None, deadline=None)
+@settings(max_examples=60, deadline=None)
 @given(
     writes=st.lists(
         st.tuples(st.booleans(), st.lists(st.binary(max_size=80), min_size=1, max_size=3)),

@@ -191,15 +191,13 @@ class LogLife(RuleBasedStateMachine):
         self.seen['silence'] += 1
 
 
-def test_any_life_of_a_log_is_one_that_the_model_allows() -> None:
+def test_any_life_of_a_log_is_one_that_the_model_allows(breadth) -> None:
     LogLife.seen.clear()
     run_state_machine_as_test(
         LogLife,
         settings=settings(
-            max_examples=200,
+            max_examples=breadth(200, soak=1000),
             stateful_step_count=40,
-            derandomize=True,
-            database=None,
             deadline=None,
             suppress_health_check=[HealthCheck.too_slow],  # a busy machine is no fault
         ),

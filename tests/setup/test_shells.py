@@ -103,7 +103,7 @@ def test_make_lists_every_target_with_what_it_is_for(repository: Path) -> None:
     [
         ('', 0, 'test'),
         ('test', 1, 'test'),
-        ('coverage', 1, 'coverage'),
+        ('lint', 1, 'lint'),
         ('test-slow', 1, 'test-slow'),
     ],
 )
@@ -113,7 +113,8 @@ def test_ci_ends_with_the_closing_line_that_counts(
     shutil.copytree(repository / '.ci', tmp_path / '.ci')
     make = f'echo "{CLOSING}" | sed "s/ 4.56s/ 4.56s $1/"; echo "more"; test "$1" != "{failing}"'
     executable(tmp_path / 'bin/make', f'#!/bin/sh\n{make}\n')
-    executable(tmp_path / 'build/gazebo/bin/gz', '#!/bin/sh\n')  # else it is installed
+    for tool in ('ip', 'tc', 'nft', 'chromium'):  # else they are installed
+        executable(tmp_path / 'bin' / tool, '#!/bin/sh\n')
     finished = subprocess.run(
         [tmp_path / '.ci/run'],
         env={'PATH': f'{tmp_path}/bin:{os.environ["PATH"]}'},

@@ -7,14 +7,12 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Iterator
 
 import pytest
 import rclpy
 from muster_msgs.msg import SensedObjects
 from rclpy.executors import SingleThreadedExecutor
 from rclpy.qos import qos_profile_sensor_data
-from rmw_test_fixture_implementation import RMWTestIsolator
 
 from muster.runtime.failures import Failure
 from muster.runtime.world_file import Parcel, Place, World
@@ -31,13 +29,6 @@ STUDIO = World(
     places={'shelf': Place(x=2.5, y=0.5)},
     parcels=(Parcel(name='crate', place='shelf', size=(0.4, 0.4, 0.4)),),
 )
-
-
-@pytest.fixture
-def domain(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
-    with RMWTestIsolator():
-        yield
 
 
 def test_whoever_listens_is_told_what_is_seen_until_the_camera_is_black(domain: None) -> None:

@@ -28,7 +28,6 @@ from rcl_interfaces.msg import Parameter, ParameterType, ParameterValue
 from rcl_interfaces.srv import SetParameters
 from rclpy.experimental import EventsExecutor
 from rclpy.qos import DurabilityPolicy, QoSProfile, qos_profile_sensor_data
-from rmw_test_fixture_implementation import RMWTestIsolator
 from rosgraph_msgs.msg import Clock
 from sensor_msgs.msg import BatteryState, Imu, JointState
 from std_msgs.msg import Bool, Float32MultiArray, UInt8MultiArray
@@ -140,13 +139,6 @@ class Probe:
     def _publish(self) -> None:
         if self._command is not None:
             self._velocity.publish(self._command)
-
-
-@pytest.fixture
-def domain(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
-    with RMWTestIsolator():
-        yield
 
 
 @pytest.fixture

@@ -95,7 +95,7 @@ def test_a_carrier_that_is_lost_leaves_a_parcel_that_another_can_bring(world: Wo
     assert not stage.touched
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize('anywhere', [False, True])
 def test_random_errands_bump_into_nothing(world: World, anywhere: bool) -> None:

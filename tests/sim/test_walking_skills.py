@@ -216,7 +216,7 @@ def test_inspect_wants_one_place(world: World) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize('seed', range(3))
+@pytest.mark.parametrize('seed', [0, *(pytest.param(n, marks=pytest.mark.soak) for n in (1, 2))])
 def test_a_busy_team_neither_bumps_nor_gets_stuck(world: World, seed: int) -> None:
     """Four robots, ten minutes, one random place after the other."""
     dice = random.Random(seed)

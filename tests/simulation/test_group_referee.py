@@ -138,8 +138,8 @@ def test_a_subtly_broken_member_is_caught(
 
 @pytest.mark.slow
 @pytest.mark.parametrize('schedule', [exchanges, isolations], ids=name_of)
-def test_those_schedules_break_no_member_that_is_right(schedule: Schedule) -> None:
-    assert first_failure(range(100), 3, schedule) is None
+def test_those_schedules_break_no_member_that_is_right(schedule: Schedule, breadth) -> None:
+    assert first_failure(range(breadth(15, soak=100)), 3, schedule) is None
 
 
 def test_a_failure_is_shrunk_to_the_faults_that_matter(monkeypatch: pytest.MonkeyPatch) -> None:

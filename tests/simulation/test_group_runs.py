@@ -215,7 +215,7 @@ def test_a_run_that_does_not_fail_again_is_returned_as_it_was() -> None:
     assert shrink_group_failure(odd) == odd
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize('seeds', SLOW_CHUNKS, ids=lambda seeds: f'{seeds.start}:{seeds.stop}')
 def test_two_thousand_groups_survive_what_is_done_to_them(seeds: range) -> None:

@@ -52,13 +52,14 @@ AGREEMENT = ('I5',)
 ENERGY = ('energy',)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ('how', 'promises'),
     [
         (broken.releases_too_early, EXCLUSION),
         (broken.never_releases, PROGRESS),
         (broken.makes_claims_once, PROGRESS),
-        (broken.goes_by_its_own_clock, PROGRESS),
+        pytest.param(broken.goes_by_its_own_clock, PROGRESS, marks=pytest.mark.soak),
         (broken.floods_the_network, ('I8',)),
         (broken.charges_out_of_turn, ENERGY),
         (broken.leaves_a_dock_too_early, ENERGY),

@@ -28,6 +28,7 @@ def test_the_same_seed_gives_the_same_run() -> None:
     assert first.trace != TeamRun(5, 5, 30.0).run().trace
 
 
+@pytest.mark.slow
 def test_a_run_does_not_depend_on_the_process_it_is_made_in() -> None:
     """Nor on the order in which Python's sets happen to be."""
     program = (
@@ -83,6 +84,7 @@ def test_what_only_a_guest_could_do_is_called_off_when_it_has_left() -> None:
     assert any('answers give_up_' in line for line in result.trace)
 
 
+@pytest.mark.slow
 def test_faults_bite_and_the_promises_hold() -> None:
     bites: Counter[str] = Counter()
     elections = executions = charges = dock_waits = 0
@@ -173,8 +175,9 @@ def test_a_run_that_does_not_fail_again_is_returned_as_it_was() -> None:
 @pytest.mark.parametrize(
     ('robots', 'runs'), [(1, 60), (2, 60), (3, 60), (4, 60), (5, 160), (7, 30)]
 )
-def test_many_runs_keep_the_promises(robots: int, runs: int) -> None:
-    total = run_campaign(range(runs), robots, LONG_S, jobs=os.cpu_count() or 1)
+def test_many_runs_keep_the_promises(robots: int, runs: int, breadth) -> None:
+    runs, jobs = breadth((runs // 15, 1), soak=(runs, os.cpu_count() or 1))
+    total = run_campaign(range(runs), robots, LONG_S, jobs=jobs)
     assert total.failure is None, total.failure
     assert total.runs == runs
 

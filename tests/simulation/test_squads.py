@@ -100,8 +100,8 @@ def test_a_team_that_forgets_the_leases_beneath_is_caught(monkeypatch: pytest.Mo
 @pytest.mark.slow
 @pytest.mark.timeout(1200)
 @pytest.mark.parametrize(('squads', 'seeds'), [(2, 30), (3, 30), (5, 10)])
-def test_many_runs_of_several_squads_keep_the_promises(squads: int, seeds: int) -> None:
-    jobs = os.cpu_count() or 1
+def test_many_runs_of_several_squads_keep_the_promises(squads: int, seeds: int, breadth) -> None:
+    seeds, jobs = breadth((seeds // 7, 1), soak=(seeds, os.cpu_count() or 1))
     total = run_campaign(range(seeds), 3 * squads, 35.0, jobs=jobs, squads=squads)
     assert total.failure is None, total.failure
     assert total.bites['robots that changed squads'] > 0

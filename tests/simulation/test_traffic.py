@@ -43,6 +43,7 @@ def test_a_squad_that_gives_back_what_is_in_use_is_caught(monkeypatch: pytest.Mo
     assert violation.startswith(('zones', 'energy')), 'two robots in a zone, or at a dock'
 
 
+@pytest.mark.slow
 def test_a_team_that_does_not_listen_to_its_squads_is_caught(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -101,11 +101,10 @@ def _run_tests(suite: tuple[str, ...], folder: Path) -> tuple[Fate, str]:
         PYTHONPATH=str(folder),
         PYTHONDONTWRITEBYTECODE='1',
         HYPOTHESIS_STORAGE_DIRECTORY=str(folder / 'hypothesis'),
-        CI='1',
     )
     try:
         done = subprocess.run(
-            [*command, '-m', 'not slow', *suite],
+            [*command, '-m', 'not slow and not soak', *suite],
             cwd=ROOT,
             env=environment,
             capture_output=True,

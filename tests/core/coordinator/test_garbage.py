@@ -11,6 +11,7 @@ import sys
 from pathlib import Path
 
 import msgspec
+import pytest
 
 from muster.core.coordinator.events import EnvelopeReceived
 from muster.core.types import (
@@ -79,6 +80,7 @@ def test_a_hundred_thousand_envelopes_of_garbage_do_no_harm() -> None:
     assert team['r1'].started, 'it still works'
 
 
+@pytest.mark.slow
 def test_a_hundred_thousand_requests_of_garbage_do_no_harm() -> None:
     team, rng = team_at_work(), random.Random(0)
     team.are_searches_slow = True  # plans are none the better for so many tasks

@@ -276,6 +276,7 @@ def test_a_request_is_not_forwarded_in_circles_nor_for_ever() -> None:
     assert not any(mail.kind == 'request.forward' for _, _, mail in team.carried[before:])
 
 
+@pytest.mark.slow
 def test_a_robot_keeps_a_bounded_number_of_requests() -> None:
     team = team_at_work()
     follower = team.others(team.leader)[0]

@@ -184,6 +184,6 @@ def test_long_random_schedules_keep_the_promises() -> None:
 
 
 @pytest.mark.slow
-def test_many_long_random_schedules_keep_the_promises() -> None:
-    for seed in range(1000, 1100):
+def test_many_long_random_schedules_keep_the_promises(breadth) -> None:
+    for seed in range(1000, 1000 + breadth(15, soak=100)):
         roam(seed, 300)

@@ -23,7 +23,7 @@ LEFT_OUT = 0.02
 """Share of the problems with a plan for all tasks in which trades may miss it, and one more."""
 
 
-@pytest.mark.parametrize('count', [15, pytest.param(200, marks=pytest.mark.slow)])
+@pytest.mark.parametrize('count', [15, pytest.param(200, marks=pytest.mark.soak)])
 def test_plans_keep_every_rule_and_cost_what_they_say(count: int) -> None:
     gaps, left_out = [], 0
     for random in generators(count):

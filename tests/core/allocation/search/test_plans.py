@@ -117,7 +117,7 @@ def test_the_same_seed_gives_the_same_plan(kind: str) -> None:
 @pytest.mark.slow
 @pytest.mark.skipif(not can_compile(), reason='numba is not installed')
 @pytest.mark.parametrize('kind', (*KINDS, AT_ONE_DOCK))
-@pytest.mark.parametrize('seed', range(3))
+@pytest.mark.parametrize('seed', [0, *(pytest.param(n, marks=pytest.mark.soak) for n in (1, 2))])
 def test_compiled_kernels_give_the_same_plan_bit_by_bit(kind: str, seed: int) -> None:
     problem = problem_of(kind, 3, 14, seed)
     plans = []

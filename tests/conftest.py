@@ -1,0 +1,101 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Shared by all tests: seeds of property tests, the breadth of a run, and DDS domains."""
+
+import gc
+import signal
+import socket
+
+import pytest
+from hypothesis import HealthCheck, settings
+
+# `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
+TEST_DOMAINS = range(30, 80)
+DDS_PORT_BASE = 7400
+DDS_PORTS_PER_DOMAIN = 250
+
+settings.register_profile(
+    'seeded',
+    derandomize=True,
+    database=None,
+    deadline=None,
+    print_blob=True,
+    suppress_health_check=[HealthCheck.too_slow],
+)
+settings.register_profile('soak', settings.get_profile('seeded'), derandomize=False)
+
+
+def pytest_addoption(parser):
+    parser.addoption(
+        '--soak',
+        action='store_true',
+        help='run only tests marked soak, tests that use `breadth` (at full breadth) and property '
+        'tests (with fresh seeds)',
+    )
+
+
+def pytest_configure(config):
+    settings.load_profile('soak' if config.getoption('soak') else 'seeded')
+    # A script's background jobs ignore SIGINT; processes that tests interrupt would inherit that.
+    if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
+        signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
+def pytest_collection_modifyitems(config, items):
+    if config.getoption('soak'):
+        config.hook.pytest_deselected(items=[item for item in items if not _is_for_soak(item)])
+        items[:] = filter(_is_for_soak, items)
+
+
+def pytest_collection_finish():
+    # Otherwise every full garbage collection scans thousands of collected tests.
+    gc.collect()
+    gc.freeze()
+
+
+def _is_for_soak(item):
+    return bool(
+        item.get_closest_marker('soak')
+        or 'breadth' in item.fixturenames
+        or getattr(item.obj, 'is_hypothesis_test', False)
+    )
+
+
+@pytest.fixture(scope='session')
+def breadth(pytestconfig):
+    """Chooses how many cases a test tries: `range(breadth(10, soak=1000))`."""
+
+    def choose(usual, *, soak):
+        return soak if pytestconfig.getoption('soak') else usual
+
+    return choose
+
+
+@pytest.fixture
+def domain_id():
+    """A DDS domain that is reserved for this test.
+
+    The reservation is a socket on the domain's last UDP port. Other test processes cannot bind it,
+    muster counts the domain as in use, and it is released however the test ends.
+    """
+    from muster.cli.live_runs import domains_in_use
+
+    in_use = domains_in_use()
+    for candidate in (one for one in TEST_DOMAINS if one not in in_use):
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as reservation:
+            last_port = DDS_PORT_BASE + DDS_PORTS_PER_DOMAIN * (candidate + 1) - 1
+            try:
+                reservation.bind(('127.0.0.1', last_port))
+            except OSError:
+                continue
+            yield candidate
+            return
+    pytest.fail(f'all DDS domains from {TEST_DOMAINS[0]} to {TEST_DOMAINS[-1]} are in use')
+
+
+@pytest.fixture
+def domain(domain_id, monkeypatch):
+    """Puts this process and its children into the reserved domain, on this host only."""
+    monkeypatch.setenv('ROS_DOMAIN_ID', str(domain_id))
+    monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
