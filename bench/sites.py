@@ -14,6 +14,7 @@ import shutil
 import statistics
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 from aims import Aim, Bound
@@ -48,18 +49,18 @@ def side_for(places: int) -> int:
     return math.ceil(math.sqrt(places))
 
 
-def load(places: int, repeats: int) -> tuple[float, float]:
+def load(folder: Path, places: int, repeats: int) -> tuple[float, float]:
     """Median seconds and peak MB of a new process that reads a world and finds one route."""
-    path = FOLDER / f'grid_{places}.yaml'
+    path = folder / f'grid_{places}.yaml'
     path.write_text(grid_world(side_for(places)))
     command = (sys.executable, '-c', LOAD, str(path))
     runs = [json.loads(subprocess.check_output(command)) for _ in range(repeats)]
     return statistics.median(one[0] for one in runs), max(one[1] for one in runs)
 
 
-def award_latency_ms(places: int, tasks: int, domain: int) -> float:
+def award_latency_ms(folder: Path, places: int, tasks: int, domain: int) -> float:
     """The median of five coordinator processes, with each task at another place."""
-    folder = FOLDER / f'team_{places}'
+    folder = folder / f'team_{places}'
     folder.mkdir()
     taken = []
     with AwardTeam(folder, domain, side=side_for(places)) as team:
@@ -76,14 +77,19 @@ def award_latency_ms(places: int, tasks: int, domain: int) -> float:
 def main() -> int:
     options = parser(__doc__.split('\n\n')[0])
     options.add_argument('--domain', type=int, default=93, help='ROS domain to use, by default 93')
+    options.add_argument(
+        '--folder', type=Path, default=FOLDER, help='by default build/bench/sites'
+    )
     chosen = options.parse_args()
     places, side_m, tasks, repeats = (400, 25, 5, 1) if chosen.quick else (20_000, 200, 100, 3)
-    shutil.rmtree(FOLDER, ignore_errors=True)
-    FOLDER.mkdir(parents=True)
-    (tenth_s, _), (large_s, large_mb) = load(places // 10, repeats), load(places, repeats)
+    chosen.folder.mkdir(parents=True, exist_ok=True)
+    folder = Path(tempfile.mkdtemp(dir=chosen.folder))
+    (tenth_s, _), (large_s, large_mb) = (load(folder, n, repeats) for n in (places // 10, places))
     derived = measure_derivation(side_m)
     try:
-        small_ms, large_ms = (award_latency_ms(n, tasks, chosen.domain) for n in (25, places))
+        small_ms, large_ms = (
+            award_latency_ms(folder, n, tasks, chosen.domain) for n in (25, places)
+        )
     except TeamError as error:
         print(error, file=sys.stderr)
         return 1
@@ -104,6 +110,7 @@ def main() -> int:
         report.row(name, f'{value:.3g}', aim or '', verdict)
     report.notes.append(f'The derived floor is {side_m} m x {side_m} m, of halls with shelves.')
     publish(report, chosen.json)
+    shutil.rmtree(folder)
     return 0
 
 

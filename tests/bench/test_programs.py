@@ -84,6 +84,13 @@ SHORT_RUNS = (
         ('rtf_8_dynamic', 'camera_ms'),
         (*REAL_TIME, pytest.mark.physics),
     ),
+    short_run(
+        'sites',
+        '--quick --domain {domain} --folder {folder}',
+        NO_SETTLING,
+        ('load_large_s', 'derive_from_map_s', 'award_latency_large_vs_25'),
+        REAL_TIME,
+    ),
     short_run('talk', '', 'bench.SEEDS = 1', ('envelopes_wifi_working',)),
     short_run(
         'trust',

@@ -125,3 +125,25 @@ def test_a_partition_cuts_the_target_off_with_as_many_others_as_it_says():
     assert isinstance(broken, Break)
     assert broken.robot == 'a'
     assert broken.companions in {('b',), ('c',)}
+
+
+def kills(actions):
+    return [one for one in actions if isinstance(one, Break)]
+
+
+def test_a_kill_at_work_waits_for_its_target_and_the_restart_for_the_takeover():
+    play = director(kill(6, 'leader').model_copy(update={'while_working': True}))
+    assert not kills(play.step(replace(scene(7.0), starting={'b': 'task_1'})))
+    (killed,) = kills(play.step(replace(scene(8.0), starting={'a': 'task_2', 'b': 'task_1'})))
+    assert killed.robot == 'a'
+    play.broke(killed, 8.0)
+    later = scene(20.0, leader='b', alive=('b', 'c'))
+    assert play.step(replace(later, executing={'task_2': ('a',)})) == []
+    assert play.step(replace(later, unbegun={'task_2'})) == []
+    assert play.step(replace(later, executing={'task_2': ('c',)})) == [Restart('a')]
+
+
+def test_a_kill_at_work_hits_another_robot_if_its_target_stays_idle():
+    play = director(kill(6, 'leader').model_copy(update={'while_working': True}))
+    (killed,) = kills(play.step(replace(scene(17.0), starting={'b': 'task_1'})))
+    assert killed.robot == 'b'

@@ -229,3 +229,24 @@ def test_the_tutorial_goes_as_it_says(muster, standing):
             assert done.returncode == int(shown.startswith('muster: refused')), f'{line}: {said}'
             asked.append(arguments[0])
     assert {'submit', 'tasks', 'status', 'cancel', 'inject'} <= set(asked)
+
+
+def test_a_team_made_for_a_site_rides_its_lift_and_takes_over_a_task(muster, tmp_path):
+    site = Path(__file__).with_name('two_floors.yaml')
+    options = '--robots', '3', '--tasks', '3', '--rate', '3', '--json'
+    result = muster('demo', '--site', str(site), *options)
+    assert result.returncode == 0, result.stdout + result.stderr
+    summary = json.loads(result.stdout)
+    assert [task['state'] for task in summary['tasks']] == ['DONE'] * 3
+    lines = (tmp_path / summary['folder'] / 'events.jsonl').read_text().splitlines()
+    events = [json.loads(line) for line in lines]
+    (killed,) = (one['subject'] for one in events if one['kind'] == 'fault_injected')
+    began = [one for one in events if one['kind'] == 'execution_started']
+    lost = next(one['task_id'] for one in events if one['kind'] == 'task_released')
+    workers = [one['robot'] for one in began if one['task_id'] == lost]
+    assert workers[0] == killed != workers[-1]
+    levels = {}
+    for one in events:
+        if one['kind'] == 'robot_pose':
+            levels.setdefault(one['subject'], set()).add(one['data'].get('level'))
+    assert any({'ground', 'top'} <= seen for seen in levels.values())
