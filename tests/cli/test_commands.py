@@ -38,7 +38,13 @@ def test_every_command_has_help(run, command):
     assert 'Usage:' in result.output
     summary = cli.get_command(None, command).get_short_help_str(200)
     assert summary
-    assert summary in run('--help').output.replace('\n', ' ') or len(summary) > 60
+    assert summary in ' '.join(run('--help').output.split())
+
+
+def test_a_mistyped_command_is_answered_with_the_one_that_was_meant():
+    result = run('stauts')
+    assert result.exit_code == 2
+    assert "'status'" in result.output
 
 
 def leaves(command, *path):

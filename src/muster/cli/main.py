@@ -15,6 +15,7 @@ import keyword
 import os
 import sys
 from collections.abc import Iterable
+from difflib import get_close_matches
 from importlib.metadata import EntryPoint, entry_points
 from typing import Any
 
@@ -23,46 +24,17 @@ import click
 from muster.cli.exits import ExitCode, code_of
 from muster.core.types import ConfigurationError, MusterError
 
-COMMANDS = (
-    'demo',
-    'up',
-    'import',
-    'check',
-    'submit',
-    'submit-all',
-    'amend',
-    'take-back',
-    'cancel',
-    'lane',
-    'pause',
-    'resume',
-    'estop',
-    'home',
-    'leave',
-    'tasks',
-    'explain',
-    'status',
-    'resources',
-    'squads',
-    'watch',
-    'dashboard',
-    'operators',
-    'open-rmf',
-    'inject',
-    'record',
-    'replay',
-    'report',
-    'simulate',
-    'rehearse',
-    'storage',
-    'recover',
-    'keys',
-    'split',
-    'statistics',
-    'doctor',
-    'completion',
-    'version',
-)
+GROUPS = {
+    'Try and simulate': ('demo', 'up', 'rehearse', 'simulate', 'inject'),
+    'Prepare a site': ('import', 'check'),
+    'Give work': ('submit', 'submit-all', 'amend', 'take-back', 'cancel', 'open-rmf'),
+    'Control the team': ('pause', 'resume', 'estop', 'home', 'lane', 'squads', 'leave'),
+    'Watch the team': ('status', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
+    'Record and report': ('record', 'replay', 'report'),
+    'Models': ('split', 'statistics'),
+    'Maintain': ('doctor', 'keys', 'operators', 'storage', 'recover', 'completion', 'version'),
+}
+COMMANDS = tuple(name for names in GROUPS.values() for name in names)
 """In the order of `muster --help`."""
 ENTRY_POINT_GROUP = 'muster.commands'
 """In which other packages name click commands of theirs."""
@@ -98,6 +70,31 @@ class Commands(click.Group):
         name = cmd_name.replace('-', '_') + ('_' if keyword.iskeyword(cmd_name) else '')
         command: click.Command = getattr(importlib.import_module(f'muster.cli.{name}'), name)
         return command
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """By purpose, each with the whole first sentence of its help."""
+        others = tuple(name for name in self.list_commands(ctx) if name not in COMMANDS)
+        width = max(map(len, (*COMMANDS, *others)))
+        for title, names in {**GROUPS, 'From other packages': others}.items():
+            commands = ((name, self.get_command(ctx, name)) for name in names)
+            rows = [
+                (name.ljust(width), command.get_short_help_str(limit=sys.maxsize))
+                for name, command in commands
+                if command is not None
+            ]
+            if rows:
+                with formatter.section(title):
+                    formatter.write_dl(rows)
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        known = self.list_commands(ctx)
+        if args[0] in known or args[0].startswith('-') or ctx.resilient_parsing:
+            return super().resolve_command(ctx, args)
+        alike = ' or '.join(map(repr, get_close_matches(args[0].lower(), known, n=2)))
+        hint = f' Did you mean {alike}?' if alike else ''
+        raise click.UsageError(f'No such command {args[0]!r}.{hint}', ctx)
 
     def invoke(self, ctx: click.Context) -> Any:
         try:
