@@ -12,12 +12,9 @@ from __future__ import annotations
 
 import copy
 import weakref
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pybullet
-
-if TYPE_CHECKING:
-    from muster_sim.world import World
 
 CONSTANT = {'_client', '_end', '_first', '_scenery', 'names', 'setup'}
 """Attributes of a world that do not change."""
@@ -34,19 +31,19 @@ class Checkpoint:
         self._end = weakref.finalize(self, _forget, client, connection, self.bullet)
 
 
-def save(world: World, client: int) -> Checkpoint:
-    """See `World.save`."""
+def save(attributes: dict[str, Any], client: int) -> Checkpoint:
+    """Of a world, given as its attributes: see `World.save`."""
     return Checkpoint(
-        client, world._end, {k: v for k, v in vars(world).items() if k not in CONSTANT}
+        client, attributes['_end'], {k: v for k, v in attributes.items() if k not in CONSTANT}
     )
 
 
-def restore(world: World, client: int, saved: Checkpoint) -> None:
+def restore(attributes: dict[str, Any], client: int, saved: Checkpoint) -> None:
     """See `World.restore`."""
-    attributes = copy.deepcopy(saved.attributes)
-    attributes['_constraints'].replace(world._constraints)
+    earlier = copy.deepcopy(saved.attributes)
+    earlier['_constraints'].replace(attributes['_constraints'])
     pybullet.restoreState(saved.bullet, physicsClientId=client)
-    vars(world).update(attributes)
+    attributes.update(earlier)
 
 
 def _forget(client: int, connection: weakref.finalize[..., Any], bullet: int) -> None:

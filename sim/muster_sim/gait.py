@@ -10,8 +10,10 @@ a few humanoids walk on an empty floor, each at a speed of its own, for some sim
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
+from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
@@ -62,16 +64,13 @@ class Gait:
 
 
 @cache
-def record_gait(model: str) -> Gait:
-    """Let some robots of a model walk, and watch."""
-    # Imported here: worlds with kinematic robots import this module.
-    from muster_sim.world import World as SimulatedWorld
-
+def record_gait(model: str, simulate: Callable[[Setup], Any]) -> Gait:
+    """Let some robots of a model walk in a world that `simulate` makes, and watch."""
     floor = World(name='gait', bounds=(-100, -100, 100, 100), places={})
     starts = tuple(
         RobotStart(f'walker_{i}', (0.0, 3.0 * i, 0.0), model=model) for i in range(len(SPEEDS))
     )
-    world = SimulatedWorld(Setup(floor, starts))
+    world = simulate(Setup(floor, starts))
     ticks = round(world.ticks_per_second / GAIT_HZ)
     settle = round(SETTLE_S * world.ticks_per_second)
     angles, rates, power = [], [], []

@@ -10,6 +10,9 @@ for dynamic robots. Legs are shown from a recording (gait.py).
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from typing import Any
+
 import numpy as np
 import pybullet
 from numpy.typing import NDArray
@@ -20,7 +23,7 @@ from muster_sim import rotations
 from muster_sim.gait import Gait, record_gait
 from muster_sim.humanoids import Humanoids
 from muster_sim.robot_model import TICK_S
-from muster_sim.simulation_setup import RobotStart
+from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.walking_policy import GAIT_HZ
 
 Array = NDArray[np.float64]
@@ -34,10 +37,20 @@ MEETING_M = 1.5
 
 
 class Kinematics:
-    """All kinematic robots of a world; writes where they are into the arrays of `Humanoids`."""
+    """All kinematic robots of a world; writes where they are into the arrays of `Humanoids`.
+
+    Parameters
+    ----------
+    simulate : makes a world of dynamic robots, in which their gait is recorded.
+    """
 
     def __init__(
-        self, client: int, world: World, robots: Humanoids, starts: tuple[RobotStart, ...]
+        self,
+        client: int,
+        world: World,
+        robots: Humanoids,
+        starts: tuple[RobotStart, ...],
+        simulate: Callable[[Setup], Any],
     ) -> None:
         self._client = client
         self._robots = robots
@@ -45,7 +58,7 @@ class Kinematics:
         rows = robots.kinematic
         models = [starts[row].model for row in rows]
         self._gaits: list[tuple[NDArray[np.int64], Gait]] = [
-            (np.flatnonzero(np.array(models) == model), record_gait(model))
+            (np.flatnonzero(np.array(models) == model), record_gait(model, simulate))
             for model in dict.fromkeys(models)
         ]
         self._pose = np.column_stack(

@@ -145,7 +145,7 @@ class World:
         self._seats = Seats(setup.world, self.robots, self._guides)
         self.locomotion = Locomotion(self.robots, self.computers)
         self._kinematics = (
-            Kinematics(client, setup.world, self.robots, setup.robots)
+            Kinematics(client, setup.world, self.robots, setup.robots, World)
             if len(self.robots.kinematic)
             else None
         )
@@ -191,12 +191,12 @@ class World:
 
     def save(self) -> checkpoint.Checkpoint:
         """Everything that is the case at this moment."""
-        return checkpoint.save(self, self._client)
+        return checkpoint.save(vars(self), self._client)
 
     def restore(self, saved: checkpoint.Checkpoint) -> None:
         """Go back to a moment of this world. What follows has the same bits as it had then, given
         the same calls."""
-        checkpoint.restore(self, self._client, saved)
+        checkpoint.restore(vars(self), self._client, saved)
         self.failures.refit()
 
     def command(self, robot: int, vx: float, vy: float, wz: float) -> None:
