@@ -99,7 +99,7 @@ def speaks_at_once_after_a_restart(patch: Patch) -> None:
 
     def wrong(self: Performer, *args: Any) -> None:
         init(self, *args)
-        self._silent_until = -math.inf
+        self.heartbeats._silent_until = -math.inf
 
     patch.setattr(Performer, '__init__', wrong)
 

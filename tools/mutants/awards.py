@@ -69,8 +69,8 @@ AWARDS = (
     ),
     Mutant(
         'begins what it has promised to give',
-        'core/coordinator/performer.py',
-        'or self._pledges.binds(task.id, task.attempt)',
+        'core/coordinator/backlog.py',
+        'or self._state.pledges.binds(task.id, task.attempt)',
         'or False',
         TRADES,
     ),

@@ -83,7 +83,7 @@ class Overworked:
         return gives
 
     def has_pledged(self) -> bool:
-        pledges = self.team[self.busy].machine._performer._pledges
+        pledges = self.team[self.busy].machine._performer.state.pledges
         return any(
             pledges.binds(one, self.team.task(one, self.busy).attempt) for one in self.tasks
         )
@@ -249,7 +249,7 @@ def test_a_cost_that_the_leader_does_not_know_stops_a_trade_and_is_known_then() 
     scene = Overworked()
     costs = 1000.0
     for name in scene.team.others(scene.busy):
-        planner = scene.team[name].machine._performer._planner
+        planner = scene.team[name].machine._performer.state.planner
         planner.extra = lambda *_: {'secret': costs}  # type: ignore[method-assign]
     scene.relieve()
     scene.bodies.run_until(lambda: bool(scene.declined()), within_s=3.0)

@@ -545,7 +545,7 @@ def test_a_task_does_not_go_round_between_a_leader_and_one_robot(
     team[odd].report = RobotReport(pose=Pose2D(10.0, 0.0))
     team.run(0.5)
     performer = team[odd].machine._performer
-    monkeypatch.setattr(performer, '_reason_to_drop', lambda *about: 'it has its reasons')
+    monkeypatch.setattr(performer._backlog, '_reason_to_drop', lambda *about: 'it has its reasons')
     team.submit('q')
     team.run(5.0)
     task = team.task(team.reply('q').task_id)

@@ -45,8 +45,8 @@ class BlockerSearch:
     def __init__(
         self, config: CoordinatorConfig, ledger: Ledger, hints: Mapping[RobotId, Pose2D]
     ) -> None:
-        self.found: tuple[Blocker, ...] | None = None
-        """Of this squad's robots; None before the first search."""
+        self.found: tuple[Blocker, ...] = ()
+        """Of this squad's robots."""
         self.leader_in_way_at: Pose2D | None = None
         """The leader's own position, if it would block a lane should it die there."""
         self._config = config

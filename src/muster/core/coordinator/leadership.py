@@ -2,18 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """What a robot does besides its own work while it leads: answer requests, keep the roster, grant
-leases, hold auctions.
-
-An object of this class lives from an election to its end. It starts from the ledger and from
-nothing else: whatever a former leader had under way, and had not committed, is forgotten, and
-robots and operators repeat it.
-"""
+leases, hold auctions."""
 
 from __future__ import annotations
 
 import math
 import statistics
 from collections.abc import Callable, Mapping
+from typing import Any
 
 import msgspec
 
@@ -28,18 +24,16 @@ from muster.core.coordinator.blockers import BlockerSearch
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.coordinator.effects import Warn
 from muster.core.coordinator.events import SearchEnded
-from muster.core.coordinator.hopeless import hopeless
 from muster.core.coordinator.intake import reason_to_refuse
 from muster.core.coordinator.lanes import reason_to_refuse_lane
+from muster.core.coordinator.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
 from muster.core.coordinator.lookout import Lookout
-from muster.core.coordinator.oblivion import Oblivion
 from muster.core.coordinator.outbox import Outbox
 from muster.core.coordinator.planner import Planner
 from muster.core.coordinator.private_costs import PrivateCosts
-from muster.core.coordinator.reception import Reception
 from muster.core.coordinator.registrar import Registrar, later_life
 from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.rescue import STAND_BY, Rescue, fallen_among
+from muster.core.coordinator.rescue import fallen_among
 from muster.core.coordinator.roster import Roster
 from muster.core.coordinator.team_time import TeamTime
 from muster.core.coordinator.trader import Trader
@@ -51,14 +45,14 @@ from muster.core.ledger.commands import (
     EndTask,
     FreeResources,
     ReserveResources,
-    SetBlockers,
 )
-from muster.core.ledger.ledger import Applied
+from muster.core.ledger.ledger import Applied, Change
 from muster.core.membership.admission import Farewell, JoinAsked
 from muster.core.membership.messages import Grant, Heartbeat, Namesake
 from muster.core.membership.watch import Watch
 from muster.core.types import (
     Amend,
+    Blocker,
     Instant,
     Pin,
     Pose2D,
@@ -70,19 +64,17 @@ from muster.core.types import (
     TaskSpec,
 )
 
-HOUSEKEEPING_S = 0.05
-"""How often the roster and the deadlines are looked through."""
 HANDOVER_RETRY_S = 5.0
 """Between attempts to have a healthier robot lead: nothing is proposed during one."""
 LEAST_REIGN_S = 30.0
 """Before a leader hands over because it does not hear everybody: where no robot does, leadership
 must not go round and round."""
-MAX_DETAIL_LENGTH = 500
-"""Of what a skill says about an attempt: the ledger keeps it for ever."""
 
 
-class Leadership:
+class Leadership(LeaderTerm):
     """The duties of one leader in one term."""
+
+    HOUSEKEEPING_S = 0.05
 
     def __init__(
         self,
@@ -95,31 +87,20 @@ class Leadership:
         accord: Accord,
         leader_in_way: Mapping[RobotId, Pose2D],
     ) -> None:
+        super().__init__(config, replica, outbox, time, is_top=not config.levels)
         self.watch = Watch(config.membership, time.now.steady, replica.raft.others_until)
-        self._time = time
-        self._knows_time = False
         self._has_authority = has_authority
         self._accord = accord
-        self._config = config
         self._roster = Roster(config, replica.ledger)
         self._registrar = Registrar(config, replica, self.watch, accord)
-        self._replica = replica
         self._raft = replica.raft
-        self._ledger = replica.ledger
-        self._outbox = outbox
         self._lookout = lookout
         parts = (config, replica, self.watch, outbox)
         planner, private = Planner(config, replica.ledger), PrivateCosts()
         self._planner = planner
         self._auctioneer = Auctioneer(*parts, planner, private)
         self._trader = Trader(*parts, planner, private)
-        self._reception = Reception(replica, outbox, self._reason_to_refuse)
-        # What a squad among others has to do comes from the team.
-        sees_to_fallen = STAND_BY in config.skills and not config.levels
-        self._rescue = Rescue(replica.ledger) if sees_to_fallen else None
-        self.blockers = BlockerSearch(config, replica.ledger, leader_in_way)
-        self._oblivion = Oblivion(replica.ledger)
-        self._house_kept_at = -math.inf
+        self._blockers = BlockerSearch(config, replica.ledger, leader_in_way)
         self._handover_due = -math.inf
         self.slowdown = 1.0
         """By which its robots find that the network has too much to carry."""
@@ -150,7 +131,7 @@ class Leadership:
                 commit_index=self._raft.commit_index,
                 at=now.node,
                 settled_trade=self._trader.settled,
-                leader_in_way_at=self.blockers.leader_in_way_at,
+                leader_in_way_at=self._blockers.leader_in_way_at,
             )
             # Within that time the robot is sent a sign of life, if nothing else.
             self._outbox.send(robot, grant, self._config.raft.heartbeat_when(self.slowdown))
@@ -217,70 +198,44 @@ class Leadership:
         key, may_wait = f'{type(claim).__name__} {subject}', isinstance(claim, BeginTask)
         self._replica.propose(key, claim, may_wait)
 
-    def requested(self, request: Request, now: Instant) -> None:
-        """Answer an operator."""
-        self._reception.requested(request, now)
-
     def applied(self, result: Applied) -> None:
-        """A command took effect: tell the world, answer the operator, and see whether there is
-        work to award."""
-        for change, data in result.told():
-            self._outbox.report(
-                change.kind,
-                severity=_SEVERITIES.get(change.kind, Severity.INFO),
-                task_id=change.task_id,
-                attempt=change.attempt,
-                subject=change.robot,
-                detail=change.detail,
-                data=data,
-            )
-        if result.response is not None:
-            self._outbox.reply(result.response)
+        """There may also be work to award."""
+        super().applied(result)
         if result.changes:
             self._wake()
 
-    def tick(self, now: Instant) -> None:
-        """See to everything that depends on time or on what has just been committed."""
-        if not self._replica.is_settled:
-            return
-        if not self._knows_time:
-            if self._replica.applied_index < self._replica.raft.commit_index:
-                return
-            self._knows_time = True
-            now = self._time.not_before(self._ledger.tasks.values())
+    def fallen(self, now: Instant) -> dict[RobotId, Pose2D]:
+        return fallen_among(self._roster, self.watch, now)
+
+    def blockers(self, now: Instant) -> tuple[Blocker, ...]:
+        return self._blockers.found
+
+    def _heard_robots(self, now: Instant) -> list[RobotId]:
+        return [robot for robot in self._roster if self.watch.is_alive(robot, now.steady)]
+
+    def _publish(self, change: Change, data: dict[str, Any]) -> None:
+        self._outbox.report(
+            change.kind,
+            severity=SEVERITIES.get(change.kind, Severity.INFO),
+            task_id=change.task_id,
+            attempt=change.attempt,
+            subject=change.robot,
+            detail=change.detail,
+            data=data,
+        )
+
+    def _check_members(self, now: Instant) -> None:
         if len(self._ledger.recoveries) > self._recoveries_told:
             self._remind_of_recovery()
-        self._reception.tick(now)
-        if now.steady - self._house_kept_at >= HOUSEKEEPING_S:
-            self._house_kept_at = now.steady
-            self._hand_over_if_better(now)
-            self._registrar.tick(now)
-            self.slowdown = self._slowdown_of_most(now)
-            self._raft.slow_down(self.slowdown)
-            self._see_to_the_fallen(now)
-            self._update_blockers(now)
-            for one in hopeless(self._ledger, now.node):
-                self._replica.propose(f'fail {one.task_id} {one.attempt}', one)
-            # A squad among others first has to tell of what it has done: see hierarchy/agent.py.
-            if not self._config.levels and (old := self._oblivion.due(now)):
-                self._replica.propose('forget tasks', old)
+        self._hand_over_if_better(now)
+        self._registrar.tick(now)
+        self.slowdown = self._slowdown_of_most(now)
+        self._raft.slow_down(self.slowdown)
+        self._blockers.tick(self._roster, self.watch, now.steady)
+
+    def _allocate(self, now: Instant) -> None:
         self._auctioneer.tick(now)
         self._trader.tick(now, is_calm=not self._auctioneer.is_open)
-
-    def _see_to_the_fallen(self, now: Instant) -> None:
-        if self._rescue is None:
-            return
-        fallen = fallen_among(self._roster, self.watch, now)
-        heard = {robot for robot in self._roster if self.watch.is_alive(robot, now.steady)}
-        for key, command in self._rescue.due(fallen, heard - fallen.keys(), now):
-            self._replica.propose(key, command)
-
-    def _update_blockers(self, now: Instant) -> None:
-        """A squad among others reports them upward instead: see hierarchy/agent.py."""
-        self.blockers.tick(self._roster, self.watch, now.steady)
-        found = self.blockers.found or ()
-        if not self._config.levels and found != self._ledger.blockers:
-            self._replica.propose('blockers', SetBlockers(found, now.node))
 
     def _wake(self) -> None:
         self._auctioneer.wake()
@@ -407,19 +362,3 @@ class Leadership:
                 return ()
             poses.append(seen.report.pose)
         return tuple(poses)
-
-
-_SEVERITIES = {
-    'task_failed': Severity.ERROR,
-    'task_released': Severity.WARNING,
-    'task_troubled': Severity.WARNING,
-    'trade_void': Severity.DEBUG,
-    'resources_assigned': Severity.DEBUG,
-    'circle_broken': Severity.WARNING,
-    'lane_closed': Severity.WARNING,
-    'lane_blocked': Severity.WARNING,
-    'team_paused': Severity.WARNING,
-    'request_refused': Severity.WARNING,
-    'robot_lost': Severity.WARNING,
-    'team_recovered': Severity.WARNING,
-}

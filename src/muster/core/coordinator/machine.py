@@ -36,9 +36,9 @@ from muster.core.coordinator.events import (
     StorageFailed,
 )
 from muster.core.coordinator.explanation import Explanation, explain
+from muster.core.coordinator.leader_role import LeaderRole
 from muster.core.coordinator.leadership import Leadership
 from muster.core.coordinator.lookout import Lookout
-from muster.core.coordinator.mailroom import Mailroom
 from muster.core.coordinator.name_watch import NameWatch
 from muster.core.coordinator.outbox import Outbox
 from muster.core.coordinator.performer import Performer
@@ -85,7 +85,6 @@ from muster.core.types import (
     Instant,
     Pose2D,
     ProtocolError,
-    Request,
     RobotId,
     RobotReport,
     Severity,
@@ -154,13 +153,12 @@ class Coordinator:
         self._accord = Accord(terms, self._replica.ledger, self._outbox)
         self._performer = Performer(config, self._replica, self._outbox, now.steady, self._accord)
         self._name_watch = NameWatch(config.me, now.steady, self._replica, self._outbox)
-        self._mailroom = Mailroom(config.me, self._outbox)
+        self._role = LeaderRole(config.me, self._outbox, self._begin_term)
         parts = (config, self._replica, self._outbox)
         self._lookout = Lookout(*parts, lambda: self.peers, rng, now.steady)
         self._position_alert = PositionAlert(roadmap, self._outbox)
         self._leader_in_way: dict[RobotId, Pose2D] = {}
         """Where the newest leader stood by its last grant, if that blocks a lane."""
-        self._leadership: Leadership | None = None
         self._lives: dict[RobotId, int] = {}
         self._leader: RobotId = ''
         self._known: tuple[object, ...] = ()
@@ -170,6 +168,10 @@ class Coordinator:
         """What operators were told when nobody led."""
         self._roll_call_due = -math.inf
         self._has_been_led = False
+
+    @property
+    def _leadership(self) -> Leadership | None:
+        return self._role.term
 
     # What drivers call
 
@@ -206,17 +208,17 @@ class Coordinator:
     @property
     def own_blockers(self) -> tuple[Blocker, ...]:
         """Blockers that this squad's robots are or have met; none unless this robot leads."""
-        return (self._leadership.blockers.found or ()) if self._leadership is not None else ()
+        return self._leadership.blockers(self.time.now) if self._leadership is not None else ()
 
     @property
     def is_at_work(self) -> bool:
         """The body is at something."""
-        return self._performer.running is not None
+        return self._performer.state.running is not None
 
     @property
     def report(self) -> RobotReport:
         """What the body said last."""
-        return self._performer.report
+        return self._performer.state.report
 
     def has_lease(self, now: float) -> bool:
         """Whether the robot may do exclusive work."""
@@ -257,7 +259,7 @@ class Coordinator:
             case SkillEnded():
                 self._performer.ended(event, now.steady)
             case RequestReceived(request=request):
-                self._on_request(request, now)
+                self._role.requested(request, self._replica, now)
             case SearchEnded():
                 if self._leadership is not None:
                     self._leadership.searched(event, now)
@@ -269,7 +271,7 @@ class Coordinator:
         """Let time pass. Early and repeated calls do no harm."""
         now = self.time.read(now)
         self._replica.tick(now.steady)
-        self._mailroom.tick(self._leader, self.ledger, now.steady)
+        self._role.forward_due(self._leader, self._replica, now)
         self._lookout.tick(self.watch, self.slowdown, now.steady)
         self._name_watch.tick(now.steady)
         self._watch_for_leader(now)
@@ -284,7 +286,7 @@ class Coordinator:
         return min(
             self._replica.next_tick(),
             self._performer.next_tick(),
-            self._mailroom.next_tick(self._leader),
+            self._role.next_tick(self._leader),
             self._lookout.next_tick(),
             self._outbox.next_due(),
         )
@@ -304,7 +306,7 @@ class Coordinator:
 
     def link_view(self, now: Instant) -> LinkView | None:
         """How this robot hears its leader; None while it leads, or has not heard one for long."""
-        link = self._performer.link.view(now.steady)
+        link = self._performer.heartbeats.link.view(now.steady)
         leader = self._replica.leader
         return link if link and link.leader == leader != self.config.me else None
 
@@ -313,7 +315,7 @@ class Coordinator:
         """How many times longer than usual to wait with whatever is said regularly, because the
         network has too much to carry. A leader's own answers never queue: it goes by those of its
         robots too."""
-        own = self._performer.congestion.slowdown
+        own = self._performer.heartbeats.congestion.slowdown
         return max(own, self._leadership.slowdown) if self._leadership is not None else own
 
     @property
@@ -420,13 +422,13 @@ class Coordinator:
                         self._leader_in_way = {} if at is None else {sender: at}
             case Call():
                 if sender == self._leader:
-                    self._performer.called(message)
+                    self._performer.bidding.called(message)
             case Bids():
                 if leadership is not None:
                     leadership.bids(sender, message)
             case TradeAsk():
                 if sender == self._leader:
-                    self._performer.asked(message)
+                    self._performer.bidding.asked(message)
             case TradeReply():
                 if leadership is not None:
                     leadership.trade_replied(sender, message, now)
@@ -436,8 +438,7 @@ class Coordinator:
                 if leadership is not None:
                     leadership.claimed(sender, claim, now)
             case RequestForwarded(request=request):
-                if leadership is not None:
-                    leadership.requested(request, now)
+                self._role.forwarded(request, now)
             case (
                 UnitReport()
                 | UnitGrant()
@@ -463,18 +464,10 @@ class Coordinator:
         self._replica.step(sender, message, now.steady)
         self._note_leader(now)
 
-    def _on_request(self, request: Request, now: Instant) -> None:
-        self._mailroom.keep(request, self.ledger, now.steady)
-        if self._leadership is not None:
-            self._leadership.requested(request, now)
-
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self._revision += 1
         self._follow_lanes()
-        if result.response is not None:
-            self._mailroom.settled(result.response.request_id)
-        if self._leadership is not None and is_news:
-            self._leadership.applied(result)
+        self._role.applied(result, is_news)
         self._part_if_told(result)
 
     def _follow_lanes(self) -> None:
@@ -525,23 +518,21 @@ class Coordinator:
                 self._deliver(self.config.me, self.incarnation, message, now)
         return self._outbox.drain(now.steady)
 
+    def _begin_term(self) -> Leadership:
+        return Leadership(
+            self.config,
+            self._replica,
+            self._outbox,
+            self._lookout,
+            self.time,
+            self.has_authority,
+            self._accord,
+            self._leader_in_way,
+        )
+
     def _note_leader(self, now: Instant) -> None:
         replica = self._replica
-        if not replica.is_leader:
-            self._leadership = None
-        elif self._leadership is None:
-            self._leadership = Leadership(
-                self.config,
-                replica,
-                self._outbox,
-                self._lookout,
-                self.time,
-                self.has_authority,
-                self._accord,
-                self._leader_in_way,
-            )
-            for request in self._mailroom.kept():
-                self._leadership.requested(request, now)
+        self._role.follow(replica, now)
         if replica.leader != self._leader:
             self._has_been_led = True
             self._tell_of_leader(self._leader, replica.leader)

@@ -34,7 +34,7 @@ def draw_robot(
     config: CoordinatorConfig, replica: Replica, performer: Performer, now: Instant
 ) -> RobotView:
     """One robot's own word about itself."""
-    raft, running, report = replica.raft, performer.running, performer.report
+    raft, running, report = replica.raft, performer.state.running, performer.state.report
     return RobotView(
         robot=config.me,
         squad=config.profile.squad,
@@ -52,7 +52,7 @@ def draw_robot(
         attempt=running.attempt if running else 0,
         activity=running.activity if running else '',
         progress=running.progress if running else 0.0,
-        schedule=tuple(task.id for task in performer.schedule),
+        schedule=tuple(task.id for task in performer.state.schedule),
         raft_role=_role(replica),
         term=raft.term,
         leader=replica.leader,

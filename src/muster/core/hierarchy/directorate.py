@@ -12,28 +12,28 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Sequence
+from typing import Any
 
 from muster.core.allocation.messages import Lot, Prices
 from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.hopeless import hopeless
-from muster.core.coordinator.oblivion import Oblivion
+from muster.core.coordinator.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
 from muster.core.coordinator.outbox import Outbox
 from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.rescue import STAND_BY, Rescue
 from muster.core.coordinator.team_time import TeamTime
 from muster.core.hierarchy.adoption import Adoption
 from muster.core.hierarchy.attendance import Attendance
 from muster.core.hierarchy.dealer import Dealer
 from muster.core.hierarchy.homes import Elsewhere, crews_to_be, elsewhere
+from muster.core.hierarchy.intake import as_they_are, reason_to_refuse_team
 from muster.core.hierarchy.order_book import OrderBook
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.hierarchy.seating import Seating
 from muster.core.hierarchy.sizing import Sizing
 from muster.core.hierarchy.summary import guess, merge
-from muster.core.hierarchy.together import task_that_needs
+from muster.core.hierarchy.together import Crews, task_that_needs
 from muster.core.hierarchy.turns import Turns
-from muster.core.ledger.commands import BeginTask, EndTask, SetBlockers
-from muster.core.ledger.ledger import Applied
+from muster.core.ledger.commands import BeginTask, EndTask
+from muster.core.ledger.ledger import Applied, Change
 from muster.core.ledger.state import Homes
 from muster.core.membership.units import (
     News,
@@ -45,22 +45,52 @@ from muster.core.membership.units import (
     fingerprint_of_blockers,
     fingerprint_of_crews,
 )
-from muster.core.types import Blocker, GroupId, Instant, Outcome, Pose2D, RobotId, RobotProfile
+from muster.core.types import (
+    Blocker,
+    GroupId,
+    Instant,
+    Outcome,
+    Pose2D,
+    Request,
+    RobotId,
+    RobotProfile,
+    Severity,
+)
 
-HOUSEKEEPING_S = 0.1
-MAX_DETAIL_LENGTH = 500
+TOLD = {
+    'robot_joined': Change('squad_joined'),
+    'robot_lost': Change('squad_lost'),
+    'squad_dissolved': Change('squad_dissolved'),
+    'squad_merges': Change('squad_merges'),
+    'squad_splits': Change('squad_splits'),
+    'task_awarded': Change('task_given'),
+    'task_released': Change('task_given_back'),
+}
+"""What becomes of units and their work, and what it is called."""
+TOLD_AT_THE_TOP = frozenset(
+    {
+        *('task_submitted', 'task_failed', 'task_cancelled', 'task_amended', 'task_taken_back'),
+        *('request_refused', 'lane_closed', 'lane_opened', 'lane_blocked', 'lane_cleared'),
+        *('membership_pinned', 'membership_unpinned', 'robot_sent_home', 'robot_called_back'),
+        *('team_paused', 'team_resumed', 'team_recovered'),
+    }
+)
+"""What concerns operators. That a task is done, its squad has told."""
 OF_DUTY = ('team_paused', 'team_resumed', 'robot_sent_home', 'robot_called_back', 'duty_followed')
 """Changes that all units are to hear of."""
 
 
-class Directorate:
+class Directorate(LeaderTerm):
     """The duties of one leader in one term.
 
     Parameters
     ----------
     has_authority : whether the group above, if there is one, still lets this one act.
-    is_top : there is none.
+    squads : the configuration of each squad of the team, for what operators ask of it; empty
+        unless this is the group at the top.
     """
+
+    HOUSEKEEPING_S = 0.1
 
     def __init__(
         self,
@@ -69,26 +99,21 @@ class Directorate:
         replica: Replica,
         outbox: Outbox,
         has_authority: Callable[[float], bool],
-        is_top: bool,
+        squads: Sequence[CoordinatorConfig],
         time: TeamTime,
     ) -> None:
-        self._time = time
-        self._knows_time = False
+        super().__init__(config, replica, outbox, time, is_top=bool(squads))
+        self._squads = squads
+        self._judged_by: tuple[Crews, tuple[CoordinatorConfig, ...]] | None = None
+        """Who belongs to the squads, and their configurations with these robots."""
         self.attendance = Attendance(group, replica, time.now)
-        self._config = config
         self._group = group
-        self._replica = replica
-        self._ledger = replica.ledger
-        self._outbox = outbox
         self._has_authority = has_authority
-        self._is_top = is_top
         self._dealer = Dealer(config, replica, self.attendance, outbox)
         self._seating = Seating(group, replica, outbox)
-        self._turns = Turns(replica, lambda: self.attendance.units, is_top)
+        self._turns = Turns(replica, lambda: self.attendance.units, self._is_top)
         self._sizing = Sizing(group, replica, self.attendance, self._crews_now, config.skills)
         self.adoption = Adoption(group, replica, self.attendance, outbox)
-        sees_to_fallen = STAND_BY in config.skills and is_top
-        self._rescue = Rescue(replica.ledger) if sees_to_fallen else None
         self._books: dict[GroupId, OrderBook] = {}
         self._reports: dict[GroupId, UnitReport] = {}
         self._crews: dict[GroupId, dict[GroupId, dict[RobotId, RobotProfile]]] = {}
@@ -98,8 +123,6 @@ class Directorate:
         self._crews_to_be: dict[GroupId, dict[RobotId, RobotProfile]] = {}
         self._stale: set[GroupId] = set(group.units)
         """Units whose books do not show yet what has changed in the ledger."""
-        self._oblivion = Oblivion(replica.ledger)
-        self._house_kept_at = -math.inf
 
     # As a unit of the group above
 
@@ -219,6 +242,7 @@ class Directorate:
 
     def applied(self, result: Applied) -> None:
         """A command took effect: units may have something else to do."""
+        super().applied(result)
         if result.changes:
             self._dealer.wake()
         for change in result.changes:
@@ -227,26 +251,34 @@ class Directorate:
             elif change.robot:
                 self._stale.add(change.robot)
 
-    def tick(self, now: Instant) -> None:
-        if not self._replica.is_settled:
+    def _reason_to_refuse(self, request: Request, now: Instant) -> str:
+        crews = self.crews()
+        if self._judged_by is None or self._judged_by[0] is not crews:
+            self._judged_by = (crews, as_they_are(self._squads, crews))
+        return reason_to_refuse_team(request, self._judged_by[1], self._ledger, now)
+
+    def _publish(self, change: Change, data: dict[str, Any]) -> None:
+        kind = change.kind
+        if kind in TOLD:
+            kind, data = TOLD[kind].kind, {'entry': data['entry'], 'group': self._group.name}
+        elif not (self._is_top and kind in TOLD_AT_THE_TOP):
             return
-        if not self._knows_time:
-            if self._replica.applied_index < self._replica.raft.commit_index:
-                return
-            self._knows_time = True
-            now = self._time.not_before(self._ledger.tasks.values())
-        if now.steady - self._house_kept_at >= HOUSEKEEPING_S:
-            self._house_kept_at = now.steady
-            self.attendance.tick(now, may_lose=self._has_authority(now.steady))
-            self._seating.tick(now)
-            self._sizing.tick(now)
-            self._see_to_the_fallen(now)
-            if self._is_top and (blockers := self.blockers(now)) != self._ledger.blockers:
-                self._replica.propose('blockers', SetBlockers(blockers, now.node))
-            for one in hopeless(self._ledger, now.node):
-                self._replica.propose(f'fail {one.task_id} {one.attempt}', one)
-            if self._is_top and (old := self._oblivion.due(now)):
-                self._replica.propose('forget tasks', old)
+        self._outbox.report(
+            kind,
+            severity=SEVERITIES.get(change.kind, Severity.INFO),
+            task_id=change.task_id,
+            attempt=change.attempt,
+            subject=change.robot if change.kind in TOLD or not change.task_id else '',
+            detail=change.detail,
+            data=data,
+        )
+
+    def _check_members(self, now: Instant) -> None:
+        self.attendance.tick(now, may_lose=self._has_authority(now.steady))
+        self._seating.tick(now)
+        self._sizing.tick(now)
+
+    def _allocate(self, now: Instant) -> None:
         self._dealer.tick(now)
         self._stale |= self._turns.update()
         for unit in sorted(self._stale & self._books.keys()):
@@ -256,15 +288,10 @@ class Directorate:
         """Units at work that have reported in this term."""
         return [unit for unit in self.attendance.present(now) if unit in self._reports]
 
-    def _see_to_the_fallen(self, now: Instant) -> None:
-        if self._rescue is None:
-            return
-        fallen = self.fallen(now)
+    def _heard_robots(self, now: Instant) -> set[RobotId]:
         crews = [self._crews.get(unit, {}) for unit in self._heard(now)]
         known = {robot for squads in crews for crew in squads.values() for robot in crew}
-        standing = known - fallen.keys() - set(self.silent(now))
-        for key, command in self._rescue.due(fallen, standing, now):
-            self._replica.propose(key, command)
+        return known - set(self.silent(now))
 
     def _lease_for(self, unit: GroupId, now: Instant) -> float:
         if not (self.attendance.may_be_granted(unit) and self._has_authority(now.steady)):
