@@ -68,10 +68,13 @@ from muster.runtime.team_file import read_team
 from muster.runtime.wal_format import SegmentHeader, encode_frame, frames_behind, read_header
 from muster.runtime.world_file import read_world
 from muster.simulation.consensus.key_values import KeyValues
+from muster.sites import load_site
+from muster.sites.checking import check_file
 
 from .examples import examples
 from .mangling import JSON, MSGPACK, YAML, Form
 
+SITES = Path(__file__).resolve().parents[2] / 'tests' / 'sites' / 'samples'
 NOW = 1_800_000_000.0
 FLEET = Fleet('warehouse', NOW, NOW, {'g1_1': ('walk', 'g1_1')}, ('task_0001',))
 WAYPOINTS = {'places': ['a', {'waypoint': 'b'}], 'rounds': 2}
@@ -220,6 +223,22 @@ def world(path: Path) -> None:
     read.barriers()
 
 
+def site(name: str, sample: str, form: Form | None) -> Target:
+    """The importer of one format, starting from a sample of it."""
+
+    def read(path: Path) -> None:
+        path.with_name('rooms.pgm').write_bytes((SITES / 'rooms.pgm').read_bytes())
+        load_site(path).world.roadmap()
+
+    seed = (SITES / sample).read_bytes
+    return Target(name, file(read, sample), (MusterError,), lambda: [seed()], form)
+
+
+def map_image(path: Path) -> None:
+    path.with_name('rooms.yaml').write_bytes((SITES / 'rooms.yaml').read_bytes())
+    load_site(path.with_name('rooms.yaml'))
+
+
 def keys() -> Iterable[bytes]:
     yield msgspec.json.encode(TeamKeys('a', (Key(b'1' * SECRET_BYTES, 0.0, ('g1_1',)),)))
 
@@ -293,6 +312,19 @@ TARGETS = (
     ),
     Target('run_record', file(read_history, 'events.jsonl'), (MusterError,), records, JSON),
     Target('world_file', file(world, 'one.yaml'), (MusterError,), shipped('worlds'), YAML),
+    site('rmf_building', 'tower.building.yaml', YAML),
+    site('rmf_graph', 'tower_graph.yaml', YAML),
+    site('nav2_map', 'rooms.yaml', YAML),
+    site('nav2_route', 'rooms.geojson', JSON),
+    site('lif', 'plant.lif.json', JSON),
+    site('opentcs', 'plant.xml', None),
+    Target(
+        'map_image',
+        file(map_image, 'rooms.pgm'),
+        (MusterError,),
+        lambda: [(SITES / 'rooms.pgm').read_bytes()],
+    ),
+    Target('check', file(check_file, 'one.yaml'), (), shipped('worlds'), YAML),
     Target('team_file', file(read_team, 'team.yaml'), (MusterError,), shipped('teams'), YAML),
     Target(
         'scenario', file(read_scenario, 'one.yaml'), (MusterError,), shipped('scenarios'), YAML

@@ -51,7 +51,8 @@ class FileReport:
 
 def check_file(path: Path, **options: Any) -> FileReport:
     """Every problem that can be found in a file; `options` are those of `load_site`."""
-    kind, findings = _kind_of(path), []
+    kind = _kind_of(path)
+    findings: list[Finding] = []
     try:
         if kind == 'scenario':
             _check_scenario(path, findings)

@@ -10,7 +10,8 @@
    the cheapest path, with a waypoint at each bend. So the roadmap is connected wherever the free
    space is.
 4. A connection is skipped if the lanes so far make only a short detour (the greedy spanner of
-   Althoefer et al. 1993), which keeps the result readable.
+   Althoefer et al. 1993), which keeps the result readable. A passage that a robot only just
+   fits is used only where it saves a long detour.
 
 Time and memory grow about linearly with the area.
 """
@@ -34,6 +35,8 @@ from muster.sites.site import listed
 
 SPACING_M = 2.6
 """[m] between waypoints that see each other."""
+BESIDE_PLACE_M = 1.8
+"""[m] from a given place to a waypoint; less, so that a junction nearby gets its own."""
 MIN_SPACING_M = 1.0
 """[m] between waypoints on a floor that is too small for two at the usual spacing."""
 COMFORT_M = 0.7
@@ -44,6 +47,10 @@ SNAP_M = 1.2
 """[m] within which a bend reuses a place that is already there."""
 DETOUR = 1.5
 """A connection is skipped when other lanes lead there within so many times its length."""
+TIGHT_M = BODY_M + 0.08
+"""[m] of clearance below which a walking robot only just fits."""
+TIGHT_DETOUR_M = 30.0
+"""[m] of further detour that is preferred to a tight passage."""
 ALONGSIDE = 1.05
 """Two lanes run alongside a third when together they are at most so many times as long."""
 
@@ -114,7 +121,8 @@ def _roadmap(floor: Floor, space: FreeSpace, given: list[str], left_out: list[st
         return nx.Graph()
     matrix = space.matrix()
     is_main = _main_area(space, csgraph.connected_components(matrix, False)[1], given, left_out)
-    seeds = _spread(space, space.central[is_main[space.central]], len(given), SPACING_M)
+    central = space.central[is_main[space.central] & (space.room[space.central] >= TIGHT_M)]
+    seeds = _spread(space, central, len(given), SPACING_M)
     if len(seeds) < 2:
         roomy = np.flatnonzero(is_main)
         seeds = _spread(space, roomy[roomy >= len(given)], len(given), MIN_SPACING_M)
@@ -124,14 +132,19 @@ def _roadmap(floor: Floor, space: FreeSpace, given: list[str], left_out: list[st
     paths = list(_paths_between_regions(space, costs, previous.tolist(), owners))
     lanes = _Lanes(floor, space, seeds)
     starts, ends = (space.points[[path[end] for path in paths]] for end in (0, -1))
-    bent = []
+    bent, tight = [], []
     for path, room in zip(paths, floor.line_clearance(starts, ends), strict=True):
-        if room >= lanes.room_wanted(path):
+        if space.room[path].min() < TIGHT_M <= space.room[[path[0], path[-1]]].min():
+            tight.append(path)
+        elif room >= lanes.room_wanted(path):
             lanes.connect([path[0], path[-1]])
         else:
             bent.append(path)
     for path in bent:
         if not lanes.has_route(path):
+            lanes.connect(lanes.straightened(path))
+    for path in tight:
+        if not lanes.has_route(path, TIGHT_DETOUR_M):
             lanes.connect(lanes.straightened(path))
     _prune(lanes.graph, len(given))
     return lanes.graph
@@ -153,7 +166,7 @@ def _main_area(
     space: FreeSpace, areas: Indices, given: list[str], left_out: list[str]
 ) -> np.ndarray:
     """(nodes,) true in the area with most of the given places, or else in the largest."""
-    sizes = np.bincount(areas)
+    sizes = np.bincount(areas[: space.on_grid], minlength=areas.max() + 1)
     main = int(np.bincount(areas[: len(given)]).argmax() if given else sizes.argmax())
     if lost := [name for name, area in zip(given, areas, strict=False) if area != main]:
         first = given[int((areas == main).argmax())]
@@ -177,19 +190,19 @@ def _spread(space: FreeSpace, candidates: Indices, given: int, spacing_m: float)
     tree = KDTree(points, balanced_tree=False)
     is_open = np.ones(len(candidates), dtype=bool)
 
-    def cover(point: Array) -> None:
-        near = np.array(tree.query_ball_point(point, spacing_m), dtype=np.intp)
+    def cover(point: Array, radius_m: float) -> None:
+        near = np.array(tree.query_ball_point(point, radius_m), dtype=np.intp)
         near = near[is_open[near]]
         is_beside = np.hypot(*(points[near] - point).T) < 2 * BODY_M
         is_open[near[is_beside | space.sees(point, points[near], steps=12)]] = False
 
     seeds = list(range(given))
     for seed in seeds:
-        cover(space.points[seed])
+        cover(space.points[seed], min(spacing_m, BESIDE_PLACE_M))
     for index, node in enumerate(candidates.tolist()):
         if is_open[index]:
             seeds.append(node)
-            cover(points[index])
+            cover(points[index], spacing_m)
     return seeds
 
 
@@ -226,9 +239,9 @@ class _Lanes:
         room = float(self._space.room[path].min())
         return max(min(LEAST_M, room), min(COMFORT_M, STRAIGHTNESS * room))
 
-    def has_route(self, path: list[int]) -> bool:
+    def has_route(self, path: list[int], extra_m: float = 0.0) -> bool:
         """True if the lanes so far join the ends of a path with only a short detour."""
-        limit = DETOUR * sum(itertools.starmap(self._length, itertools.pairwise(path)))
+        limit = extra_m + DETOUR * sum(itertools.starmap(self._length, itertools.pairwise(path)))
         return path[-1] in nx.single_source_dijkstra_path_length(self.graph, path[0], limit)
 
     def connect(self, path: list[int]) -> None:

@@ -27,7 +27,7 @@ LEAST_M = BODY_M + 0.02
 ROOMY_M = 1.5
 """[m] of clearance beyond which one point is no better than another."""
 JOIN_M = 0.8
-"""[m] within which a given place is joined to nodes."""
+"""[m] within which a given place or a gate is joined to nodes."""
 MAX_AREA_M2 = 500_000.0
 TILE = 240
 """Measured points along each side of the tiles that are measured at once."""
@@ -56,16 +56,19 @@ class FreeSpace:
         is_node = room >= LEAST_M
         numbers = np.full(room.shape, -1)
         numbers[is_node] = len(places) + np.arange(is_node.sum())
-        self.points: Array = np.concatenate(
-            (places, (self._corner + cells[is_node] * FINE_M).round(2))
-        )
+        nodes = (self._corner + cells[is_node] * FINE_M).round(2)
+        gates = self._gates()
+        self.points: Array = np.concatenate((places, nodes, gates))
         self.room: Array = np.concatenate(
-            (np.minimum(floor.clearance(places), ROOMY_M), room[is_node])
-        )
+            (floor.clearance(places), room[is_node], floor.clearance(gates))
+        ).clip(max=ROOMY_M)
+        self.on_grid = len(places) + len(nodes)
+        """The number of nodes before the gates; each stands for one block of the floor."""
+        off_grid = np.r_[: len(places), self.on_grid : len(self.points)]
         is_peak = room >= ndimage.maximum_filter(room, size=3) - FINE_M / 2
         self.central: Indices = numbers[is_node & is_peak]
         """Nodes in the middle of a passage or in an open area."""
-        self.edges: Indices = np.concatenate((self._joins(len(places)), self._links(numbers)))
+        self.edges: Indices = np.concatenate((self._joins(off_grid), self._links(numbers)))
         a, b = self.edges.T
         tightness = 1 - np.minimum(self.room[a], self.room[b]) / ROOMY_M
         lengths = np.hypot(*(self.points[a] - self.points[b]).T)
@@ -108,13 +111,30 @@ class FreeSpace:
         ]
         return self._clear(np.concatenate(pairs), BODY_M + 0.005)
 
-    def _joins(self, count: int) -> Indices:
-        if not count:
+    def _gates(self) -> Array:
+        """Points (k, 2) in the exact middle of passages so tight that the grid may miss them."""
+        tight = np.argwhere(abs(self._fine[1:-1, 1:-1] - LEAST_M) <= FINE_M * 0.75) + 1
+        here = self._fine[tuple(tight.T)]
+        found = []
+        for axis in np.eye(2, dtype=int):
+            before, after = (self._fine[tuple((tight + step).T)] for step in (-axis, axis))
+            is_ridge = (here >= before) & (here >= after) & (2 * here - before - after > 0.02)
+            shifts = np.linspace(-FINE_M / 2, FINE_M / 2, 11)[:, np.newaxis, np.newaxis] * axis
+            probes = (self._corner + tight[is_ridge] * FINE_M + shifts).round(2)
+            room = self._floor.clearance(probes.reshape(-1, 2)).reshape(probes.shape[:2])
+            best = probes[room.argmax(axis=0), np.arange(probes.shape[1])]
+            found.append(best[room.max(axis=0) >= BODY_M + 0.01])
+        return np.unique(np.concatenate(found), axis=0)
+
+    def _joins(self, off_grid: Indices) -> Indices:
+        """Edges from given places and gates to the nodes around them."""
+        if not len(off_grid):
             return np.empty((0, 2), dtype=np.intp)
         tree = KDTree(self.points, balanced_tree=False)
-        near = tree.query_ball_point(self.points[:count], JOIN_M)
-        pairs = [(place, node) for place in range(count) for node in near[place] if node > place]
-        return self._clear(np.array(pairs, dtype=np.intp).reshape(-1, 2), BODY_M)
+        near = tree.query_ball_point(self.points[off_grid], JOIN_M)
+        pairs = np.column_stack((np.repeat(off_grid, list(map(len, near))), np.concatenate(near)))
+        pairs = np.unique(np.sort(pairs[pairs[:, 0] != pairs[:, 1]], axis=1), axis=0)
+        return self._clear(pairs, BODY_M)
 
     def _clear(self, pairs: Indices, least_m: float) -> Indices:
         """The pairs with room between them. Most are far enough from everything to need no probe:

@@ -118,7 +118,7 @@ def _chosen_lanes(
         )
     if wanted is None:
         usable = {n: lanes for n, lanes in graphs.items() if n != CROWD_GRAPH} or graphs
-        network = nx.Graph(_ends(levels, *lane) for lanes in usable.values() for lane in lanes)
+        network = nx.Graph([_ends(levels, *lane) for lanes in usable.values() for lane in lanes])
         vertices = list(network)
         for name, lift in building['lifts'].fields().items():
             cabin = _cabin(building, lift, frames)

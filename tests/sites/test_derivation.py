@@ -1,0 +1,68 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Roadmaps derived from free space."""
+
+from __future__ import annotations
+
+import math
+
+import numpy as np
+import pytest
+
+from muster.runtime.floor import floor_of
+from muster.runtime.site_entries import Level
+from muster.runtime.world_file import Box, Door, Place, Wall, World
+from muster.sites import connected_places
+from muster.sites.derivation import derive_roadmap
+from muster.sites.world_checks import check_world
+
+SIDES = {'west': Place(x=-2.5, y=0), 'east': Place(x=2.5, y=0)}
+
+
+def test_lanes_follow_the_middle_of_a_corridor() -> None:
+    world = derive_roadmap(World(name='corridor', bounds=(0, 0, 20, 2.2), places={}))
+    assert {place.y for place in world.places.values()} == {1.1}
+    gaps = np.diff(sorted(place.x for place in world.places.values()))
+    assert 2.5 <= gaps.min() <= gaps.max() <= 3.0
+    assert len(world.lanes) == len(gaps) >= 5
+
+
+@pytest.mark.parametrize('turn', [0.0, 0.3, 0.7])
+@pytest.mark.parametrize('offset', [0.0, 0.05, 0.17])
+def test_the_only_door_is_found_wherever_it_lies_on_the_grid(turn: float, offset: float) -> None:
+    def along(metres: float) -> tuple[float, float]:
+        return offset + metres * math.sin(turn), offset + metres * math.cos(turn)
+
+    walls = tuple(Wall(start=along(side * 0.48), end=along(side * 9)) for side in (1, -1))
+    world = derive_roadmap(World(name='door', bounds=(-4, -4, 4, 4), walls=walls, places=SIDES))
+    assert check_world(world) == []
+
+
+def test_a_tight_gap_is_no_shortcut() -> None:
+    boxes = tuple(Box(name='rack', center=(0, y), size=(1, 1, 1)) for y in (-0.95, 0.95))
+    world = derive_roadmap(World(name='gap', bounds=(-4, -4, 4, 4), boxes=boxes, places=SIDES))
+    ends = np.array([[(world.places[n].x, world.places[n].y) for n in one] for one in world.lanes])
+    assert floor_of(world).line_clearance(ends[:, 0], ends[:, 1]).min() > 0.5
+
+
+def test_each_level_gets_its_own_roadmap() -> None:
+    levels = {'down': Level(), 'up': Level(elevation=3)}
+    wall = Wall(start=(0, -4), end=(0, 2), level='up')
+    places = SIDES | {'attic': Place(x=-2.5, y=0, level='up')}
+    world = derive_roadmap(
+        World(name='house', bounds=(-4, -4, 4, 4), levels=levels, walls=(wall,), places=places)
+    )
+    assert {finding.rule for finding in check_world(world)} == {'unreachable'}
+    assert any(at.level == 'up' and at.x > 0 for at in world.places.values())
+
+
+def test_deriving_again_keeps_places_and_doors() -> None:
+    places = {'way_1': Place(x=-3, y=0), 'far': Place(x=3, y=0)}
+    lane = ('way_1', 'far')
+    door = Door(name='door', lane=lane)
+    before = World(name='hall', bounds=(-5, -2, 5, 2), places=places, lanes=(lane,), doors=(door,))
+    world = World.model_validate(derive_roadmap(before).model_dump())
+    assert world.places['way_1'] == places['way_1']
+    assert set(connected_places(world)) == set(world.places)
+    assert world.leaf(world.doors[0]).center == (0, 0)
