@@ -66,6 +66,7 @@ def scenario(folder: Path, world: Any = (), robot: Any = (), task: Any = ()) -> 
     ('changes', 'expected', 'words'),
     [
         ({'walls': [WALL]}, 'error lane_blocked', 'lane b - c: it runs through a wall at (7.55'),
+        ({'walls': [WALL | {'end': [0, float('nan')]}]}, 'error bad_number', 'walls[0].end'),
         (gap(-0.3, 0.3), 'error narrow_opening', 'is 0.60 m wide'),
         (gap(-0.3, 1.0), 'warning lane_cramped', 'from a wall'),
         (

@@ -24,7 +24,7 @@ from muster.runtime.yaml_file import read_yaml
 from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site
 from muster.sites.team_checks import check_tasks, check_team
-from muster.sites.world_checks import PREVENT_RUN, Finding, Severity, check_world
+from muster.sites.world_checks import BAD_NUMBER, PREVENT_RUN, Finding, Severity, check_world
 
 KINDS = {
     'scenario': {'tasks', 'time_limit_s', 'faults'},
@@ -103,6 +103,8 @@ def _check_scenario(path: Path, findings: list[Finding]) -> None:
         _check_team(team_file, findings)
     except ConfigurationError as error:
         findings += _invalid(team_file, error)
+    if any(finding.rule == BAD_NUMBER for finding in findings):
+        return
     try:
         read_team(team_file)
     except ConfigurationError:
@@ -118,6 +120,8 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
         findings += _in(world_file, check_world(world))
     except ConfigurationError as error:
         findings += _invalid(world_file, error)
+        return
+    if any(finding.rule == BAD_NUMBER for finding in findings):
         return
     findings += _in(path, check_team(team, world))
     try:

@@ -146,6 +146,7 @@ def _roadmap(floor: Floor, space: FreeSpace, given: list[str], left_out: list[st
     for path in tight:
         if not lanes.has_route(path, TIGHT_DETOUR_M):
             lanes.connect(lanes.straightened(path))
+    lanes.merge_neighbours(len(given))
     _prune(lanes.graph, len(given))
     return lanes.graph
 
@@ -274,6 +275,39 @@ class _Lanes:
         (dx, dy), offsets = points[path[-1]] - points[path[0]], points[inner] - points[path[0]]
         split = 1 + int(np.abs(offsets[:, 0] * dy - offsets[:, 1] * dx).argmax())
         return self.straightened(path[: split + 1])[:-1] + self.straightened(path[split:])
+
+    def merge_neighbours(self, given: int) -> None:
+        """Replace two waypoints that are close together by one, where its lanes keep their room."""
+        points = self._space.points
+        for radius_m in (SNAP_M / 2, SNAP_M):
+            waypoints = sorted(node for node in self.graph if node >= given)
+            for pair in sorted(KDTree(points[waypoints]).query_pairs(radius_m)):
+                a, b = (waypoints[index] for index in pair)
+                if a in self.graph and b in self.graph:
+                    self._merge(a, b)
+
+    def _merge(self, a: int, b: int) -> None:
+        lanes = [(end, other) for end in (a, b) for other in self.graph[end]]
+        others = sorted({other for _, other in lanes} - {a, b})
+        if not others or self._room_between([a], b)[0] < BODY_M:
+            return
+        points = self._space.points
+        before = self._floor.line_clearance(*points[np.array(lanes).T])
+        wanted: dict[int, float] = {}
+        for (_, other), room in zip(lanes, before, strict=True):
+            wanted[other] = min(wanted.get(other, COMFORT_M), room)
+        near = self._space.nodes_near((points[a] + points[b]) / 2, SNAP_M / 2)
+        spots = [node for node in near if node in (a, b) or node not in self.graph]
+        if not spots:
+            return
+        room = np.array([self._room_between(spots, other) for other in others])
+        least = np.array([max(min(TIGHT_M, wanted[n]), STRAIGHTNESS * wanted[n]) for n in others])
+        fits = (room >= least[:, np.newaxis]).all(axis=0)
+        if fits.any():
+            spot = spots[int(np.where(fits, self._space.room[spots], 0.0).argmax())]
+            self.graph.remove_nodes_from((a, b))
+            for other in others:
+                self.graph.add_edge(spot, other, weight=self._length(spot, other))
 
     def _room_between(self, nodes: list[int], end: int) -> Array:
         starts = self._space.points[nodes]

@@ -65,6 +65,7 @@ class FreeSpace:
         self.on_grid = len(places) + len(nodes)
         """The number of nodes before the gates; each stands for one block of the floor."""
         off_grid = np.r_[: len(places), self.on_grid : len(self.points)]
+        self._tree = KDTree(self.points, balanced_tree=False)
         is_peak = room >= ndimage.maximum_filter(room, size=3) - FINE_M / 2
         self.central: Indices = numbers[is_node & is_peak]
         """Nodes in the middle of a passage or in an open area."""
@@ -78,6 +79,10 @@ class FreeSpace:
         """The cost of each edge, in one direction."""
         shape = (len(self.points),) * 2
         return sparse.csr_matrix((self.costs, tuple(self.edges.T)), shape=shape)
+
+    def nodes_near(self, point: Array, radius_m: float) -> list[int]:
+        """The nodes within a distance of a point, in order."""
+        return sorted(self._tree.query_ball_point(point, radius_m))
 
     def sees(self, point: Array, others: Array, steps: int) -> NDArray[np.bool_]:
         """(k,) a quick estimate of whether a robot can walk straight to each of others (k, 2)."""
@@ -130,8 +135,7 @@ class FreeSpace:
         """Edges from given places and gates to the nodes around them."""
         if not len(off_grid):
             return np.empty((0, 2), dtype=np.intp)
-        tree = KDTree(self.points, balanced_tree=False)
-        near = tree.query_ball_point(self.points[off_grid], JOIN_M)
+        near = self._tree.query_ball_point(self.points[off_grid], JOIN_M)
         pairs = np.column_stack((np.repeat(off_grid, list(map(len, near))), np.concatenate(near)))
         pairs = np.unique(np.sort(pairs[pairs[:, 0] != pairs[:, 1]], axis=1), axis=0)
         return self._clear(pairs, BODY_M)

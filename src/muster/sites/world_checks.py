@@ -22,6 +22,8 @@ from muster.sites.site import listed
 from muster.sites.walkable import stacked
 
 EDGE = 'the edge of the floor'
+BAD_NUMBER = 'bad_number'
+MAX_METRES = 1e9
 PROBE_M = 0.02
 """[m] between the points at which the width of an opening is measured."""
 
@@ -45,13 +47,15 @@ class Finding:
     file: str = ''
 
 
-PREVENT_RUN = frozenset(('lane_blocked', 'narrow_opening', 'stacked_places'))
+PREVENT_RUN = frozenset((BAD_NUMBER, 'lane_blocked', 'narrow_opening', 'stacked_places'))
 """Rules whose errors would make a run misleading. Robots reject tasks at unreachable places by
 themselves, so those do not prevent a run."""
 
 
 def check_world(world: World) -> list[Finding]:
     """Every problem of a world's geometry and roadmap."""
+    if unusable := list(_numbers(world)):
+        return unusable
     graph = travel_graph(world)
     findings = []
     for level in world.levels or ('',):
@@ -59,6 +63,28 @@ def check_world(world: World) -> list[Finding]:
         findings += [*_places(world, floor), *_lanes(world, floor)]
     findings += [*_doors(world), *_stacked(world, graph), *_reachability(world, graph)]
     return [*findings, *_docks(world)]
+
+
+def _numbers(world: World) -> Iterator[Finding]:
+    """Numbers with which no distance can be computed. Only the bounds may be infinite."""
+
+    def is_usable(value: object) -> bool:
+        if isinstance(value, tuple):
+            return all(map(is_usable, value))
+        return not isinstance(value, float) or abs(value) <= MAX_METRES
+
+    entries = {f'places.{name}': vars(place) for name, place in world.places.items()}
+    for kind in ('walls', 'boxes', 'stairs', 'doors', 'maps'):
+        entries |= {f'{kind}[{n}]': vars(entry) for n, entry in enumerate(getattr(world, kind))}
+    for element, fields in entries.items():
+        for field, value in fields.items():
+            if not is_usable(value):
+                message = f'{element}.{field}: is {value}; give a finite number of a usual size'
+                yield Finding(Severity.ERROR, BAD_NUMBER, message)
+    x_min, y_min, x_max, y_max = world.bounds
+    if not (x_min <= x_max and y_min <= y_max):
+        message = f'bounds: is {list(world.bounds)}, but must be [x_min, y_min, x_max, y_max]'
+        yield Finding(Severity.ERROR, BAD_NUMBER, message)
 
 
 def _point(world: World, name: str) -> Point:
@@ -89,10 +115,7 @@ def _places(world: World, floor: Floor) -> Iterator[Finding]:
 
 def _lanes(world: World, floor: Floor) -> Iterator[Finding]:
     lanes = [
-        (a, b)
-        for a, b in world.lanes
-        if world.level_of(world.places[a].level) == floor.level
-        and math.isfinite(math.dist(_point(world, a), _point(world, b)))
+        (a, b) for a, b in world.lanes if world.level_of(world.places[a].level) == floor.level
     ]
     lines = [(_point(world, a), _point(world, b)) for a, b in lanes]
     for index, tight in bottlenecks(floor, lines):
@@ -162,7 +185,6 @@ def _stacked(world: World, graph: nx.DiGraph) -> Iterator[Finding]:
         if world.levels and not at.level
         else at
         for name, at in world.places.items()
-        if math.isfinite(at.x * at.x + at.y * at.y)
     }
     for group in stacked(places):
         x, y = _point(world, group[0])
