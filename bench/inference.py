@@ -5,7 +5,7 @@
 lost, how well robots walk by each of them and what they see, how long answers take that robots
 share, and how much sooner a model answers that is split.
 
-Figures, aims, and how each is measured: `README.md` in this folder.
+Figures and aims: docs/benchmarks.md. How each is measured: `README.md` in this folder.
 """
 
 from __future__ import annotations
@@ -124,12 +124,14 @@ def miss_rate(ladder: Path, seconds: float, kind: str) -> float:
         loop.stdout.readline()
     hog = [sys.executable, '-c', 'while True: pass']
     hogs = [subprocess.Popen(hog) for _ in os.sched_getaffinity(0)]
-    for loop in loops:
-        loop.stdin.write('go\n')
-        loop.stdin.flush()
-    missed = sum(int(loop.stdout.readline()) for loop in loops)
-    for one in hogs:
-        one.kill()
+    try:
+        for loop in loops:
+            loop.stdin.write('go\n')
+            loop.stdin.flush()
+        missed = sum(int(loop.stdout.readline()) for loop in loops)
+    finally:
+        for one in hogs:
+            one.kill()
     for one in (*hogs, *loops):
         one.wait()
     return missed / (ROBOTS * seconds / PERIOD_S)

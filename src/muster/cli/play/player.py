@@ -11,11 +11,11 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.cli.play.director import Ask, Break, Director, Restart, Scene
+from muster.cli.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.cli.request_desk import RequestDesk
 from muster.cli.requester import Bite, Injector, Requester
 from muster.cli.team_run import TeamRun
-from muster.core.types import Request, Response, RobotId, Submit
+from muster.core.types import Request, Response, RobotId, Submit, TaskState
 from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_SENT
 
 PATIENCE_S = 15.0
@@ -47,10 +47,19 @@ class Player:
         self._ready_at = 0.0
         run.observer.hear_responses(self._note_answer)
 
+    @property
+    def has_asked_all(self) -> bool:
+        """The scenario has no more actions, and every request has its answer."""
+        return self._director.is_over and self._desk.is_clear
+
+    def begin(self) -> None:
+        """The team is ready: the scenario's times count from now."""
+        self._ready_at = self._run.now
+
     def play(self, show: Callable[[], None] = lambda: None) -> bool:
         """Play to the end. The team must be ready. False when the time limit came first."""
         run = self._run
-        self._ready_at = run.now
+        self.begin()
         limit = run.now + self._director.scenario.time_limit_s
         while not self._is_over():
             if run.now > limit:
@@ -68,12 +77,21 @@ class Player:
         """Carry out what is due now."""
         run = self._run
         team = run.observer.team
+        tasks = run.observer.tasks
+        executing = {task.id: task.crew for task in tasks if task.state is TaskState.EXECUTING}
         scene = Scene(
             now=run.now - self._ready_at,
             node_time=run.now,
             leader=team.leader if team else '',
             alive=run.alive,
             busy=frozenset(name for name, view in run.observer.robots.items() if view.task_id),
+            starting={
+                name: view.task_id
+                for name, view in run.observer.robots.items()
+                if name in executing.get(view.task_id, ()) and view.progress < EARLY
+            },
+            unbegun={task.id for task in tasks if task.state < TaskState.EXECUTING},
+            executing=executing,
         )
         for action in self._director.step(scene):
             match action:
@@ -110,8 +128,7 @@ class Player:
         known = {task.request_id: task for task in run.observer.tasks}
         accepted = [request for request, answer in self._desk.answers.items() if answer.accepted]
         return (
-            self._director.is_over
-            and self._desk.is_clear
+            self.has_asked_all
             and all(request in known for request in accepted)
             and all(task.state.is_final for task in known.values())
             and len(run.alive | set(run.dead)) >= len(run.plan.team.robots)
