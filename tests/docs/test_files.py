@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from muster.runtime import site_entries
 from typing import Any
 
 import pytest
@@ -28,6 +29,10 @@ MODELS: dict[str, type[BaseModel]] = {
     'between_squads': team_file.BetweenSquads,
     'allocation': team_file.Allocation,
     'World files': world_file.World,
+    'levels': site_entries.Level,
+    'lifts': site_entries.Lift,
+    'speed_limits': site_entries.SpeedLimit,
+    'maps': site_entries.OccupancyMap,
     'zones': world_file.ZoneEntry,
     'walls': world_file.Wall,
     'boxes': world_file.Box,
@@ -71,7 +76,7 @@ def test_fields_and_defaults_are_those_of_the_model(heading: str) -> None:
 
 def test_every_model_of_the_files_is_described() -> None:
     described = {one.__name__ for one in MODELS.values()}
-    for module in (team_file, world_file, scenario_file, ladder_file, health_file):
+    for module in (team_file, world_file, site_entries, scenario_file, ladder_file, health_file):
         models = {
             name
             for name, value in vars(module).items()

@@ -40,7 +40,7 @@ class OpenDoor:
                 f'no door is at {self._side}; there are doors at {ends or "no place"}'
             )
         self._name = door.name
-        self._spot = _before(world.door_pose(door), at_start=self._side == door.lane[0])
+        self._spot = _before(world.door_pose(door), at_start=door.lane[:1] == (self._side,))
         self._navigator = Navigator(Router(world), self._spot)
         self._approach = Approach(WALK_SHARE)
         self._progress = 0.0

@@ -77,7 +77,7 @@ def _build(loader: Any) -> Any:
     return documents[0] if documents else None
 
 
-def _scalar(loader: Any, event: yaml.ScalarEvent) -> Any:
+def _scalar(loader: Any, event: Any) -> Any:
     tag = event.tag
     if tag in (None, '!'):
         tag = loader.resolve(yaml.ScalarNode, event.value, event.implicit)
