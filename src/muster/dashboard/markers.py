@@ -4,11 +4,13 @@
 """The team as markers for RViz and Foxglove: what the web page draws on its map.
 
 Each array is complete, so that whoever comes late needs only the last one. What moves vanishes by
-itself once nobody tells of it any more.
+itself once nobody tells of it any more. Levels lie above each other, at their elevations.
 """
 
 from __future__ import annotations
 
+import functools
+import itertools
 import math
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
@@ -21,6 +23,8 @@ from visualization_msgs.msg import Marker, MarkerArray
 
 from muster.dashboard.palette import ROBOT_COLOURS
 from muster.dashboard.web.merge_patch import Document
+from muster.runtime.occupancy import solid_boxes
+from muster.runtime.site_entries import OccupancyMap
 
 LIFETIME_S = 2
 """[s] Longer than two arrays are apart."""
@@ -28,6 +32,8 @@ GREY, DARK, RED, AMBER = '#b8bec8', '#666666', '#cc3311', '#cc8800'
 BLUE, PALE = '#3377bb', '#99bbdd'
 HEIGHT_M = 1.3
 """[m] Of a robot's marker."""
+ARROW_M = 0.25
+Spot = tuple[float, float, float]
 
 
 def markers_of(document: Document) -> MarkerArray:
@@ -45,23 +51,77 @@ def _floor(document: Document) -> Iterator[Marker]:
     floor = document['floor']
     if not floor:
         return
-    places = floor['places']
-    closed = {frozenset(ends) for ends in document['closed'].values()}
+    places = {
+        name: _spot(floor, one['x'], one['y'], one.get('level', ''))
+        for name, one in floor['places'].items()
+    }
+    shut = (*document['closed'].values(), *document.get('blocked', {}).values())
+    closed = {frozenset(ends) for ends in shut}
     lanes = [ends for ends in floor['lanes'] if frozenset(ends) not in closed]
     yield _lines('lanes', 0, _ends(lanes, places), GREY, 0.04)
     yield _lines('lanes', 1, _ends(map(tuple, closed), places), RED, 0.12)
-    walls = [(wall[:2], wall[2:]) for wall in floor['walls']]
     for number, zone in enumerate(floor['zones']):
         yield _lines('zones', number, _ends(zone['lanes'], places), PALE, zone['width'])
-    yield _lines('walls', 0, [point for ends in walls for point in ends], DARK, 0.1)
+    walls = [
+        _spot(floor, *at, *wall[4:]) for wall in floor['walls'] for at in (wall[:2], wall[2:4])
+    ]
+    yield _lines('walls', 0, walls, DARK, 0.1)
     for number, box in enumerate(floor['boxes']):
-        x, y, yaw = box['at']
-        marker = _marker('boxes', number, Marker.CUBE, GREY, _pose(x, y, 0.5, yaw))
+        x, y, z = _spot(floor, *box['at'][:2], box.get('level', ''))
+        marker = _marker('boxes', number, Marker.CUBE, GREY, _pose(x, y, z + 0.5, box['at'][2]))
         marker.scale = Vector3(x=float(box['size'][0]), y=float(box['size'][1]), z=1.0)
         yield marker
-    named = [(name, place) for name, place in places.items() if place['kind'] != 'waypoint']
-    for number, (name, place) in enumerate(named):
-        yield _text('places', number, name, (place['x'], place['y'], 0.1), DARK, 0.2)
+    named = [name for name, place in floor['places'].items() if place['kind'] != 'waypoint']
+    for number, name in enumerate(named):
+        yield _text('places', number, name, _above(places[name], 0.1), DARK, 0.2)
+    yield from _building(floor, places)
+
+
+def _building(floor: Document, places: dict[str, Spot]) -> Iterator[Marker]:
+    """Arrowheads on one-way lanes, speed limits, doors, lift shafts and occupancy maps."""
+    barbs = []
+    for a, b in ((places[start], places[end]) for start, end in floor.get('one_way', ())):
+        tip, heading = _middle(a, b), math.atan2(b[1] - a[1], b[0] - a[0])
+        for back in (heading + 2.6, heading - 2.6):
+            barbs += [
+                tip,
+                (tip[0] + ARROW_M * math.cos(back), tip[1] + ARROW_M * math.sin(back), tip[2]),
+            ]
+    doors = [
+        _spot(floor, *door['posts'][at : at + 2], door.get('level', ''))
+        for door in floor.get('doors', ())
+        for at in (0, 2)
+    ]
+    shafts = (
+        ends for lift in floor.get('lifts', ()) for ends in itertools.pairwise(lift['places'])
+    )
+    for name, points, colour, width in (
+        ('directions', barbs, DARK, 0.05),
+        ('doors', doors, AMBER, 0.12),
+        ('lifts', _ends(shafts, places), BLUE, 0.3),
+    ):
+        if points:
+            yield _lines(name, 0, points, colour, width)
+    for number, (start, end, speed) in enumerate(floor.get('limits', ())):
+        at = _above(_middle(places[start], places[end]), 0.2)
+        yield _text('limits', number, f'{speed:g} m/s', at, AMBER, 0.2)
+    for number, grid in enumerate(floor.get('maps', ())):
+        yield _map(number, OccupancyMap(**grid), _spot(floor, 0.0, 0.0, grid.get('level', ''))[2])
+
+
+@functools.lru_cache(maxsize=16)
+def _map(number: int, grid: OccupancyMap, elevation: float) -> Marker:
+    """Two triangles for each rectangle of solid cells."""
+    marker = _marker('maps', number, Marker.TRIANGLE_LIST, DARK, _pose(0.0, 0.0))
+    marker.scale = Vector3(x=1.0, y=1.0, z=1.0)
+    corners = []
+    for box in solid_boxes(grid):
+        (x, y), cos, sin = box.center, math.cos(box.yaw), math.sin(box.yaw)
+        for along, across in ((-1, -1), (1, -1), (1, 1), (-1, -1), (1, 1), (-1, 1)):
+            dx, dy = along * box.size[0] / 2, across * box.size[1] / 2
+            corners.append((x + dx * cos - dy * sin, y + dx * sin + dy * cos, elevation))
+    marker.points = _points(corners)
+    return marker
 
 
 def _robots(document: Document) -> Iterator[Marker]:
@@ -69,20 +129,24 @@ def _robots(document: Document) -> Iterator[Marker]:
     for number, (name, robot) in enumerate(document['robots'].items()):
         if 'x' not in robot:
             continue
-        at = (robot['x'], robot['y'])
+        at = _spot_of(robot, document)
         colour = ROBOT_COLOURS[squads.index(robot['squad']) % len(ROBOT_COLOURS)]
         if robot['mode'] == 'lost':
             colour = GREY
-        body = _marker('robots', number, Marker.CYLINDER, colour, _pose(*at, HEIGHT_M / 2))
+        body = _marker('robots', number, Marker.CYLINDER, colour, _pose(*_above(at, HEIGHT_M / 2)))
         body.scale = Vector3(x=0.4, y=0.4, z=HEIGHT_M)
-        facing = _marker('facing', number, Marker.ARROW, colour, _pose(*at, 0.1, robot['yaw']))
+        facing = _marker(
+            'facing', number, Marker.ARROW, colour, _pose(*_above(at, 0.1), robot['yaw'])
+        )
         facing.scale = Vector3(x=0.6, y=0.1, z=0.1)
         says = name if robot['mode'] == 'well' else f'{name}: {robot["reason"]}'
-        above = (*at, HEIGHT_M + 0.25)
+        above = _above(at, HEIGHT_M + 0.25)
         label = _text('names', number, says, above, DARK if robot['mode'] == 'well' else RED, 0.25)
         way = _marker('ways', number, Marker.LINE_STRIP, colour, _pose(0.0, 0.0))
         way.scale.x = 0.06
-        way.points = _points([at, *robot.get('way', ())])
+        way.points = _points(
+            [at, *(_spot(document['floor'], *one) for one in robot.get('way', ()))]
+        )
         for marker in (body, facing, label, *([way] if len(way.points) > 1 else [])):
             marker.lifetime = Duration(sec=LIFETIME_S)
             yield marker
@@ -91,14 +155,14 @@ def _robots(document: Document) -> Iterator[Marker]:
 def _links(document: Document) -> Iterator[Marker]:
     """From each robot to whom it follows: red where the two do not hear each other any more."""
     robots = document['robots']
-    heard: list[tuple[float, float]] = []
-    unheard: list[tuple[float, float]] = []
+    heard: list[Spot] = []
+    unheard: list[Spot] = []
     for member in document['members'].values():
         ends = [robots.get(name, {}) for name in (member['robot'], member['leader'])]
         if member['robot'] == member['leader'] or not all('x' in one for one in ends):
             continue
         is_cut = any(one['mode'] == 'lost' for one in ends)
-        (unheard if is_cut else heard).extend((one['x'], one['y']) for one in ends)
+        (unheard if is_cut else heard).extend(_spot_of(one, document) for one in ends)
     for number, (points, colour) in enumerate(((heard, BLUE), (unheard, RED))):
         marker = _lines('links', number, points, colour, 0.02)
         marker.lifetime = Duration(sec=LIFETIME_S)
@@ -107,23 +171,43 @@ def _links(document: Document) -> Iterator[Marker]:
 
 def _waiting(document: Document) -> Iterator[Marker]:
     """Where tasks wait that nobody has, and how many."""
-    places = document['floor'].get('places', {})
     counts = Counter(
-        _place(task['stops'][0], places)
+        _place(task['stops'][0], document['floor'])
         for task in document['tasks'].values()
         if task['state'] == 'PENDING' and task['stops']
     )
     found = ((at, count) for at, count in counts.items() if at is not None)
     for number, (at, count) in enumerate(found):
-        marker = _text('waiting', number, f'{count} waiting', (*at, 0.6), AMBER, 0.25)
+        marker = _text('waiting', number, f'{count} waiting', _above(at, 0.6), AMBER, 0.25)
         marker.lifetime = Duration(sec=LIFETIME_S)
         yield marker
 
 
-def _place(stop: Any, places: Document) -> tuple[float, float] | None:
-    if isinstance(stop, str):
-        return (places[stop]['x'], places[stop]['y']) if stop in places else None
-    return (stop[0], stop[1])
+def _place(stop: Any, floor: Document) -> Spot | None:
+    if not isinstance(stop, str):
+        return _spot(floor, *stop)
+    place = floor.get('places', {}).get(stop)
+    return None if place is None else _spot(floor, place['x'], place['y'], place.get('level', ''))
+
+
+def _spot(floor: Document, x: float, y: float, level: str = '') -> Spot:
+    """A point on the floor of a level; by default, of the first."""
+    elevations = (
+        one['elevation'] for one in floor.get('levels', ()) if level in ('', one['name'])
+    )
+    return x, y, next(elevations, 0.0)
+
+
+def _spot_of(robot: Document, document: Document) -> Spot:
+    return _spot(document['floor'], robot['x'], robot['y'], robot.get('level', ''))
+
+
+def _above(at: Spot, height: float) -> Spot:
+    return at[0], at[1], at[2] + height
+
+
+def _middle(a: Spot, b: Spot) -> Spot:
+    return (a[0] + b[0]) / 2, (a[1] + b[1]) / 2, a[2]
 
 
 # Kinds of markers
@@ -159,12 +243,12 @@ def _text(
     return marker
 
 
-def _ends(lanes: Iterable[Sequence[str]], places: Document) -> list[tuple[float, float]]:
-    return [(places[name]['x'], places[name]['y']) for ends in lanes for name in ends]
+def _ends(lanes: Iterable[Sequence[str]], places: dict[str, Spot]) -> list[Spot]:
+    return [places[name] for ends in lanes for name in ends]
 
 
 def _points(points: Iterable[Sequence[float]]) -> list[Point]:
-    return [Point(x=float(point[0]), y=float(point[1]), z=0.05) for point in points]
+    return [Point(x=float(x), y=float(y), z=z + 0.05) for x, y, z in points]
 
 
 def _pose(x: float, y: float, z: float = 0.0, yaw: float = 0.0) -> Pose:

@@ -17,11 +17,13 @@ from typing import Any
 from muster_msgs import msg as ros
 from rclpy.node import Node
 from rclpy.qos import QoSProfile
+from std_msgs.msg import String
 
 from muster.core.coordinator.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, Response, RobotId
 from muster.dashboard.readings import (
+    on_level,
     record_of_alert,
     record_of_event,
     robot_of,
@@ -69,6 +71,7 @@ class TeamObserver:
         self._told_tasks = ToldTasks()
         self._squads: dict[GroupId, TeamView] = {}
         self._squad_tasks: dict[GroupId, ToldTasks] = {}
+        self._levels: dict[RobotId, str] = {}
         self._same_leader = 0
         self._node = node
         self._on_record: list[Callable[[Record], None]] = []
@@ -119,6 +122,13 @@ class TeamObserver:
             self._hear_robot,
             qos.STATE,
         )
+        level = names.of_team(self._node, f'/{robot}/{names.CURRENT_LEVEL}')
+        self._node.create_subscription(String, level, partial(self._hear_level, robot), qos.STATE)
+
+    def _hear_level(self, robot: RobotId, message: String) -> None:
+        self._levels[robot] = message.data
+        if robot in self.robots:
+            self.robots[robot] = on_level(self.robots[robot], message.data)
 
     def _hear_team(self, message: ros.TeamStatus) -> None:
         if self.team is not None and message.term < self.team.term:
@@ -178,7 +188,9 @@ class TeamObserver:
     def _hear_robot(self, message: ros.RobotStatus) -> None:
         known = self.robots.get(message.robot)
         if known is None or message.incarnation >= known.incarnation:
-            self.robots[message.robot] = robot_of(message)
+            self.robots[message.robot] = on_level(
+                robot_of(message), self._levels.get(message.robot, '')
+            )
             self.heard_at[message.robot] = time.monotonic()
 
     def _hear_event(self, message: ros.Event) -> None:

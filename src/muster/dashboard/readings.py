@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from msgspec.structs import replace
 from muster_msgs import msg as ros
 
 from muster.core.coordinator.views import (
@@ -57,6 +58,11 @@ def team_of(message: ros.TeamStatus) -> TeamView:
         tasks_cancelled=message.tasks_cancelled,
         pause=Pause(min(message.pause, Pause.HOLDING)),
     )
+
+
+def on_level(view: RobotView, level: str) -> RobotView:
+    """A robot's status with the level that it has published beside it."""
+    return replace(view, pose=replace(view.pose, level=level)) if level else view
 
 
 def robot_of(message: ros.RobotStatus) -> RobotView:

@@ -96,6 +96,7 @@ def pose_data(view: RobotView) -> dict[str, Any]:
         'x': round(view.pose.x, 3),
         'y': round(view.pose.y, 3),
         'yaw': round(view.pose.yaw, 3),
+        **({'level': view.pose.level} if view.pose.level else {}),
         'battery': round(view.battery, 4),
         'task_id': view.task_id,
         'is_fit': view.is_fit,

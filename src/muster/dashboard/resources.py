@@ -14,8 +14,9 @@ from rich.table import Table
 from rich.text import Text
 
 from muster.core.coordinator.views import ResourceView
+from muster.core.types import Blocker
 from muster.ros import names, qos
-from muster.ros.diagnostics import closed_lanes_in, resources_in
+from muster.ros.diagnostics import blockers_in, closed_lanes_in, resources_in
 
 
 class ResourceObserver:
@@ -26,6 +27,7 @@ class ResourceObserver:
         """Robots that have told of resources, or that there are none."""
         self.closed_lanes: frozenset[tuple[str, str]] | None = None
         """On which nobody can walk; None until somebody has told."""
+        self.blockers: tuple[Blocker, ...] = ()
         self._node = node
         self._known: dict[tuple[str, str], ResourceView] = {}
         self._subscription = node.create_subscription(
@@ -48,6 +50,7 @@ class ResourceObserver:
             self.tellers.add(teller)
             self._known.update({(one.kind, one.name): one for one in views})
             self.closed_lanes = closed_lanes_in(message)
+            self.blockers = blockers_in(message)
 
 
 def resources_table(resources: Iterable[ResourceView]) -> Table:

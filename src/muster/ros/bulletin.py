@@ -20,7 +20,7 @@ from diagnostic_msgs.msg import DiagnosticArray
 from muster_msgs.msg import RobotStatus, TaskArray, TeamStatus
 from rclpy.lifecycle import LifecycleNode
 from rclpy.publisher import Publisher
-from std_msgs.msg import Header
+from std_msgs.msg import Header, String
 
 from muster.core.coordinator.views import Board, DiskView
 from muster.core.hierarchy.host import Host
@@ -85,6 +85,7 @@ class Bulletin:
         self._diagnostics = node.create_publisher(
             DiagnosticArray, names.of_team(node, names.DIAGNOSTICS), qos.DIAGNOSTICS
         )
+        self._level = ''
         self._status_due = -math.inf
         self._diagnostics_due = -math.inf
         self._team_due = -math.inf
@@ -122,6 +123,9 @@ class Bulletin:
             bytes_sent=mail.sent_bytes,
             bytes_received=mail.received_bytes,
         )
+        if view.pose.level != self._level:
+            self._level = view.pose.level
+            self._tell(f'/{view.robot}/{names.CURRENT_LEVEL}', String(data=self._level))
         message = robot_view_to_msg(view)
         message.stamp = time_to_msg(machine.time.of(now).node)
         message.process_id = os.getpid()
@@ -133,6 +137,7 @@ class Bulletin:
         groups = machine.group_views(now, self._disks())
         resources = machine.resource_views()
         closed = machine.coordinator.ledger.closed_lanes
+        blockers = machine.coordinator.ledger.blockers
         keeper = mail.doorkeeper
         link = machine.coordinator.link_view(now)
         array = DiagnosticArray(
@@ -145,7 +150,7 @@ class Bulletin:
                     me, mail.sent, mail.sent_bytes, machine.talk_views(), machine.slowdown
                 ),
                 *(() if keeper is None else (trust_status(me, keeper, now.steady),)),
-                *(() if resources is None else resource_statuses(me, resources, closed)),
+                *(() if resources is None else resource_statuses(me, resources, closed, blockers)),
             ],
         )
         qos.try_publish(self._diagnostics, array)
@@ -188,7 +193,7 @@ class Bulletin:
                 if draft.sequel is not None:
                     self._tell(*draft.sequel)
 
-    def _tell(self, topic: str, message: TeamStatus | TaskArray) -> None:
+    def _tell(self, topic: str, message: TeamStatus | TaskArray | String) -> None:
         if topic not in self._boards:
             self._boards[topic] = self._node.create_publisher(
                 type(message), names.of_team(self._node, topic), qos.STATE

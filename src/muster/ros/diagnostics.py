@@ -30,7 +30,7 @@ from muster.core.coordinator.views import (
 from muster.core.membership.accrual import LinkView
 from muster.core.site.roadmap import Lane
 from muster.core.trust.keyring import Refusal
-from muster.core.types import UNREADABLE, RobotId
+from muster.core.types import UNREADABLE, Blocker, RobotId
 from muster.ros.conversions import group_view_to_msg, text_to_msg
 from muster.runtime.log_writer import LogWriter
 
@@ -44,6 +44,7 @@ SUSPICIOUS = 8.0
 """[phi] A silence that is by chance once in a hundred million."""
 RESOURCES = 'resources'
 CLOSED_LANES = 'closed_lanes'
+BLOCKERS = 'blockers'
 SQUAD_SUFFIX = ': squad'
 """Of the name of a status, after the robot's."""
 TRUST_SUFFIX = ': trust'
@@ -208,10 +209,15 @@ def keys_in(status: DiagnosticStatus) -> tuple[RobotId, tuple[str, ...]] | None:
 
 
 def resource_statuses(
-    leader: RobotId, resources: Iterable[ResourceView], closed_lanes: Iterable[Lane]
+    leader: RobotId,
+    resources: Iterable[ResourceView],
+    closed_lanes: Iterable[Lane],
+    blockers: tuple[Blocker, ...] = (),
 ) -> Iterator[DiagnosticStatus]:
     """What the leader of a squad tells of lanes, docks, zones and tools: a summary, then each."""
     lanes = {CLOSED_LANES: json.dumps(sorted(closed_lanes))}
+    if blockers:
+        lanes[BLOCKERS] = msgspec.json.encode(blockers).decode()
     yield _about_resources(leader, RESOURCES, f'{leader} knows who has what', lanes)
     for one in resources:
         wait = f'; {", ".join(one.waiting)} wait' if one.waiting else ''
@@ -264,6 +270,14 @@ def closed_lanes_in(message: DiagnosticArray) -> frozenset[Lane] | None:
                 with suppress(*UNREADABLE):
                     return msgspec.json.decode(one.value, type=frozenset[Lane])
     return None
+
+
+def blockers_in(message: DiagnosticArray) -> tuple[Blocker, ...]:
+    """What blocks lanes."""
+    for one in (one for status in message.status for one in status.values if one.key == BLOCKERS):
+        with suppress(*UNREADABLE):
+            return msgspec.json.decode(one.value, type=tuple[Blocker, ...])
+    return ()
 
 
 def disk_view(writer: LogWriter) -> DiskView:

@@ -22,6 +22,7 @@ INFERENCE_NODE = 'inference'
 
 INBOX = 'inbox'
 STATUS = 'status'
+CURRENT_LEVEL = 'current_level'
 EXECUTE_TASK = 'execute_task'
 EXPLAIN_TASK = 'explain_task'
 INFER = 'infer'

@@ -149,7 +149,7 @@ class Follower:
             self._looked_at = time.monotonic()
             self._brakes.look()
         if self._survey is not None and self._survey.closed_lanes is not None:
-            document.recall_lanes(self._survey.closed_lanes)
+            document.recall_lanes(self._survey.closed_lanes, self._survey.blockers)
             self._survey.close()
             self._survey = None
         self._shown_at, self._has_news = time.monotonic(), False

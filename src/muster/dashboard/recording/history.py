@@ -14,6 +14,7 @@ from muster_msgs import msg as ros
 from rclpy.serialization import deserialize_message
 
 from muster.dashboard.readings import (
+    on_level,
     record_of_alert,
     record_of_event,
     robot_of,
@@ -24,7 +25,7 @@ from muster.dashboard.recording.channel import message_class
 from muster.dashboard.recording.mcap_file import Said
 from muster.dashboard.told_tasks import ToldTasks
 from muster.invariants.record import LEDGER_TASK, RUN_READY, Record
-from muster.ros.names import DIAGNOSTICS, TEAM_TASK_CHANGES, TEAM_TASKS
+from muster.ros.names import CURRENT_LEVEL, DIAGNOSTICS, TEAM_TASK_CHANGES, TEAM_TASKS
 
 MODEL_CHANGED = 'model_changed'
 """Another rung of a ladder of models answers; subject = robot; data: ladder, rung."""
@@ -39,6 +40,7 @@ class Historian:
         self._reign = ('', 0)
         self._records: list[Record] = []
         self._tasks = ToldTasks()
+        self._levels: dict[str, str] = {}
         self._rungs: dict[str, str] = {}
 
     def read(self, said: Iterable[Said]) -> list[Record]:
@@ -46,6 +48,9 @@ class Historian:
         at = steady = 0.0
         for one in said:
             kind = one.channel.kind
+            robot, _, name = one.channel.topic.removeprefix('/').partition('/')
+            if name == CURRENT_LEVEL and kind == 'std_msgs/msg/String':
+                self._levels[robot] = deserialize_message(one.data, message_class(kind)).data
             if not kind.startswith('muster_msgs/') and one.channel.topic != DIAGNOSTICS:
                 continue
             steady = one.at_ns * 1e-9
@@ -67,7 +72,7 @@ class Historian:
             case ros.Alert():
                 self._records.append(record_of_alert(message, steady))
             case ros.RobotStatus():
-                view = robot_of(message)
+                view = on_level(robot_of(message), self._levels.get(message.robot, ''))
                 at = seconds(message.stamp)
                 self._add(at, steady, ROBOT_POSE, subject=view.robot, data=pose_data(view))
             case ros.TeamStatus():

@@ -26,7 +26,7 @@ from muster.ros.names import TEAM_EVENTS, in_team, of_team
 TOLD = (
     r'/team/(status|tasks|task_changes|events|alerts|task_requests|task_responses)',
     r'/squads/[^/]+/(status|tasks|task_changes)',
-    r'/[^/]+/status',
+    r'/[^/]+/(status|current_level)',
     r'/diagnostics',
 )
 """What a team tells of itself: patterns for whole names of topics."""

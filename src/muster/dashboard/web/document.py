@@ -8,6 +8,7 @@
     team       its leader's word
     floor      the world, see `Floor.drawn`; empty when no team file is known
     closed     lanes on which nobody can walk
+    blocked    lanes on which a robot or an obstacle leaves no room
     robots     by name
     members    each robot's share in each consensus group, by `group/robot`
     tasks      by id, in the order of submission
@@ -25,18 +26,19 @@ import math
 from collections import defaultdict
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from typing import Protocol
+from typing import Any, Protocol
 
 from muster.core.coordinator.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.site.roadmap import lane
-from muster.core.types import Pose2D, RobotId, Stop, TaskId
+from muster.core.types import Blocker, Pose2D, RobotId, Stop, TaskId, separation
 from muster.dashboard.web.floor import Floor, Way, stops_ahead
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.rows import (
     UNHEARD_S,
     event_row,
     member_row,
+    point_of,
     robot_row,
     task_row,
     team_row,
@@ -104,6 +106,9 @@ class TeamDocument:
         self._floor_name = ''
         self._now = 0.0
         self._closed: Document = {}
+        self._blocked: Document = {}
+        self._blockers: dict[Blocker, bool] = {}
+        """Whether each is still there."""
         self._changed_lanes: set[str] = set()
         """Of which an event was heard: it is newer than what the leader sums up."""
         self._retelling = Retelling()
@@ -128,9 +133,14 @@ class TeamDocument:
             self._hear_alert(record)
         elif record.kind in ('lane_closed', 'lane_opened'):
             self._hear_lane(record)
+        elif record.kind in ('lane_blocked', 'lane_cleared'):
+            self._hear_blocker(record)
 
-    def recall_lanes(self, closed: Iterable[tuple[str, str]]) -> None:
-        """Take in which lanes were closed before anything was heard."""
+    def recall_lanes(
+        self, closed: Iterable[tuple[str, str]], blockers: Iterable[Blocker] = ()
+    ) -> None:
+        """Take in which lanes were closed or blocked before anything was heard."""
+        self._blockers = dict.fromkeys(blockers, True) | self._blockers
         known = {'|'.join(lane(a, b)): [a, b] for a, b in closed}
         self._set_closed(
             {name: ends for name, ends in known.items() if name not in self._changed_lanes}
@@ -157,6 +167,7 @@ class TeamDocument:
             'team': team_row(team, steady - heard.team_heard_at) if team is not None else {},
             'floor': self._floor_drawn,
             'closed': self._closed,
+            'blocked': self._blocked,
             'robots': robots,
             'members': {
                 key: row
@@ -175,6 +186,7 @@ class TeamDocument:
         self._floor_name = team
         self._floor = self._floor_of(team)
         self._floor_drawn = self._floor.drawn() if self._floor is not None else {}
+        self._set_closed(self._closed)
 
     def _robots(self, heard: Heard, steady: float) -> Document:
         """Those of the team, or all that were heard while nobody has said who belongs to it."""
@@ -201,7 +213,7 @@ class TeamDocument:
         walked, x, y = self._walked[view.robot], view.pose.x, view.pose.y
         last = walked.last
         if last is None or math.hypot(x - last[0], y - last[1]) >= STEP_M:
-            walked.add([round(x, 2), round(y, 2)])
+            walked.add(point_of(view.pose))
         if steady - self._charge_at.get(view.robot, -math.inf) >= CHARGE_S:
             self._charge_at[view.robot] = steady
             self._charge[view.robot].add(round(view.battery, 3))
@@ -224,7 +236,7 @@ class TeamDocument:
         known = self._courses.get(view.robot)
         if known is None or not known.fits(view, stops, later, steady):
             way = _ahead(self._floor.way(view.pose, stops), view.pose)
-            end = Pose2D(*way[-1]) if way else view.pose
+            end = _pose_at(way[-1]) if way else view.pose
             ways = {'way': way, 'later': self._floor.way(end, later)}
             known = self._courses[view.robot] = _Course(stops, later, steady, ways)
         return known.ways
@@ -259,10 +271,25 @@ class TeamDocument:
         self._changed_lanes.add(name)
         self._set_closed({**others, name: [a, b]} if is_closed else others)
 
+    def _hear_blocker(self, record: Record) -> None:
+        data = record.data
+        at, lanes = Pose2D(data['x'], data['y'], 0.0, data['level']), data['lanes']
+        blocker = Blocker(data['robot'], data['cause'], at, tuple((a, b) for a, b in lanes))
+        others = (
+            one
+            for one in self._blockers.items()
+            if one[0].robot != blocker.robot or separation(one[0].at, at)
+        )
+        self._blockers = {one: True for one, is_there in others if is_there}
+        self._blockers[blocker] = record.kind == 'lane_blocked'
+        self._set_closed(self._closed)
+
     def _set_closed(self, closed: Document) -> None:
         self._closed = closed
+        blockers = [one for one, is_there in self._blockers.items() if is_there]
+        self._blocked = {'|'.join(ends): list(ends) for one in blockers for ends in one.lanes}
         if self._floor is not None:
-            self._floor.close((a, b) for a, b in self._closed.values())
+            self._floor.close(((a, b) for a, b in self._closed.values()), blockers)
             self._courses.clear()
 
 
@@ -274,8 +301,12 @@ def _ahead(way: Way, pose: Pose2D) -> Way:
     return way[passed:]
 
 
-def _is_passed(point: list[float], pose: Pose2D) -> bool:
-    return math.dist(point, (pose.x, pose.y)) < PASSED_M
+def _pose_at(point: list[Any]) -> Pose2D:
+    return Pose2D(point[0], point[1], 0.0, *point[2:])
+
+
+def _is_passed(point: list[Any], pose: Pose2D) -> bool:
+    return separation(_pose_at(point), pose) < PASSED_M
 
 
 def _sight(heard: Heard, steady: float) -> Document:

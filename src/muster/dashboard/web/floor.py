@@ -6,16 +6,20 @@ take there."""
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Sequence
+from typing import Any
 
-from muster.core.types import ConfigurationError, Pose2D, Stop
+from muster.core.site.rules import RouteConditions
+from muster.core.types import Blocker, ConfigurationError, Pose2D, Stop
 from muster.dashboard.web.merge_patch import Document
+from muster.dashboard.web.rows import point_of
 from muster.runtime.share import find_config
 from muster.runtime.team_file import Team, read_team
 from muster.runtime.world_file import World
 
-Way = list[list[float]]
-"""Points [x, y], metres in the map frame."""
+Way = list[list[Any]]
+"""Points [x, y], metres in the map frame; in a world with levels, [x, y, level]."""
 
 
 class Floor:
@@ -32,7 +36,7 @@ class Floor:
         return {
             'bounds': list(world.bounds),
             'places': {
-                name: {'x': place.x, 'y': place.y, 'kind': place.kind}
+                name: {'x': place.x, 'y': place.y, 'kind': place.kind, **self._on(place.level)}
                 for name, place in world.places.items()
             },
             'lanes': [list(ends) for ends in sorted(self._roadmap.lanes)],
@@ -40,16 +44,29 @@ class Floor:
                 {'name': name, 'lanes': [list(ends) for ends in zone.lanes], 'width': zone.width}
                 for name, zone in world.zones.items()
             ],
-            'walls': [[*wall.start, *wall.end] for wall in world.barriers()],
+            'walls': [
+                [*wall.start, *wall.end, *self._on(wall.level).values()]
+                for wall in world.barriers()
+            ],
             'boxes': [
-                {'name': box.name, 'at': [*box.center, box.yaw], 'size': list(box.size[:2])}
+                {
+                    'name': box.name,
+                    'at': [*box.center, box.yaw],
+                    'size': list(box.size[:2]),
+                    **self._on(box.level),
+                }
                 for box in world.boxes
             ],
             'steps': [
-                {'at': [*step.center, step.yaw], 'size': list(step.size[:2])}
+                {
+                    'at': [*step.center, step.yaw],
+                    'size': list(step.size[:2]),
+                    **self._on(step.level),
+                }
                 for stairs in world.stairs
                 for step in stairs.flights()
             ],
+            **self._building(),
             'skills': {
                 kind: {'stops': list(skill.stops), 'requires': list(skill.requires)}
                 for kind, skill in self._team.skills.items()
@@ -57,9 +74,40 @@ class Floor:
             },
         }
 
-    def close(self, lanes: Iterable[tuple[str, str]]) -> None:
-        """Have exactly these lanes closed: ways lead around them."""
-        self._roadmap.set_closed(lanes)
+    def _on(self, level: str) -> Document:
+        return {'level': self._world.level_of(level)} if self._world.levels else {}
+
+    def _building(self) -> Document:
+        world, limits = self._world, self._roadmap.rules.speed_limits
+        doors = []
+        for leaf in map(world.leaf, world.doors):
+            (x, y), half = leaf.center, leaf.size[1] / 2
+            dx, dy = -half * math.sin(leaf.yaw), half * math.cos(leaf.yaw)
+            posts = [x - dx, y - dy, x + dx, y + dy]
+            doors.append({'name': leaf.name, 'posts': posts, **self._on(leaf.level)})
+        return {
+            'levels': [
+                {'name': name, 'elevation': one.elevation} for name, one in world.levels.items()
+            ],
+            'one_way': [list(ends) for ends in world.one_way],
+            'limits': [
+                [a, b, speed]
+                for (a, b), speed in limits.items()
+                if a < b or limits.get((b, a)) != speed
+            ],
+            'doors': doors,
+            'lifts': [
+                {'name': name, 'places': list(lift.places), 'width': lift.width}
+                for name, lift in world.lifts.items()
+            ],
+            'maps': [
+                {**grid.model_dump(mode='json'), **self._on(grid.level)} for grid in world.maps
+            ],
+        }
+
+    def close(self, lanes: Iterable[tuple[str, str]], blockers: Iterable[Blocker] = ()) -> None:
+        """Have exactly these lanes closed, and these blockers: ways lead around them."""
+        self._roadmap.set_conditions(RouteConditions(frozenset(lanes), tuple(blockers)))
 
     def way(self, start: Pose2D, stops: Sequence[Stop]) -> Way:
         """Along the roadmap from a pose through all stops, as bids reckon with it; it ends before
@@ -70,7 +118,7 @@ class Floor:
             route = self._roadmap.route(start, goal) if goal is not None else ()
             if goal is None or not route:
                 break
-            points += [[round(pose.x, 2), round(pose.y, 2)] for pose in route]
+            points += map(point_of, route)
             start = goal
         return points
 

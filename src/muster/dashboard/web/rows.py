@@ -13,7 +13,7 @@ from typing import Any
 
 from muster.core.coordinator.views import GroupView, RobotSummary, RobotView, Role, TeamView
 from muster.core.ledger.task import Task
-from muster.core.types import Severity, Stop
+from muster.core.types import Pose2D, Severity, Stop
 from muster.dashboard.condition import condition
 from muster.dashboard.tables import TOLD_BY_LEADER, said_of, why
 from muster.dashboard.web.merge_patch import Document
@@ -60,6 +60,7 @@ def robot_row(
             'x': round(view.pose.x, 2),
             'y': round(view.pose.y, 2),
             'yaw': round(view.pose.yaw, 2),
+            **({'level': view.pose.level} if view.pose.level else {}),
             'battery': round(view.battery, 3),
             'task': view.task_id,
             'activity': view.activity,
@@ -129,7 +130,12 @@ def task_row(task: Task) -> Document:
 
 def _stop(stop: Stop) -> Any:
     """The name of a place, or [x, y]."""
-    return stop.place or [round(stop.pose.x, 2), round(stop.pose.y, 2)]
+    return stop.place or point_of(stop.pose)
+
+
+def point_of(pose: Pose2D) -> list[Any]:
+    """[x, y], and the level if the pose names one."""
+    return [round(pose.x, 2), round(pose.y, 2), *filter(None, (pose.level,))]
 
 
 def event_row(record: Record) -> Document:

@@ -8,7 +8,7 @@
  * @typedef {'well' | 'limited' | 'holding' | 'unfit' | 'lost'} Mode
  * @typedef {'PENDING' | 'AWARDED' | 'EXECUTING' | 'DONE' | 'FAILED' | 'CANCELLED'} State
  * @typedef {'DEBUG' | 'INFO' | 'WARNING' | 'ERROR'} Severity
- * @typedef {[number, number]} Point metres in the map frame
+ * @typedef {[number, number, string?]} Point metres in the map frame, and perhaps a level
  * @typedef {string | Point} Stop a place by name, or a point
  *
  * @typedef {object} Robot
@@ -21,6 +21,7 @@
  * @property {number} [x]
  * @property {number} [y]
  * @property {number} [yaw]
+ * @property {string} [level]
  * @property {string} [activity]
  * @property {number} [progress] 0 to 1
  * @property {string[]} [queue]
@@ -84,13 +85,20 @@
  * @property {number} x
  * @property {number} y
  * @property {string} kind
+ * @property {string} [level]
  *
  * @typedef {object} Floor
+ * @property {{name: string, elevation: number}[]} [levels]
+ * @property {[string, string][]} [one_way]
+ * @property {[string, string, number][]} [limits] lanes with their speed limit
+ * @property {{name: string, posts: number[], level: string}[]} [doors]
+ * @property {{name: string, places: string[], width: number}[]} [lifts]
+ * @property {{png: string, origin: number[], resolution: number, level: string}[]} [maps]
  * @property {[number, number, number, number]} [bounds]
  * @property {Record<string, Place>} [places]
  * @property {[string, string][]} [lanes]
  * @property {{name: string, lanes: [string, string][], width: number}[]} [zones] with room for one robot
- * @property {[number, number, number, number][]} [walls]
+ * @property {[number, number, number, number, string?][]} [walls]
  * @property {{name: string, at: [number, number, number], size: Point}[]} [boxes]
  * @property {{at: [number, number, number], size: Point}[]} [steps] each level of all stairs
  * @property {Record<string, {stops: [number, number], requires: string[]}>} [skills]
@@ -110,6 +118,7 @@
  * @property {Leadership} team
  * @property {Floor} floor
  * @property {Record<string, [string, string]>} closed
+ * @property {Record<string, [string, string]>} blocked
  * @property {Record<string, Robot>} robots
  * @property {Record<string, Member>} members
  * @property {Record<string, Task>} tasks

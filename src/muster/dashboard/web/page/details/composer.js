@@ -60,7 +60,7 @@ export function composer(team, first, steering, map, choose) {
     element('div.choices', {}, submit),
   );
   kind.addEventListener('change', layStops);
-  map.askForPlaces((point, name) => add(name || point.map((metres) => metres.toFixed(2)).join(', ')));
+  map.askForPlaces(([x, y, level], name) => add(name || `${x.toFixed(2)}, ${y.toFixed(2)}${level ? `@${level}` : ''}`));
   layStops();
 
   function limits() {
@@ -119,7 +119,7 @@ export function composer(team, first, steering, map, choose) {
     const spec = {
       kind: kind.value,
       stops: typed.map(read).map((stop) => {
-        return typeof stop === 'string' ? { place: stop } : { pose: { x: stop[0], y: stop[1] } };
+        return typeof stop === 'string' ? { place: stop } : { pose: { x: stop[0], y: stop[1], level: stop[2] ?? '' } };
       }),
       priority: Number(priority.value),
       deadline_s: within ? team.now.now + within : 0,
@@ -149,8 +149,10 @@ export function composer(team, first, steering, map, choose) {
 
 /** @param {string} text @returns {Stop} */
 function read(text) {
-  const numbers = text.split(',').map(Number);
-  return numbers.length >= 2 && numbers.every(Number.isFinite) ? [numbers[0], numbers[1]] : text.trim();
+  const [coordinates, ...level] = text.split('@');
+  const numbers = coordinates.split(',').map(Number);
+  if (numbers.length < 2 || !numbers.every(Number.isFinite)) return text.trim();
+  return [numbers[0], numbers[1], level.join('@').trim()];
 }
 
 /** @param {string} name @param {HTMLElement} input */

@@ -16,6 +16,7 @@ function blank() {
     team: {},
     floor: {},
     closed: {},
+    blocked: {},
     robots: {},
     members: {},
     tasks: {},

@@ -3,6 +3,8 @@
 
 /** Draws what does not move: walls, shelves, stairs, lanes, places and their names. */
 
+import { drawBuilding, drawMaps } from './building.js';
+
 /** @typedef {import('../types.js').Floor} Floor */
 /** @typedef {import('./viewport.js').Viewport} Viewport */
 /** @typedef {import('./colours.js').Colours} Colours */
@@ -17,8 +19,9 @@ const LABEL = '11px Inter, "Segoe UI", Roboto, system-ui, sans-serif';
  * @param {Floor} floor
  * @param {Record<string, [string, string]>} closed
  * @param {Colours} colours
+ * @param {() => void} loaded called when there is more to draw
  */
-export function drawFloor(ink, view, floor, closed, colours) {
+export function drawFloor(ink, view, floor, closed, colours, loaded) {
   ink.lineCap = 'round';
   if (floor.bounds) {
     const [x1, y1, x2, y2] = floor.bounds;
@@ -26,6 +29,7 @@ export function drawFloor(ink, view, floor, closed, colours) {
     ink.fillStyle = colours.floor;
     ink.fillRect(left, top, (x2 - x1) * view.scale, (y2 - y1) * view.scale);
   }
+  drawMaps(ink, view, floor, loaded);
   for (const zone of floor.zones ?? []) drawZone(ink, view, zone, floor, colours);
   for (const box of floor.boxes ?? []) drawBox(ink, view, box, colours);
   for (const step of floor.steps ?? []) drawStep(ink, view, step, colours);
@@ -38,6 +42,7 @@ export function drawFloor(ink, view, floor, closed, colours) {
     ink.lineTo(...view.toScreen(x2, y2));
   }
   ink.stroke();
+  drawBuilding(ink, view, floor, colours);
   for (const [name, place] of Object.entries(floor.places ?? {})) {
     drawPlace(ink, view, name, place, colours);
   }

@@ -13,6 +13,7 @@ import { readColours } from './colours.js';
 import { drawFloor } from './floor.js';
 import { gestures } from './gestures.js';
 import { hit } from './hits.js';
+import { Levels } from './levels.js';
 import { Motion } from './motion.js';
 import { past } from './past.js';
 import { drawNames, drawRobot, drawWalked, drawWay } from './robots.js';
@@ -28,6 +29,7 @@ const CROWD = 60;
 export class TeamMap {
   #view = new Viewport();
   #motion = new Motion();
+  #levels = new Levels(() => this.#moved());
   #colours = readColours();
   #isFloorStale = true;
   #isWaiting = false;
@@ -103,6 +105,7 @@ export class TeamMap {
   mark(choice) {
     this.#chosen = choice;
     const robot = choice?.kind === 'robot' ? this.team.now.robots[choice.id] : undefined;
+    if (robot?.level) this.#levels.show(robot.level);
     if (robot?.x !== undefined && robot.y !== undefined && this.#view.reveal(robot.x, robot.y)) {
       this.#moved();
     }
@@ -133,10 +136,11 @@ export class TeamMap {
     const { now } = this.team;
     const time = performance.now();
     if (!patch || patch.floor) {
+      this.#levels.take(now.floor);
       if (this.#view.isFitted) this.fit();
       this.#isFloorStale = true;
     }
-    if (!patch || patch.closed) this.#isFloorStale = true;
+    if (!patch || patch.closed || patch.blocked) this.#moved();
     if (!patch || patch.tasks || patch.floor) this.#waiting = placesOfWaiting(now.tasks, now.floor);
     if (!patch) this.#walked = {};
     for (const name of Object.keys(patch?.walked ?? now.walked)) {
@@ -196,7 +200,7 @@ export class TeamMap {
   #robots(time = performance.now()) {
     const { robots, team } = this.team.now;
     return Object.entries(this.#past?.robots ?? robots)
-      .filter(([, robot]) => robot.x !== undefined)
+      .filter(([, robot]) => robot.x !== undefined && this.#levels.has(robot.level))
       .map(([name, robot]) => ({
         name,
         robot,
@@ -219,10 +223,12 @@ export class TeamMap {
     const time = performance.now();
     const view = this.#view;
     const colours = this.#colours;
+    const levels = this.#levels;
     const { now } = this.team;
     if (this.#isFloorStale) {
       this.#isFloorStale = false;
-      drawFloor(this.#blank(this.floor), view, now.floor, now.closed, colours);
+      const shut = { ...now.blocked, ...now.closed };
+      drawFloor(this.#blank(this.floor), view, levels.floor, shut, colours, () => this.#moved());
     }
     const ink = this.#blank(this.surface);
     const robots = this.#robots(time);
@@ -234,16 +240,19 @@ export class TeamMap {
       if (isCrowded && !isChosen) continue;
       const colour = colours.squads[colourOf(robot.squad)];
       /** @type {Point} */
-      const here = [pose.x, pose.y];
-      if (!this.#past) drawWalked(ink, view, [...(this.#walked[name] ?? []), here], colour, isChosen);
+      const here = [pose.x, pose.y, robot.level];
+      const walked = levels.stretches([...(this.#walked[name] ?? []), here]).at(-1) ?? [];
+      if (!this.#past) drawWalked(ink, view, walked, colour, isChosen);
       if (robot.mode === 'lost') continue;
       const way = robot.way ?? [];
-      if (isChosen) drawWay(ink, view, [way.at(-1) ?? here, ...(robot.later ?? [])], colour, 0.45);
-      drawWay(ink, view, [here, ...way], colour, isChosen ? 1 : 0.55);
+      const later = isChosen ? [way.at(-1) ?? here, ...(robot.later ?? [])] : [];
+      for (const part of levels.stretches(later)) drawWay(ink, view, part, colour, 0.45);
+      for (const part of levels.stretches([here, ...way])) drawWay(ink, view, part, colour, isChosen ? 1 : 0.55);
     }
     this.#drawChosen(ink);
     for (const robot of robots) drawRobot(ink, view, robot, colours);
-    if (!this.#past) drawWaiting(ink, view, this.#waiting, colours);
+    const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
+    if (!this.#past) drawWaiting(ink, view, waiting, colours);
     drawNames(ink, view, robots, colours);
     this.#drawMarks(ink);
     if (!this.#past && this.#motion.isUnderWay(time)) this.#soon();
@@ -258,7 +267,7 @@ export class TeamMap {
     if (choice?.kind === 'place') stops = [choice.id];
     else if (choice?.kind === 'lane') stops = choice.id.split('|');
     else if (choice?.kind === 'task') stops = tasks[choice.id]?.stops ?? [];
-    const points = stops.map((stop) => pointOf(stop, floor)).filter((point) => point !== null);
+    const points = stops.map((stop) => pointOf(stop, floor)).filter((point) => point && this.#levels.has(point[2]));
     ink.strokeStyle = this.#colours.accent;
     ink.lineWidth = 2.5;
     ink.beginPath();
@@ -280,6 +289,7 @@ export class TeamMap {
     ink.textAlign = 'center';
     ink.textBaseline = 'middle';
     this.#marks.forEach((point, index) => {
+      if (!this.#levels.has(point[2])) return;
       const [left, top] = this.#view.toScreen(...point);
       ink.fillStyle = this.#colours.accent;
       ink.beginPath();
@@ -292,14 +302,15 @@ export class TeamMap {
 
   /** @param {number} left @param {number} top */
   #find(left, top) {
-    return hit(left, top, this.#view, this.#place ? [] : this.#robots(), this.team.now.floor);
+    return hit(left, top, this.#view, this.#place ? [] : this.#robots(), this.#levels.floor);
   }
 
   /** @param {number} left @param {number} top */
   #click(left, top) {
     this.surface.focus({ preventScroll: true });
     const found = this.#find(left, top);
-    if (this.#place) this.#place(this.#view.toFloor(left, top), found?.kind === 'place' ? found.id : '');
+    const [x, y] = this.#view.toFloor(left, top);
+    if (this.#place) this.#place([x, y, this.#levels.shown], found?.kind === 'place' ? found.id : '');
     else this.choose(found);
   }
 
@@ -311,13 +322,13 @@ export class TeamMap {
 
   /** Say what is under the pointer. @param {Choice | null} choice */
   #tell(choice, left = 0, top = 0) {
-    const { robots, tasks, closed } = this.team.now;
+    const { robots, tasks, closed, blocked } = this.team.now;
     this.surface.classList.toggle('over', choice !== null && !this.#place);
-    this.tip.hidden = !choice || (choice.kind === 'lane' && !(choice.id in closed));
+    this.tip.hidden = !choice || (choice.kind === 'lane' && !(choice.id in { ...blocked, ...closed }));
     if (!choice || this.tip.hidden) return;
     const robot = robots[choice.id];
     if (choice.kind === 'robot' && robot) say(this.tip, `${choice.id}: ${doing(robot, tasks)}`);
-    else if (choice.kind === 'lane') say(this.tip, 'closed');
+    else if (choice.kind === 'lane') say(this.tip, choice.id in closed ? 'closed' : 'blocked');
     else say(this.tip, choice.id);
     const x = Math.min(left + 14, this.#view.width - this.tip.offsetWidth - 4);
     this.tip.style.transform = `translate(${x}px, ${Math.max(top - 32, 4)}px)`;

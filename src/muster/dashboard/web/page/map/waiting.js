@@ -37,7 +37,7 @@ export function pointOf(stop, floor) {
   if (!stop) return null;
   if (typeof stop !== 'string') return stop;
   const place = floor.places?.[stop];
-  return place ? [place.x, place.y] : null;
+  return place ? [place.x, place.y, place.level] : null;
 }
 
 /**

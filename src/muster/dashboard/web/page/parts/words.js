@@ -47,7 +47,8 @@ export function short(id) {
 
 /** @param {Stop} stop */
 export function place(stop) {
-  return typeof stop === 'string' ? stop : `${stop[0].toFixed(1)}, ${stop[1].toFixed(1)}`;
+  if (typeof stop === 'string') return stop;
+  return `${stop[0].toFixed(1)}, ${stop[1].toFixed(1)}${stop[2] ? `@${stop[2]}` : ''}`;
 }
 
 /** @param {Task} task */
