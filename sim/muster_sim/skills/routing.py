@@ -10,7 +10,7 @@ import math
 from collections.abc import Mapping, Sequence
 
 from muster.core.site.rules import Penalty, RouteConditions, lane
-from muster.core.types import Blocker, ConfigurationError, Pose2D, Stop, separation
+from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
 from muster.runtime.floor import BODY_M, Floor, floor_of
 from muster.runtime.routes import roadmap_of
 from muster.runtime.world_file import World
@@ -126,7 +126,7 @@ class Router:
         _, ends, foot = min(options, key=lambda one: one[:2])
         share = min(1.0, metres / max(gap(foot, towards), 1e-6))
         x, y = foot.x + share * (towards.x - foot.x), foot.y + share * (towards.y - foot.y)
-        return Blocker('', 'obstacle', Pose2D(x, y, 0.0, foot.level), (ends,))
+        return Blocker('', OBSTACLE, Pose2D(x, y, 0.0, foot.level), (ends,))
 
 
 def span(a: Pose2D, b: Pose2D) -> float:

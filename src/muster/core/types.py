@@ -114,13 +114,16 @@ def separation(a: Pose2D, b: Pose2D) -> float:
     return math.hypot(a.x - b.x, a.y - b.y)
 
 
+LOST, FALLEN, OBSTACLE = 'lost', 'fallen', 'obstacle'
+
+
 class Blocker(msgspec.Struct, frozen=True):
     """Something that stands on lanes and leaves no room to pass."""
 
     robot: RobotId
     """The robot that is in the way, or that met the obstacle."""
     cause: str
-    """`lost`, `fallen` or `obstacle`."""
+    """`LOST`, `FALLEN` or `OBSTACLE`."""
     at: Pose2D
     lanes: tuple[tuple[str, str], ...]
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from muster.core.coordinator.effects import Reroute, Warn
+from muster.core.coordinator.effects import Reroute, StartTask, Warn
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotReport, SetLane
 
@@ -124,3 +124,18 @@ def test_a_robot_off_the_roadmap_raises_an_alert_and_one_mid_lane_does_not():
         team['r1'].report = RobotReport(pose=pose)
         team.run(5.0)
         assert alerts() == expected
+
+
+def test_an_idle_robot_steps_aside_for_a_teammate_that_cannot_pass_it():
+    team = started(obstacle_at=lambda pose: 'a wall' if pose.y < -0.3 else '')
+    stuck, idle, far = team.others()
+    team[idle].report = RobotReport(pose=MID_LANE)
+    team.run(2.0)
+    assert not team[idle].started
+    team[stuck].report = RobotReport(pose=Pose2D(9.0, 0.0), obstacles=(Pose2D(9.6, 0.0),))
+    team.run(1.5)
+    (start,) = team[idle].asked_for(StartTask)
+    spot = start.spec.stops[0].pose
+    assert spot.x > MID_LANE.x
+    assert spot.y > 0.85
+    assert not team[stuck].started + team[far].started

@@ -17,9 +17,8 @@ from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.watch import Watch
 from muster.core.site.rules import Lane
-from muster.core.types import Blocker, Pose2D, RobotId, separation
+from muster.core.types import FALLEN, LOST, OBSTACLE, Blocker, Pose2D, RobotId, separation
 
-LOST, FALLEN, OBSTACLE = 'lost', 'fallen', 'obstacle'
 REACH_M = 0.75
 """[m] from a lane within which a body stands on it."""
 PASS_M = 0.8

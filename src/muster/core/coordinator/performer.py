@@ -29,6 +29,7 @@ from muster.core.coordinator.outbox import Outbox
 from muster.core.coordinator.replica import Replica
 from muster.core.coordinator.right_of_way import RightOfWay
 from muster.core.coordinator.running import Errand, Running
+from muster.core.coordinator.step_aside import StepAside
 from muster.core.coordinator.together import next_together
 from muster.core.coordinator.tools import Tools
 from muster.core.coordinator.way_ahead import WayAhead
@@ -80,6 +81,7 @@ class Performer:
         self._tools = Tools(config, replica.ledger, self.state.claims)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation)
+        self._aside = StepAside(config, replica.ledger, replica.incarnation)
         self._leader: RobotId = ''
 
     # What comes in
@@ -242,6 +244,8 @@ class Performer:
                 if not self.state.charging.reason_to_wait(task)
             )
             self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.steady))
+        if self.state.running is None and self._may_go_ahead():
+            self._set_out(self._aside.set_out(self.state.report.pose, now.steady))
 
     def _may_go_ahead(self) -> bool:
         """Nothing keeps the robot from going where it is to begin later."""
