@@ -75,6 +75,7 @@ def test_names_stay_text_in_the_report_and_the_picture(tmp_path: Path) -> None:
         (BUILDING, 'measurements', 'notes', 'the size of a pixel is unknown'),
         (BUILDING, '  upper:', '  ground:', "'ground' is given twice"),
         (BUILDING, 'upper: [west', 'roof: [west', 'level_doors.roof: there is no such level'),
+        (BUILDING, '  upper:', '\tupper:', 'replace tabs by spaces'),
         (NAV_GRAPH, '[1, 0,', '[-1, 0,', 'levels.L2.lanes[1][0]: names vertex -1'),
         (MAP, 'rooms.pgm', 'gone.pgm', 'gone.pgm does not exist'),
         (MAP, 'rooms.pgm', 'rooms.yaml', 'cannot be read as a PGM or PNG image'),

@@ -126,9 +126,9 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
     findings += _in(path, check_team(team, world))
     try:
         team, world = read_team(path)
-        coordinator_config(team, world, team.robots[0].name)
         health = find_config(team.health, 'health', beside=path.parent)
-        read_health(health, team.robots[0].capabilities)
+        for robot in (team.robots[0], *(other for other in team.robots[1:] if other.home)):
+            read_health(health, coordinator_config(team, world, robot.name).profile.capabilities)
     except ConfigurationError as error:
         said = (REPORTED_BY_READERS.get(finding.rule) for finding in findings)
         if not any(words and words in str(error) for words in said):

@@ -32,10 +32,15 @@ MAX_NUMBER = 1e12
 NULLS = (None, '', '~', 'null', 'Null', 'NULL')
 FLAGS = {'true': True, 'yes': True, 'on': True, '1': True}
 FLAGS |= {'false': False, 'no': False, 'off': False, '0': False}
+YAML_REMEDIES = {
+    '\t': 'replace tabs by spaces',
+    '\xa0': 'replace the no-break space by an ordinary one',
+    '```': 'remove the Markdown fence',
+}
 SURROGATE = re.compile('[\ud800-\udfff]')
 
 
-@dataclass(frozen=True)
+@dataclass(slots=True)
 class Element:
     """A value in a document. A missing field is an element whose value is None."""
 
@@ -43,7 +48,9 @@ class Element:
     path: str = ''
 
     def __bool__(self) -> bool:
-        return self.value not in (*NULLS, [], {})
+        return (
+            bool(self.value) if isinstance(self.value, (list, dict)) else self.value not in NULLS
+        )
 
     def __getitem__(self, key: str | int) -> Element:
         if isinstance(key, int):
@@ -114,11 +121,11 @@ class Element:
         self.fail('is missing; add it')
 
     def _container(self, kind: type, description: str) -> Any:
-        if not self:
-            return kind()
-        if not isinstance(self.value, kind):
+        if isinstance(self.value, kind):
+            return self.value
+        if self:
             self.fail(f'must be {description}')
-        return self.value
+        return kind()
 
 
 def read_document(path: Path) -> Element | XmlElement:
@@ -154,7 +161,18 @@ def read_document(path: Path) -> Element | XmlElement:
     try:
         return Element(_yaml(text))
     except yaml.YAMLError as error:
-        raise ConfigurationError(f'is not valid YAML: {" ".join(str(error).split())}') from error
+        raise ConfigurationError(_yaml_problem(error, text)) from error
+
+
+def _yaml_problem(error: yaml.YAMLError, text: str) -> str:
+    """The line and the cause, with a remedy for characters that cannot be seen."""
+    mark = getattr(error, 'problem_mark', None)
+    if mark is None:
+        return f'is not valid YAML: {" ".join(str(error).split())}'
+    nearby = ''.join(text.splitlines()[max(mark.line - 1, 0) : mark.line + 1])
+    remedy = next((f'; {how}' for odd, how in YAML_REMEDIES.items() if odd in nearby), '')
+    problem = getattr(error, 'problem', '')
+    return f'line {mark.line + 1}, column {mark.column + 1}: is not valid YAML: {problem}{remedy}'
 
 
 def _decoded(data: bytes) -> str:

@@ -13,7 +13,6 @@ import math
 from pathlib import Path
 
 import numpy as np
-from scipy.interpolate import BSpline
 
 from muster.core.types import ConfigurationError
 from muster.runtime.floor import Array
@@ -147,6 +146,8 @@ def _add_station(draft: Draft, station: Element) -> None:
 
 def _sampled(trajectory: Element) -> Array:
     """Points (k, 2) along a NURBS curve."""
+    from scipy.interpolate import BSpline  # slow to import, and few files need it
+
     degree = trajectory['degree'].integer(1)
     knots = [knot.number() for knot in trajectory['knotVector'].entries()]
     weighted = []
