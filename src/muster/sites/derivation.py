@@ -277,7 +277,7 @@ class _Lanes:
         return self.straightened(path[: split + 1])[:-1] + self.straightened(path[split:])
 
     def merge_neighbours(self, given: int) -> None:
-        """Replace two waypoints that are close together by one, where its lanes keep their room."""
+        """Replace two close waypoints by one, where the lanes keep their room."""
         points = self._space.points
         for radius_m in (SNAP_M / 2, SNAP_M):
             waypoints = sorted(node for node in self.graph if node >= given)

@@ -146,7 +146,8 @@ def read_document(path: Path) -> Element | XmlElement:
     text = _decoded(data)
     if text.lstrip().startswith('<'):
         return _xml(text.lstrip())
-    if text.lstrip().startswith(('{', '[')):
+    is_named_json = path.suffix.lower() in ('.json', '.geojson')
+    if text.strip() and (is_named_json or text.lstrip().startswith(('{', '['))):
         try:
             return Element(
                 json.loads(text, parse_int=str, parse_float=str, object_pairs_hook=_unique)
