@@ -3,6 +3,8 @@
 
 import math
 
+import pytest
+
 from muster.invariants.single_execution import check_single_execution, executions
 
 from .story import Story
@@ -26,6 +28,18 @@ def test_two_at_once_are_caught_with_their_records():
         == 'b began t1 (attempt 2) at 4.00 s while a was at it (attempt 1) until 5.00 s'
     )
     assert [record.robot for record in offence.records] == ['a', 'a', 'b']
+
+
+@pytest.mark.parametrize('errand', ['go_ahead@1', 'go_home@1', 'make_way@aisle'])
+def test_errands_of_two_robots_are_different_tasks_under_one_id(errand):
+    story = Story().began(1, errand, 'a').began(2, errand, 'b')
+    assert check_single_execution(story.history).holds
+    assert not check_single_execution(story.began(3, errand, 'a', attempt=2).history).holds
+
+
+def test_two_robots_that_charge_at_one_dock_are_caught():
+    story = Story().began(1, 'charge@dock', 'a').began(2, 'charge@dock', 'b')
+    assert not check_single_execution(story.history).holds
 
 
 def test_the_same_attempt_twice_on_one_robot_in_two_lives_is_caught():

@@ -16,6 +16,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from itertools import pairwise
 
+from muster.core.coordinator.right_of_way import way_out_of
+from muster.core.coordinator.way_ahead import WAY_AHEAD
+from muster.core.coordinator.way_home import WAY_HOME
 from muster.core.types import RobotId, TaskId
 from muster.invariants.record import (
     PROCESS_EXITED,
@@ -25,6 +28,9 @@ from muster.invariants.record import (
     ledger_of,
 )
 from muster.invariants.verdict import Offence, Verdict
+
+_ERRANDS = (way_out_of(''), WAY_AHEAD, WAY_HOME)
+"""Prefixes of the walks that a robot starts by itself. Their ids are unique per robot only."""
 
 
 @dataclass(frozen=True)
@@ -79,10 +85,11 @@ def executions(history: History, command_timeout_s: float) -> list[Execution]:
 def check_single_execution(history: History, command_timeout_s: float = 0.5) -> Verdict:
     """Check I1. Tasks that the ledger calls not exclusive are left out."""
     ledger = ledger_of(history)
-    by_task: dict[TaskId, list[Execution]] = defaultdict(list)
+    by_task: dict[tuple[TaskId, RobotId], list[Execution]] = defaultdict(list)
     for one in executions(history, command_timeout_s):
         if one.task_id not in ledger or ledger[one.task_id].exclusive:
-            by_task[one.task_id].append(one)
+            owner = one.robot if one.task_id.startswith(_ERRANDS) else ''
+            by_task[one.task_id, owner].append(one)
     offences = [
         _overlap(earlier, later)
         for task in by_task.values()
