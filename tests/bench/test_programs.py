@@ -33,7 +33,7 @@ SHORT_RUNS = (
         'allocation',
         '--quick --only gap_min_sum ms_repair --folder {folder} --solvers {folder}',
         'import allocation_repair as repair, allocation_trials as trials\n'
-        'repair.KINDS = trials.KINDS = trials.KINDS[:1]',
+        'repair.KINDS = trials.KINDS = list(trials.KINDS)[:1]',
         ('ms_repair',),
     ),
     short_run(
@@ -51,7 +51,7 @@ SHORT_RUNS = (
         ('commit_p50_vs_limit', 'failover_median_s'),
         REAL_TIME,
     ),
-    short_run('inference', '--quick --only calls sharing', '', ()),
+    short_run('inference', '--quick --only switching sharing', '', ()),
     short_run(
         'operators',
         '--quick',

@@ -83,7 +83,7 @@ def test_a_failure_is_shrunk_and_can_be_repeated(monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize('group', ['team', 'consensus'])
+@pytest.mark.parametrize('group', [pytest.param('team', marks=pytest.mark.soak), 'consensus'])
 def test_soaking_ends_with_ctrl_c(group):
     """The first progress shows that runs are being made; then all are waited for and told."""
     options = ('--group', group, '--forever', '--robots', '3', '--seconds', '10', '--jobs', '2')

@@ -50,6 +50,7 @@ def test_a_leader_that_is_deaf_is_replaced(team: HostedTeam) -> None:
     team.judge()
 
 
+@pytest.mark.soak
 def test_a_robot_that_only_its_leader_does_not_hear_works_on(team: HostedTeam) -> None:
     """The others hear both, so one of them leads."""
     request = team.submit('b', 'd')
@@ -61,6 +62,7 @@ def test_a_robot_that_only_its_leader_does_not_hear_works_on(team: HostedTeam) -
     team.judge()
 
 
+@pytest.mark.soak
 def test_a_link_that_flaps_costs_no_work(team: HostedTeam) -> None:
     leader = team.leader(team.names)
     requests = [team.submit(place) for place in 'adb']

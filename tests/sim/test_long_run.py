@@ -39,7 +39,7 @@ def _memory_mb() -> float:
     return pages * os.sysconf('SC_PAGE_SIZE') / 1e6
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 @pytest.mark.physics
 def test_ten_thousand_eventful_ticks_leave_nothing_behind() -> None:
     world = World(Setup(warehouse(), ROBOTS))
