@@ -62,6 +62,14 @@ def _is_for_soak(item):
     )
 
 
+@pytest.fixture(scope='session', autouse=True)
+def _no_coverage_in_children():
+    """A pytest that a test starts would otherwise act as a worker of this coverage run."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.delenv('SLIPCOVER_ENABLED', raising=False)
+        yield
+
+
 @pytest.fixture(scope='session')
 def breadth(pytestconfig):
     """Chooses how many cases a test tries: `range(breadth(10, soak=1000))`."""

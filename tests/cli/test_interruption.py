@@ -70,7 +70,7 @@ def wait_until(condition, deadline_s: float) -> bool:
 
 
 @pytest.mark.parametrize('number', [signal.SIGINT, signal.SIGTERM])
-@pytest.mark.parametrize('processes', [2, 4, 7])
+@pytest.mark.parametrize('processes', [2, pytest.param(4, marks=pytest.mark.soak), 7])
 def test_nothing_is_left(demo, tmp_path, processes, number):
     process = demo('demo', '--no-view')
     # As soon as so many processes are there, however far they have got.

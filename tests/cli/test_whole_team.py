@@ -127,6 +127,7 @@ def test_a_demo_passes_and_leaves_its_record(muster, tmp_path):
     assert json.loads(muster('report', '--json', str(folder)).stdout)['passed'] is True
 
 
+@pytest.mark.soak
 def test_robots_pass_an_aisle_with_room_for_one_one_after_the_other(muster, tmp_path):
     for name, text in (('halls', HALLS), ('sides', TWO_SIDES), ('crossing', CROSSING)):
         (tmp_path / f'{name}.yaml').write_text(text)
@@ -210,6 +211,7 @@ def test_a_robot_that_dies_under_up_is_started_again(muster, standing):
     pytest.fail(f'g1_3 did not come back: {team}')
 
 
+@pytest.mark.soak
 def test_the_tutorial_goes_as_it_says(muster, standing):
     """Its part with a team, word for word: `...` stands for what differs from run to run."""
     page = (DOCS / 'tutorial.md').read_text(encoding='utf-8')

@@ -74,6 +74,7 @@ def test_a_team_whose_ledger_is_lost_goes_on_when_somebody_decides_so(
     wire.until(lambda: squad_of(wire, 'r3') == 'beta', 'it says so itself')
 
 
+@pytest.mark.soak
 def test_who_is_left_of_a_squad_works_in_another(robots: RobotProcesses, wire: Wire) -> None:
     bodies = [Body(wire.node, robot, Pose2D(x, 0.0)) for x, robot in enumerate(SQUADS)]
     for robot in SQUADS:
@@ -112,6 +113,7 @@ def test_who_is_left_of_a_squad_works_in_another(robots: RobotProcesses, wire: W
     wire.until(lambda: wire.status['r1'].leader, 'and it is led there')
 
 
+@pytest.mark.soak
 def test_a_robot_by_itself_joins_another_squad(
     robots: RobotProcesses, wire: Wire, team_file: Path
 ) -> None:

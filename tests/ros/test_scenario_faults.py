@@ -52,6 +52,7 @@ def test_faults_at_the_same_moment_all_bite_and_none_is_aimed_at_the_dead(
     assert robots.has_ended(killed) and not robots.has_ended(paused)
 
 
+@pytest.mark.soak
 def test_the_time_limit_is_in_simulated_time_while_nobody_leads(
     robots: RobotProcesses, wire: Wire, start: Start
 ) -> None:

@@ -80,6 +80,7 @@ def models(robots: RobotProcesses, team_file: Path, start: Start) -> Models:
     return started
 
 
+@pytest.mark.soak
 def test_a_robot_without_a_detector_sees_by_neighbours_though_one_is_slow_and_one_lost(
     wire: Wire, models: Models
 ) -> None:
