@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import sys
 import time
 
@@ -37,11 +38,11 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     event.
 
     SCENARIO is a file, or the name of one in config/scenarios: the same that `muster demo` plays.
-    The coordinators are the real ones, as the team file configures them. Bodies are not: they
-    arrive when they should, and one that something is wrong with falls and stands again later. A
-    minute of the team's time takes a second or two.
+    The coordinators are the real ones, as the team file configures them. Bodies have no physics:
+    they walk the team's routes at its speed. Fields of the files that have no effect here are
+    listed before the run. A minute of the team's time takes a second or two.
 
-    A run fails if a promise is broken, or a task is not done in the end.
+    A run fails if an invariant is broken, or a task is not done within the scenario's time limit.
 
     \b
     Examples:
@@ -51,6 +52,7 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     if trace and len(seeds) > 1:
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
     from muster.cli.play.rehearsal import rehearse_one
+    from muster.cli.play.rehearsal_fields import ignored_in
     from muster.runtime.scenario_file import read_scenario
     from muster.runtime.share import find_config
     from muster.simulation.campaign import sum_up
@@ -59,6 +61,9 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     file = find_config(scenario, 'scenarios')
     stage = read_scenario(file)
     check_before_run(stage.team, stage.world)
+    ignored = ignored_in(stage)
+    if ignored and not as_json:
+        click.echo('\n  '.join(('This rehearsal ignores or approximates:', *ignored)), err=True)
     if trace:
         run = rehearse_one((file, seeds[0]))
         click.echo('\n'.join(run.trace))
@@ -75,14 +80,14 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
         import msgspec
 
         told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
-        click.echo(json.dumps(msgspec.to_builtins(result) | told))
+        click.echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
     else:
         verdict = 'every task done, all invariants held' if failure is None else 'one FAILED'
         runs = '1 run' if result.runs == 1 else f'{result.runs} runs'
         click.echo(f'{scenario}: {runs} in {took_s:.1f} s: {verdict}')
         click.echo(team_summary(result))
         if failure is not None:
-            repeat = f'muster rehearse {scenario} --seeds {failure.seed} --trace'
+            repeat = f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed} --trace'
             text = failure_text(
                 failure.seed, failure.violation, failure.faults, failure.trace, repeat
             )

@@ -3,8 +3,8 @@
 
 """I2: a task whose submission was acknowledged is in the ledger for ever, and comes to an end.
 
-This is judged at the end of a run that was given the time to finish: a task that is still open
-then counts as undone.
+A task that is still open breaks it only in a run that ended regularly. In one that a time limit
+or an error cut short, the task is merely not done.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import Counter
 
 from muster.core.types import TaskId, TaskState
-from muster.invariants.record import REQUEST_ANSWERED, History, Record, ledger_of
+from muster.invariants.record import REQUEST_ANSWERED, RUN_ENDED, History, Record, ledger_of
 from muster.invariants.verdict import Offence, Verdict
 
 _FINAL_EVENTS = {
@@ -40,6 +40,7 @@ def check_nothing_lost(history: History) -> Verdict:
                     )
                 )
     ledger = ledger_of(history)
+    is_cut_short = any(record.kind == RUN_ENDED and record.detail for record in history)
     if not ledger and acknowledged:
         offences.append(Offence('the run ended without a ledger: no leader told it'))
     for task_id, answer in acknowledged.items() if ledger else ():
@@ -47,7 +48,7 @@ def check_nothing_lost(history: History) -> Verdict:
             offences.append(Offence(f'{task_id}: acknowledged, but not in the ledger', (answer,)))
             continue
         task = ledger[task_id]
-        if not TaskState[task.state].is_final:
+        if not (TaskState[task.state].is_final or is_cut_short):
             offences.append(Offence(f'{task_id}: still {task.state} at the end', (answer,)))
         elif task.state == TaskState.FAILED.name and not task.detail:
             offences.append(Offence(f'{task_id}: FAILED without a reason', (answer,)))

@@ -38,6 +38,11 @@ class Battery:
         self._since = self._agenda.now
         self._watts = watts
 
+    def lose(self, share: float) -> None:
+        """Lose a share [0..1] of a full charge at once."""
+        self.draw(self._watts)
+        self._level = max(0.0, self._level - share)
+
     def rest(self) -> None:
         """From now on, the body stands."""
         self.draw(self._idle_w)

@@ -14,7 +14,7 @@ import random
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.core.coordinator.effects import ClearZone, StartTask, StopTask
+from muster.core.coordinator.effects import ClearZone, Reroute, StartTask, StopTask
 from muster.core.coordinator.events import (
     BodySensed,
     Event,
@@ -27,13 +27,15 @@ from muster.core.coordinator.right_of_way import way_out_of
 from muster.core.coordinator.way_ahead import WAY_AHEAD
 from muster.core.coordinator.way_home import WAY_HOME
 from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, RobotId, RobotReport, TaskId, TaskSpec
 from muster.simulation.agenda import Agenda
 from muster.simulation.battery import Battery
 from muster.simulation.energy import EnergyReferee
-from muster.simulation.feet import Feet
+from muster.simulation.feet import Feet, Trip
 from muster.simulation.referee import Referee
+from muster.simulation.terrain import Terrain
 from muster.simulation.traffic import TrafficReferee
 
 COMMAND_TIMEOUT_S = 0.5
@@ -46,10 +48,11 @@ APPROACH_S = (0.2, 2.0)
 """To a dock."""
 ANY_S = (0.5, 8.0)
 """[s] of an attempt at whatever."""
-DAWDLING = (1.0, 1.3)
-"""How much longer than planned lifelike work takes."""
 THRIFT = (0.5, 1.0)
 """Share of the energy planned for it that an attempt really takes."""
+AT_STOP_S = 5.0
+"""[s] of work at a stop, before a walk of a random run is scaled to its drawn duration."""
+OPEN_DOOR = 'open_door'
 
 
 @dataclass
@@ -73,7 +76,8 @@ class Body:
 
     Parameters
     ----------
-    is_lifelike : work takes as long as it should, and never fails by itself.
+    is_lifelike : it walks at its configured speed, works for as long as the task says, draws its
+        configured power, and never fails by chance.
     """
 
     def __init__(
@@ -89,12 +93,16 @@ class Body:
         is_lifelike: bool = False,
     ) -> None:
         self.robot = robot
-        self.pose = pose
+        self._pose = pose
         self.battery = battery
         self.has_fallen = False
+        self.defects: list[str] = []
+        """Reasons for which it stands and cannot work."""
+        self.lost_capabilities: list[str] = []
+        self._terrain = Terrain()
         self._traffic: TrafficReferee | None = None
         self.feet: Feet | None = None
-        """Where there are zones."""
+        """None where the body jumps to its last stop: in random runs without zones."""
         self.tell: Callable[[Event], None] = lambda event: None
         self._roadmap = roadmap
         self._agenda = agenda
@@ -107,28 +115,44 @@ class Body:
         self._newest: dict[TaskId, int] = {}
         self._silent_since: float | None = None
 
-    def heed(self, zones: Zones, referee: TrafficReferee) -> None:
-        """Have the body walk leg by leg, and enter zones only when it may."""
+    @property
+    def pose(self) -> Pose2D:
+        return self._pose if self.feet is None else self.feet.pose
 
-        self._traffic = referee
+    @property
+    def unfit_reason(self) -> str:
+        """Why it cannot work; empty when it can."""
+        if self.has_fallen:
+            return 'it has fallen'
+        if self._is_lifelike and self.battery.level <= 0.0:
+            return 'its battery is empty'
+        return self.defects[0] if self.defects else ''
 
-        def on_moved(pose: Pose2D) -> None:
-            self.pose = pose
-            self._report()
+    @property
+    def doing(self) -> tuple[TaskId, float]:
+        """The task that it is at, and its progress [0..1]; an empty id for none."""
+        work = self._work
+        return ('', 0.0) if work is None else (work.start.task_id, self._progress(work))
 
+    def heed(self, zones: Zones, referee: TrafficReferee, terrain: Terrain) -> None:
+        """Have the body walk along lanes, and enter zones only when it may."""
+        self._traffic, self._terrain = referee, terrain
         self.feet = Feet(
             self.robot,
             self.pose,
             self._roadmap,
             zones,
+            terrain,
             self._agenda,
             self.battery,
             referee,
-            on_moved,
+            self._report,
         )
 
     def sense(self) -> None:
         """Report the state of the body, over and over."""
+        if self._work is not None and self.unfit_reason:
+            self._end(self._work, Outcome.ROBOT_FAILED, self.unfit_reason)
         self._report()
         if self._work is not None:
             self._tell_progress(self._work)
@@ -177,6 +201,12 @@ class Body:
         if self.feet is not None:
             self.feet.clear(effect)
 
+    def reroute(self, effect: Reroute) -> None:
+        """Plan under other closed and blocked lanes, from where the body is."""
+        if self.feet is not None and self._traffic is not None:
+            self._traffic.told(self.robot, effect.conditions)
+            self.feet.reroute(effect.conditions)
+
     def process_died(self) -> None:
         """Nobody commands the body any more; no later process will go on with its work."""
         self.tell = lambda event: None
@@ -206,7 +236,8 @@ class Body:
         self.tell = tell
         self._silent_since = None
         self._newest.clear()
-        if self.feet is not None:
+        if self.feet is not None and self._traffic is not None:
+            self._traffic.told(self.robot, RouteConditions())
             self.feet.forget()
         self._report()
 
@@ -223,14 +254,14 @@ class Body:
     def _draw_duration(self, spec: TaskSpec) -> float:
         if not self._is_lifelike:
             return self._rng.uniform(*ANY_S)
-        return self._energy.seconds(self.robot, self.pose, spec) * self._rng.uniform(*DAWDLING)
+        return self._energy.seconds(self.robot, self.pose, spec)
 
     def _approach(self, work: _Work) -> None:
         """Walk to a dock, and charge there."""
         spec = work.start.spec
         dock, until = spec.stops[0], json.loads(spec.parameters)['until']
         self._energy.charge_began(self.robot, dock.place)
-        way_s = self._rng.uniform(*APPROACH_S)
+        way_s = work.lasts_s if self._is_lifelike else self._rng.uniform(*APPROACH_S)
         joules = self._energy.joules(self.robot, self.pose, spec)
         charge_w = self._energy.motion_of(self.robot).charge_w
         missing_s = self.battery.seconds_until(until, charge_w) + joules / charge_w
@@ -240,13 +271,14 @@ class Body:
         def arrive() -> None:
             if self._work is not work:
                 return
-            self.pose = self._roadmap.pose_of(dock) or self.pose
+            self._pose = self._roadmap.pose_of(dock) or self._pose
             if not has_contact:
                 self._report()
                 self._end(work, Outcome.ROBOT_FAILED, 'no contact')
                 return
             self.battery.draw(-charge_w)
-            self._agenda.after(missing_s, lambda: self._end(work, Outcome.SUCCEEDED, ''))
+            left_s = self.battery.seconds_until(until, charge_w) if self.feet else missing_s
+            self._agenda.after(left_s, lambda: self._end(work, Outcome.SUCCEEDED, ''))
 
         self._go(work, way_s, joules, arrive)
 
@@ -257,15 +289,31 @@ class Body:
             self.battery.draw(watts)
             self._agenda.after(lasts_s, then)
             return
-        poses = map(self._roadmap.pose_of, work.start.spec.stops)
-        self.feet.go([pose for pose in poses if pose is not None], lasts_s, watts, then)
+        spec, motion = work.start.spec, self._energy.motion_of(self.robot)
+        goals = [pose for pose in map(self._roadmap.pose_of, spec.stops) if pose is not None]
+
+        def fail(why: str) -> None:
+            self._end(work, Outcome.TASK_FAILED, why)
+
+        if self._is_lifelike:
+            work_s = 0.0 if work.is_charge or work.is_errand else self._energy.work_s(spec)
+            work_s = max(0.1, self._rng.gauss(work_s, spec.duration_spread_s))
+            working_w = self._energy.working_w(self.robot, spec)
+            trip = Trip(goals, motion.speed, work_s, motion.walking_w, working_w, then, fail)
+        else:
+            work_s = AT_STOP_S * max(1, len(goals))
+            trip = Trip(goals, motion.speed, work_s, watts, watts, then, fail, lasts_s)
+        self.feet.go(trip)
 
     def _finish(self, work: _Work) -> None:
         if self._rng.random() < self._failure_rate:
             self._end(work, Outcome.TASK_FAILED, 'could not be done')
             return
         if self._work is work and work.start.spec.stops:
-            self.pose = self._roadmap.pose_of(work.start.spec.stops[-1]) or self.pose
+            last = work.start.spec.stops[-1]
+            self._pose = self._roadmap.pose_of(last) or self._pose
+            if work.start.spec.kind == OPEN_DOOR:
+                self._terrain.open_door_at(last.place)
         self._report()
         self._end(work, Outcome.SUCCEEDED, '')
 
@@ -288,17 +336,22 @@ class Body:
 
     def _tell_progress(self, work: _Work) -> None:
         if self._work is work:
-            progress = min(1.0, (self._agenda.now - work.since) / work.lasts_s)
+            progress = self._progress(work)
             self.tell(SkillProgressed(work.start.task_id, work.start.attempt, progress, 'working'))
 
+    def _progress(self, work: _Work) -> float:
+        return min(1.0, (self._agenda.now - work.since) / work.lasts_s)
+
     def _report(self) -> None:
-        reason = 'it has fallen' if self.has_fallen else ''
+        reason = self.unfit_reason
         report = RobotReport(
             pose=self.pose,
             battery=self.battery.level,
-            is_fit=not self.has_fallen,
+            is_fit=not reason,
             unfit_reason=reason,
             has_fallen=self.has_fallen,
+            lost_capabilities=tuple(sorted(set(self.lost_capabilities))),
+            obstacles=self.feet.obstacles() if self.feet is not None else (),
         )
         whereabouts = self.feet.whereabouts() if self.feet is not None else Whereabouts()
         self.tell(BodySensed(report, whereabouts))

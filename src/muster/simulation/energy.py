@@ -10,6 +10,7 @@ than that, but not less.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
@@ -53,24 +54,30 @@ class EnergyReferee:
         """[J] that a body standing at a pose needs for a task, if it does not tarry."""
         stops = self._stops(spec)
         metres = sum(map(self._roadmap.distance, [pose, *stops], stops))
-        skill = self._skills[spec.kind]
-        work_s = spec.duration_s or skill.duration_s
-        watts = self.motion_of(robot).idle_w + skill.power_w
-        return self._walk_j(robot, metres) + work_s * watts + spec.energy_j
+        work_j = self.work_s(spec) * self.working_w(robot, spec)
+        return self._walk_j(robot, metres) + work_j + spec.energy_j
+
+    def work_s(self, spec: TaskSpec) -> float:
+        """[s] of work at the stops of a task."""
+        return spec.duration_s or self._skills.get(spec.kind, SkillProfile()).duration_s
+
+    def working_w(self, robot: RobotId, spec: TaskSpec) -> float:
+        """[W] drawn during that work."""
+        return self.motion_of(robot).idle_w + self._skills.get(spec.kind, SkillProfile()).power_w
 
     def seconds(self, robot: RobotId, pose: Pose2D, spec: TaskSpec) -> float:
         """[s] that a body standing at a pose takes for a task, if it does not tarry."""
         stops = self._stops(spec)
         metres = sum(map(self._roadmap.distance, [pose, *stops], stops))
-        work_s = spec.duration_s or self._skills[spec.kind].duration_s
-        return max(0.1, metres / self.motion_of(robot).speed + work_s)
+        return max(0.1, metres / self.motion_of(robot).speed + self.work_s(spec))
 
     def work_began(self, robot: RobotId, start: StartTask, pose: Pose2D, level: float) -> None:
         """The battery lasts for it, and for the way to a dock."""
-        if not self._docks:
+        if not self._docks or not self.motion_of(robot).charge_w:
             return
         end = (pose, *self._stops(start.spec))[-1]
         home_m = min(self._roadmap.distance(end, dock) for dock in self._docks.values())
+        home_m = home_m if math.isfinite(home_m) else 0.0
         needed_j = self.joules(robot, pose, start.spec) + self._walk_j(robot, home_m)
         motion = self.motion_of(robot)
         left = level - needed_j / motion.battery_j

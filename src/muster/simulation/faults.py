@@ -68,6 +68,8 @@ class BadWeather(msgspec.Struct, frozen=True, tag='bad_weather'):
     """[0..1]"""
     delay_s: float
     """Mean of the extra latency."""
+    robots: tuple[RobotId, ...] = ()
+    """Whose messages it hits, both ways; everybody's if empty."""
 
 
 class ThinNetwork(msgspec.Struct, frozen=True, tag='thin_network'):
@@ -170,6 +172,16 @@ class Pinning(msgspec.Struct, frozen=True, tag='pinning'):
     squad: GroupId = ''
 
 
+class ScenarioFault(msgspec.Struct, frozen=True, tag='scenario_fault'):
+    """A fault of a scenario file, as it was injected into a rehearsal."""
+
+    at: float
+    lasts_s: float
+    """0: over at once, or until it is mended."""
+    robots: tuple[RobotId, ...]
+    failure: str
+
+
 Fault: TypeAlias = (
     Crash
     | Partition
@@ -186,6 +198,7 @@ Fault: TypeAlias = (
     | TeamPause
     | HomeStay
     | Pinning
+    | ScenarioFault
 )
 
 

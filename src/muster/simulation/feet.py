@@ -1,42 +1,59 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""How a simulated body gets through a roadmap with zones: leg by leg, and not where it may not.
+"""Walks a simulated body along the routes that bids are made of.
 
-Without zones nobody can tell where a body is between the beginning and the end of its work, and
-none of this is used.
+The body enters a zone only when its coordinator has cleared it, plans again from where it is when
+lanes change, and stops before an obstacle. Bodies pass through each other.
 """
 
 from __future__ import annotations
 
-import itertools
+import math
 from collections import deque
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from muster.core.coordinator.effects import ClearZone
 from muster.core.coordinator.events import Whereabouts
+from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
-from muster.core.types import Pose2D, RobotId
+from muster.core.types import Blocker, Pose2D, RobotId
 from muster.simulation.agenda import Agenda
 from muster.simulation.battery import Battery
+from muster.simulation.legs import Leg, legs_to
+from muster.simulation.terrain import Terrain
 from muster.simulation.traffic import TrafficReferee
 
-DWELL_M = 3.0
-"""[m] of walking that the work at a stop takes as long as."""
 HALT_S = 0.2
 """A body on its legs does not stand still at once."""
+LOOK_AHEAD_M = 4.0
+"""[m] before a zone at which the body asks for it."""
+STAND_OFF_M = 0.6
+"""[m] before an obstacle at which the body stops."""
+STUCK_S = 6.0
+"""[s] without headway after which it reports the obstacle, as the walking skills do."""
+PATIENCE_S = 75.0
+"""[s] without headway after which it gives up, as the walking skills do."""
 
 
 @dataclass(frozen=True)
-class _Leg:
-    """A way in a straight line, or the work at a stop."""
+class Trip:
+    """Stops to visit, and the time and power that this takes."""
 
-    middle: Pose2D
-    end: Pose2D
-    zone: str
-    metres: float
+    goals: Sequence[Pose2D]
+    speed: float
+    """[m/s]"""
+    work_s: float
+    """[s] at all stops together."""
+    walking_w: float
+    working_w: float
+    on_done: Callable[[], None]
+    on_failed: Callable[[str], None]
+    lasts_s: float | None = None
+    """[s] into which the first plan is scaled; None for true times."""
 
 
 class Feet:
@@ -44,7 +61,7 @@ class Feet:
 
     Parameters
     ----------
-    on_moved : called with every pose that it comes to, and when it has to wait.
+    on_moved : called at the end of every leg, and when the body has to wait.
     """
 
     def __init__(
@@ -53,62 +70,85 @@ class Feet:
         pose: Pose2D,
         roadmap: Roadmap,
         zones: Zones,
+        terrain: Terrain,
         agenda: Agenda,
         battery: Battery,
         referee: TrafficReferee,
-        on_moved: Callable[[Pose2D], None],
+        on_moved: Callable[[], None],
     ) -> None:
         self.awaits = ''
         """The zone that it stands and waits for."""
         self._robot = robot
-        self._pose = pose
-        self._roadmap = roadmap
+        self._pose = roadmap.on_level(pose)
+        self._roadmap = roadmap.copy()
         self._zones = zones
+        self._terrain = terrain
         self._agenda = agenda
         self._battery = battery
         self._referee = referee
         self._on_moved = on_moved
-        self._legs: deque[_Leg] = deque()
+        self._trip: Trip | None = None
+        self._legs: deque[Leg] = deque()
+        self._since: float | None = None
+        """When the first leg was begun; None while the body stands."""
         self._stride = 0
-        """Grows with every leg that is begun, done or broken off."""
-        self._pace_s = 0.0
-        """[s/m]"""
-        self._watts = 0.0
-        self._then: Callable[[], None] = lambda: None
+        """Grows with every leg that is begun or broken off, which voids its timers."""
+        self._scale = 1.0
+        self._is_stale = False
+        """Lanes changed during a ride, or during the work at a stop."""
+        self._conditions = RouteConditions()
+        self._memory = ObstacleMemory()
+        self._met: tuple[Blocker, ...] = ()
+        """Obstacles of this trip."""
+        self._stuck_since = math.inf
         self._cleared = ''
         self._heard = 0
         referee.comes_to(robot, zones.at(pose))
+        terrain.watchers.append(self._plan_again)
+
+    @property
+    def pose(self) -> Pose2D:
+        """At this moment."""
+        if self._since is None:
+            return self._pose
+        return self._legs[0].pose_after((self._agenda.now - self._since) / self._scale)
 
     @property
     def is_moving(self) -> bool:
-        """It is on a way, or at work on one, and does not wait."""
+        """It is on a way, or at work on one, and does not wait for a zone."""
         return bool(self._legs) and not self.awaits
+
+    @property
+    def path(self) -> tuple[Pose2D, ...]:
+        """The ends of the legs ahead."""
+        return tuple(leg.end for leg in self._legs)
+
+    def obstacles(self) -> tuple[Pose2D, ...]:
+        """Those that it has met recently, for its reports."""
+        if self._memory.points:
+            self._memory.update(self.pose, None, self._agenda.now)
+        return self._memory.points
 
     def whereabouts(self) -> Whereabouts:
         """What it tells its coordinator."""
-        here = self._zones.at(self._pose)
-        ahead = (leg.zone for leg in itertools.islice(self._legs, 2) if leg.zone)
-        return Whereabouts(here or next(ahead, ''), bool(here), self._heard)
+        here = self._zones.at(self._pose) if self._since is None else self._legs[0].zone
+        return Whereabouts(here or self._zone_ahead(), bool(here), self._heard)
 
-    def go(
-        self, goals: Sequence[Pose2D], lasts_s: float, watts: float, then: Callable[[], None]
-    ) -> None:
-        """Visit all goals in so many seconds, plus those of waiting."""
-        here = self._pose
-        self._legs.clear()
-        for goal in goals or (here,):
-            for pose in self._roadmap.route(here, goal):
-                self._legs.append(self._leg(here, pose))
-                here = pose
-            self._legs.append(_Leg(here, here, self._zones.at(here), DWELL_M))
-        self._pace_s = lasts_s / sum(leg.metres for leg in self._legs)
-        self._watts, self._then = watts, then
+    def go(self, trip: Trip) -> None:
+        """Visit all stops of a trip; without stops, work on the spot."""
+        goals = trip.goals or (self._pose,)
+        self._trip, self._met, self._stuck_since = trip, (), math.inf
+        if not self._plan([(goal, trip.work_s / len(goals)) for goal in goals]):
+            return
+        planned_s = sum(leg.seconds for leg in self._legs)
+        self._scale = trip.lasts_s / planned_s if trip.lasts_s and planned_s else 1.0
         self._set_out()
 
     def halt(self) -> None:
         """Stand still and forget the way."""
+        self._break_off()
         self._legs.clear()
-        self._stride += 1
+        self._trip = None
         self.awaits = ''
         self._referee.stands(self._robot)
 
@@ -118,60 +158,149 @@ class Feet:
         if self.awaits:
             self._set_out()
         elif self._legs and self._legs[0].zone not in ('', word.zone):
-            self._wait(self._legs[0].zone)
+            self._break_off()
             stride = self._stride
             self._agenda.after(HALT_S, lambda: self._stand_still(stride))
+            self._wait(self._legs[0].zone)
+
+    def reroute(self, conditions: RouteConditions) -> None:
+        """Honour these closed and blocked lanes from now on."""
+        self._conditions = conditions
+        self._plan_again()
 
     def forget(self) -> None:
         """Another process commands the body."""
         self._cleared, self._heard = '', 0
+        self._conditions = RouteConditions()
+        self._memory = ObstacleMemory()
 
-    def _leg(self, start: Pose2D, end: Pose2D) -> _Leg:
-        middle = Pose2D((start.x + end.x) / 2, (start.y + end.y) / 2)
-        metres = abs(end.x - start.x) + abs(end.y - start.y)
-        zone = self._zones.at(start)
-        if zone and not self._zones.at(middle):
-            middle = start  # the last steps out of a zone
-        return _Leg(middle, end, zone or self._zones.at(middle), metres)
+    def _zone_ahead(self) -> str:
+        metres = 0.0
+        for number, leg in enumerate(self._legs):
+            if leg.zone:
+                return leg.zone
+            metres += leg.metres if number else replace(leg, start=self.pose).metres
+            if leg.is_work or metres > LOOK_AHEAD_M:
+                break
+        return ''
+
+    def _plan(self, stops: Sequence[tuple[Pose2D, float]]) -> bool:
+        """Plan the legs to some stops, each with its seconds of work; False if the trip failed."""
+        trip, known = self._trip, self._conditions
+        assert trip is not None
+        closed = known.closed | self._terrain.shut_lanes
+        self._roadmap.set_conditions(RouteConditions(closed, (*known.blockers, *self._met)))
+        self._is_stale = False
+        self._legs.clear()
+        here = self._pose
+        for goal, work_s in stops:
+            legs = legs_to(here, goal, trip.speed, self._roadmap, self._zones, self._terrain)
+            if legs is None:
+                self._fail(f'no way leads to ({goal.x:.1f}, {goal.y:.1f})')
+                return False
+            self._legs += (*legs, Leg(goal, goal, self._zones.at(goal), work_s, is_work=True))
+            here = goal
+        return True
+
+    def _plan_again(self) -> None:
+        if not self._legs:
+            return
+        if self._since is not None and not self._legs[0].metres:
+            self._is_stale = True
+            return
+        self._break_off()
+        if self._plan([(leg.end, leg.seconds) for leg in self._legs if leg.is_work]):
+            self._set_out()
+
+    def _fail(self, why: str) -> None:
+        """End the trip with the next event: the caller may be in the middle of a step."""
+        trip = self._trip
+        assert trip is not None
+        self._legs.clear()
+        self.awaits = ''
+        self._referee.stands(self._robot)
+        self._agenda.after(0.0, lambda: trip.on_failed(why))
 
     def _set_out(self) -> None:
         """Begin the next leg, if the body may."""
-        leg = self._legs[0]
+        leg, trip = self._legs[0], self._trip
+        assert trip is not None
+        if not leg.zone or leg.zone != self._cleared:
+            self._referee.stands(self._robot)
         if leg.zone and leg.zone != self._cleared:
             self._wait(leg.zone)
             return
         self.awaits = ''
         self._stride += 1
-        stride = self._stride
-        self._battery.draw(self._watts)
+        stride, self._since = self._stride, self._agenda.now
+        self._battery.draw(trip.walking_w if leg.metres else trip.working_w)
+        self._referee.follows(self._robot, leg.start, leg.end)
         if leg.zone:
             self._referee.walks(self._robot, leg.zone)
-            self._pose = leg.middle
-        self._agenda.after(leg.metres * self._pace_s, lambda: self._arrive(stride))
+        seconds = leg.seconds * self._scale
+        hit = self._terrain.first_obstacle(leg.start, leg.end)
+        if hit is None:
+            self._agenda.after(seconds, lambda: self._arrive(stride))
+            return
+        share = max(0.0, hit[0] - STAND_OFF_M) / leg.metres
+        self._agenda.after(seconds * share, lambda: self._meet(stride, hit[1]))
+
+    def _break_off(self) -> None:
+        """Stand where the body is; the rest of the leg remains."""
+        self._stride += 1
+        if self._since is None:
+            return
+        leg, done_s = self._legs[0], (self._agenda.now - self._since) / self._scale
+        self._pose, self._since = self.pose, None
+        self._legs[0] = replace(leg, start=self._pose, seconds=max(1e-6, leg.seconds - done_s))
+        self._battery.rest()
+        self._referee.comes_to(self._robot, self._zones.at(self._pose))
 
     def _wait(self, zone: str) -> None:
         """Stand before a zone, or in it."""
         self.awaits = zone
-        self._stride += 1
         self._battery.rest()
-        self._on_moved(self._pose)
+        self._on_moved()
 
     def _stand_still(self, stride: int) -> None:
         if stride == self._stride:
             self._referee.stands(self._robot)
 
+    def _meet(self, stride: int, obstacle: Blocker) -> None:
+        if stride != self._stride:
+            return
+        self._break_off()
+        stride = self._stride
+        self._stuck_since = min(self._stuck_since, self._agenda.now)
+        self._agenda.after(STUCK_S, lambda: self._go_around(stride, obstacle))
+
+    def _go_around(self, stride: int, obstacle: Blocker) -> None:
+        if stride != self._stride:
+            return
+        self._memory.update(self._pose, obstacle.at, self._agenda.now)
+        if self._agenda.now - self._stuck_since > PATIENCE_S:
+            self._fail(f'the way is blocked at ({obstacle.at.x:.1f}, {obstacle.at.y:.1f})')
+            return
+        if obstacle not in self._met:
+            self._met += (obstacle,)
+        self._plan_again()
+
     def _arrive(self, stride: int) -> None:
         if stride != self._stride:
             return
-        leg = self._legs.popleft()
-        self._pose = leg.end
-        if not self._zones.at(leg.end):
+        trip, leg = self._trip, self._legs.popleft()
+        assert trip is not None
+        self._pose, self._since, self._stuck_since = leg.end, None, math.inf
+        zone = self._zones.at(leg.end)
+        if zone != leg.zone:
             self._referee.stands(self._robot)
-        self._referee.comes_to(self._robot, self._zones.at(leg.end))
-        self._on_moved(leg.end)
+        self._referee.comes_to(self._robot, zone)
+        self._on_moved()
         if stride != self._stride:
             return
-        if self._legs:
-            self._set_out()
+        if not self._legs:
+            trip.on_done()
+        elif self._is_stale:
+            self._plan_again()
         else:
-            self._then()
+            self._set_out()

@@ -6,11 +6,12 @@ what befalls it, is for the caller to say."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
 
 from muster.core.coordinator.config import CoordinatorConfig
 from muster.core.hierarchy.plan import UpperGroup
+from muster.core.ledger.ledger import Ledger
 from muster.core.raft.timing import Timing
 from muster.core.types import Pose2D, RobotId, RobotProfile
 from muster.simulation.battery import Battery
@@ -19,6 +20,7 @@ from muster.simulation.clock import draw_clock
 from muster.simulation.energy import EnergyReferee
 from muster.simulation.faults import Fault
 from muster.simulation.run import TeamRun
+from muster.simulation.terrain import Doorway, Terrain
 
 
 @dataclass(frozen=True)
@@ -29,13 +31,21 @@ class GivenTeam:
     groups: tuple[UpperGroup, ...]
     """Above the squads."""
     starts: Mapping[RobotId, Pose2D]
+    batteries: Mapping[RobotId, float] = field(default_factory=dict)
+    """[0..1] charge at the start; full unless given."""
+    doors: tuple[Doorway, ...] = ()
 
 
 class GivenTeamRun(TeamRun):
-    """Its run; the seed draws clocks, latencies, and how long everything takes."""
+    """Its run; the seed draws clocks, latencies, and the spread of durations.
+
+    It ends at `seconds`, which the caller may move, or as soon as `is_over` says so.
+    """
 
     def __init__(self, team: GivenTeam, seed: int, seconds: float) -> None:
         self._team = team
+        self.terrain = Terrain(team.doors)
+        self.is_over: Callable[[], bool] = lambda: False
         first = next(iter(team.configs.values()))
         super().__init__(
             seed,
@@ -52,9 +62,30 @@ class GivenTeamRun(TeamRun):
         """[s] the team's time."""
         return self.operators.team_now
 
+    @property
+    def leader(self) -> RobotId:
+        """Of the whole team; empty when nobody leads."""
+        up = (one for one in self.robots.values() if one.takes_part)
+        return next((one.name for one in up if one.host is not None and one.host.leads_team), '')
+
+    @property
+    def ledger(self) -> Ledger:
+        """The newest of the whole team."""
+        return self._newest()
+
+    def note(self, text: str) -> None:
+        """Add a line to the trace."""
+        self._tell(text)
+
     def inflict(self, fault: Fault) -> None:
         self.faults += (fault,)
         super().inflict(fault)
+
+    def _play(self) -> None:
+        while self.agenda.now < self.seconds and not self.is_over():
+            self.agenda.run(min(self.agenda.now + 1.0, self.seconds))
+        if self.leader:  # without one, the robots that are up may all be behind
+            self.referee.check_at_end(self._newest(), may_be_open=True)
 
     def _choose_founders(self, robots: int) -> Mapping[RobotId, RobotProfile]:
         return next(iter(self._team.configs.values())).founders
@@ -76,7 +107,13 @@ class GivenTeamRun(TeamRun):
                 self._stream(f'body {name}'),
                 self.referee,
                 energy,
-                Battery(self.agenda, motion.battery_j, 1.0, motion.idle_w),
+                Battery(
+                    self.agenda,
+                    motion.battery_j,
+                    self._team.batteries.get(name, 1.0),
+                    motion.idle_w,
+                ),
                 is_lifelike=True,
             )
+            body.heed(config.zones, self.traffic, self.terrain)
             self._add(config, draw_clock(rng, config.membership.clock_drift), body)

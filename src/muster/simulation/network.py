@@ -33,6 +33,8 @@ class Network:
         self.deaf_links: list[DeafLink] = []
         self.weather: list[BadWeather] = []
         self.thin: list[ThinNetwork] = []
+        self.out_of_reach: list[Callable[[RobotId, RobotId], bool]] = []
+        """Each says whether two robots cannot hear each other where they are now."""
         self._late_until = 0.0
         self._free_at: dict[ThinNetwork, float] = {}
 
@@ -40,7 +42,8 @@ class Network:
     def is_calm(self) -> bool:
         """No bad weather and no thin network, and nothing under way any more that they have
         delayed: an old heartbeat makes a dead robot look alive."""
-        return not (self.weather or self.thin) and self._agenda.now >= self._late_until
+        is_disturbed = self.weather or self.thin or self.out_of_reach
+        return not is_disturbed and self._agenda.now >= self._late_until
 
     def carry(
         self,
@@ -66,6 +69,8 @@ class Network:
             delay += waits_s + airtime_s
             self._bites['messages queued'] += 1
         for storm in self.weather:
+            if storm.robots and not {sender, recipient} & {*storm.robots}:
+                continue
             if rng.random() < storm.loss:
                 self._bites['messages lost'] += 1
                 return
@@ -93,6 +98,10 @@ class Network:
         for link in self.deaf_links:
             if (link.sender, link.listener) == (sender, recipient):
                 self._bites['messages cut on a deaf link'] += 1
+                return True
+        for is_apart in self.out_of_reach:
+            if is_apart(sender, recipient):
+                self._bites['messages out of radio reach'] += 1
                 return True
         return False
 

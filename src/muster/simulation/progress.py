@@ -90,7 +90,7 @@ class ProgressReferee:
     def _talking_and_fit(
         self, group: Iterable[SimulatedRobot]
     ) -> tuple[frozenset[RobotId], frozenset[RobotId]]:
-        fit = frozenset(robot.name for robot in group if not robot.body.has_fallen)
+        fit = frozenset(robot.name for robot in group if not robot.body.unfit_reason)
         return frozenset(robot.name for robot in group), fit
 
     def _could_decide(self, group: Iterable[SimulatedRobot]) -> bool:
@@ -169,7 +169,7 @@ class ProgressReferee:
                     mate.spec,
                     config.skills[mate.spec.kind],
                     role,
-                    ledger.members[robot].capabilities,
+                    self._capabilities(robot, ledger),
                     ledger.members[robot].quantities,
                 )
                 for robot in free
@@ -177,6 +177,10 @@ class ProgressReferee:
             for mate, role in parts
         ]
         return bool(free) and not unfilled(able)
+
+    def _capabilities(self, robot: RobotId, ledger: Ledger) -> tuple[str, ...]:
+        lost = self._shared.robots[robot].body.lost_capabilities
+        return tuple(one for one in ledger.members[robot].capabilities if one not in lost)
 
 
 def _has_brought_its_clock(robot: SimulatedRobot) -> bool:

@@ -171,15 +171,16 @@ class Referee:
         """Answers that promise a task."""
         return [one for one in self._answers.values() if one.accepted and one.task_id]
 
-    def check_at_end(self, ledger: Ledger) -> None:
-        """I2: every task that was ever acknowledged is there, and has come to an end."""
+    def check_at_end(self, ledger: Ledger, may_be_open: bool = False) -> None:
+        """I2: every task that was ever acknowledged is there, and has come to an end, unless a
+        time limit has cut the run short."""
         for answer in self.acknowledged():
             task = ledger.tasks.get(answer.task_id)
             if ledger.has_forgotten(answer.task_id):
                 continue
             if task is None:
                 self._fail('I2', f'{answer.task_id} was acknowledged, and is in no ledger')
-            elif not task.state.is_final:
+            elif not (task.state.is_final or may_be_open):
                 self._fail('I2', f'{task.id} is {task.state.name} at the end: {task.detail}')
             elif task.state is TaskState.FAILED and not task.detail:
                 self._fail('I2', f'{task.id} has failed without a reason')

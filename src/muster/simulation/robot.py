@@ -26,6 +26,7 @@ from muster.core.coordinator.effects import (
     Persist,
     Reply,
     Report,
+    Reroute,
     Search,
     Send,
     StartTask,
@@ -307,6 +308,8 @@ class SimulatedRobot:
                     self.body.stop(effect)
                 case ClearZone():
                     self.body.clear(effect)
+                case Reroute():
+                    self.body.reroute(effect)
                 case Reply(response=response):
                     self.shared.on_response(self.name, response)
                 case Report():

@@ -30,10 +30,9 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import LAN, WIFI, Timing
-from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
 from muster.core.squads.sizes import SizeLimits
-from muster.core.types import GroupId, MusterError, Pose2D, Response, RobotId, RobotProfile
+from muster.core.types import GroupId, MusterError, Response, RobotId, RobotProfile
 from muster.simulation.agenda import Agenda
 from muster.simulation.battery import Battery
 from muster.simulation.body import Body
@@ -65,7 +64,10 @@ from muster.simulation.network import Network
 from muster.simulation.progress import ProgressReferee
 from muster.simulation.referee import InvariantViolationError, Referee
 from muster.simulation.robot import SimulatedRobot, Surroundings
+from muster.simulation.route_referee import RouteReferee
+from muster.simulation.sites import grid
 from muster.simulation.team_progress import AdoptionProgress, SquadProgress, TeamProgress
+from muster.simulation.terrain import Terrain
 from muster.simulation.traffic import LAMP, TOOLED, TROLLEY, TrafficReferee, draw_zones
 from muster.simulation.turnover import Turnover
 from muster.simulation.workload import PLACES, Operators
@@ -103,6 +105,8 @@ SQUAD_SIZES = (SizeLimits(), SizeLimits(3, 14, 4.0), SizeLimits(2, 3, 4.0))
 split those that have taken one in."""
 ZONED = 0.4
 """Share of the runs in which parts of the roadmap have room for one robot."""
+LEVELLED = 0.35
+"""Share of those in which that part is a lift, on a site with one-way lanes and a speed limit."""
 COUNTED_REPORTS = {
     'robot_adopted': 'robots adopted',
     'robot_moved': 'robots that changed squads',
@@ -165,6 +169,7 @@ class TeamRun:
         timing: Timing | None = None,
         has_operators: bool = True,
         has_zones: bool | None = None,
+        has_levels: bool = False,
     ) -> None:
         self.seed, self.seconds, self.squads = seed, seconds, squads
         self._founders = self._choose_founders(robots)
@@ -192,10 +197,11 @@ class TeamRun:
         )
         if has_zones is None:
             has_zones = self._stream('zoned').random() < ZONED
+            has_levels |= has_zones and self._stream('levelled').random() < LEVELLED
         self._elections = self._charges = self._dock_waits = 0
         guests = tuple(fault.robot for fault in self.faults if isinstance(fault, Visit))
         timing = timing or self._stream('timing').choice((LAN, WIFI))
-        self._has_zones = has_zones
+        self._has_zones, self._has_levels = has_zones or has_levels, has_levels
         self._build((*names, *guests), timing)
         self._locksmith = None
         if any(isinstance(fault, Revocation) for fault in self.faults):
@@ -253,6 +259,10 @@ class TeamRun:
             self.agenda.at(0.1, robot.body.sense)
         for referee in self.progress:
             self.agenda.at(1.0, referee.check)
+        self._play()
+
+    def _play(self) -> None:
+        """Let the time pass, and judge the end."""
         self.agenda.run(self.seconds)
         while not self._is_finished() and self.agenda.now < self.seconds + EXTRA_S:
             self.agenda.run(self.agenda.now + 1.0)
@@ -297,17 +307,13 @@ class TeamRun:
 
     def _build(self, names: tuple[RobotId, ...], timing: Timing) -> None:
         rng = self._stream('team')
-        poses = {name: Pose2D(4.0 * int(name[-2]), 4.0 * int(name[-1])) for name in PLACES}
-        lanes = [
-            (a, b)
-            for a in PLACES
-            for b in PLACES
-            if a < b and abs(poses[a].x - poses[b].x) + abs(poses[a].y - poses[b].y) < 5.0
-        ]
-        roadmap = Roadmap(poses, lanes)
+        roadmap = grid(self._has_levels)
+        poses = roadmap.places
         batteries = self._stream('batteries')
         docks = DOCKS if self.squads == 1 else (*DOCKS, *MORE_DOCKS)
-        zones = draw_zones(self._stream('zones'), roadmap, docks) if self._has_zones else Zones()
+        zones = Zones(poses, roadmap.lanes, rules=roadmap.rules)
+        if self._has_zones and not zones:
+            zones = draw_zones(self._stream('zones'), roadmap, docks)
         skills = dict(SKILLS)
         if zones:
             for kind, tooled in TOOLED.items():
@@ -329,6 +335,7 @@ class TeamRun:
         )
         founders = tuple(self._founders)
         self._watch_traffic(TOOLED)
+        self.traffic.routes = RouteReferee(self.agenda, roadmap)
         home = next(pose for pose in poses.values() if not zones.at(pose))
         for name in names:
             is_guest = name not in self._founders
@@ -364,6 +371,8 @@ class TeamRun:
                 energy,
                 Battery(self.agenda, motion.battery_j, batteries.uniform(*CHARGED), motion.idle_w),
             )
+            if zones:
+                body.heed(zones, self.traffic, Terrain())
             self._add(config, clock, body)
             if is_guest:
                 self.robots[name].contacts = founders
@@ -382,8 +391,6 @@ class TeamRun:
             group: Disk(self.agenda, self._stream(f'disk {config.me}{group}'), self.bites)
             for group in logs_of(config.me, self.groups)
         }
-        if config.zones:
-            body.heed(config.zones, self.traffic)
         self.robots[config.me] = SimulatedRobot(
             config, str(self.seed), clock, disks, body, self.shared, self.groups
         )

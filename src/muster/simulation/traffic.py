@@ -18,10 +18,12 @@ from muster.core.ledger.commands import Command, FreeResources
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import Reservation
 from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Narrows, Zones
-from muster.core.types import ConfigurationError, GroupId, RobotId, TaskSpec
+from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
 from muster.simulation.referee import InvariantViolationError
+from muster.simulation.route_referee import RouteReferee
 
 MOST_ZONES = 3
 LAMP, TROLLEY = 'lamp', 'trolley'
@@ -45,6 +47,8 @@ class TrafficReferee:
     def __init__(self, agenda: Agenda, top: GroupId, skills: Mapping[str, SkillProfile]) -> None:
         self.passages = 0
         """Ways through a zone, or into one."""
+        self.routes: RouteReferee | None = None
+        """Where the geometry lets routes be judged."""
         self._agenda = agenda
         self._top = top
         self._skills = skills
@@ -68,6 +72,16 @@ class TrafficReferee:
         other = self._walking.setdefault(zone, robot)
         if other != robot:
             self._fail(f'{robot} walks in {zone} while {other} does')
+
+    def told(self, robot: RobotId, conditions: RouteConditions) -> None:
+        """A body has been told of closed and blocked lanes."""
+        if self.routes is not None:
+            self.routes.told(robot, conditions)
+
+    def follows(self, robot: RobotId, start: Pose2D, end: Pose2D) -> None:
+        """A body begins a leg of its route."""
+        if self.routes is not None:
+            self.routes.follows(robot, start, end)
 
     def stands(self, robot: RobotId) -> None:
         self._walking = {zone: one for zone, one in self._walking.items() if one != robot}

@@ -1,69 +1,36 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A scenario in virtual time: the team's real coordinators, without ROS, bodies or a world.
+"""Plays a scenario in virtual time: the real coordinators, with bodies that have no physics.
 
-What only a simulated world knows is told more bluntly here: a robot that stumbles, overheats or
-loses a sensor falls, and stands again after a while.
+`rehearsal_faults` says what each failure does here, and `rehearsal_fields` what is ignored.
 """
 
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Mapping
+from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import msgspec
 
-from muster.cli.play.director import Ask, Break, Director, Restart, Scene
-from muster.core.types import RobotId, SetLane, TaskState
-from muster.runtime import scenario_file
+from muster.cli.play.director import EARLY, Ask, Break, Director, Restart, Scene
+from muster.cli.play.rehearsal_faults import FaultInjector
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import lane
+from muster.core.types import TEAM, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.scenario_file import Stage, read_scenario
-from muster.simulation.faults import (
-    BadWeather,
-    BodyFault,
-    Crash,
-    Fault,
-    Partition,
-    SlowDisk,
-    Stall,
-    ThinNetwork,
-)
+from muster.runtime.world_file import World
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import RunResult
+from muster.simulation.terrain import Doorway
 
 RUN = 'rehearsal'
 """What request ids begin with."""
 LOOK_S = 0.1
 """Between two looks at the team."""
-AWHILE_S = 15.0
-"""What lasts until it is mended, or until somebody helps."""
-EVER_S = 1e6
-
-Befall = Callable[[scenario_file.Fault, tuple[RobotId, ...], float, float], Fault]
-"""From a fault of the scenario, whom it hits, now and how long it lasts."""
-
-BEFALLS: Mapping[str, Befall] = {
-    'process_kill': lambda fault, robots, at, lasts_s: Crash(at, EVER_S, robots),
-    'process_pause': lambda fault, robots, at, lasts_s: Stall(at, lasts_s, robots[0]),
-    'partition': lambda fault, robots, at, lasts_s: Partition(at, lasts_s, robots),
-    'radio_range': lambda fault, robots, at, lasts_s: Partition(at, lasts_s, robots),
-    'occlusion': lambda fault, robots, at, lasts_s: Partition(at, lasts_s, robots),
-    'message_loss': lambda fault, robots, at, lasts_s: BadWeather(
-        at, lasts_s, fault.severity or 0.3, 0.0, 0.0
-    ),
-    'message_delay': lambda fault, robots, at, lasts_s: BadWeather(
-        at, lasts_s, 0.0, 0.0, 1e-3 * (fault.severity or 100.0)
-    ),
-    'low_bandwidth': lambda fault, robots, at, lasts_s: ThinNetwork(
-        at, lasts_s, 2e3 * (fault.severity or 2.0), robots=robots
-    ),
-    'slow_disk': lambda fault, robots, at, lasts_s: SlowDisk(
-        at, lasts_s, robots, 1e-3 * (fault.severity or 200.0)
-    ),
-}
-"""By failure; all others make the robot fall, or close a lane."""
 
 
 def rehearse_one(job: tuple[Path, int]) -> RunResult:
@@ -78,93 +45,147 @@ class Rehearsal:
     def __init__(self, stage: Stage, seed: int) -> None:
         self._stage = stage
         robots = [entry.name for entry in stage.team.robots]
+        configs = {name: coordinator_config(stage.team, stage.world, name) for name in robots}
         team = GivenTeam(
-            configs={name: coordinator_config(stage.team, stage.world, name) for name in robots},
+            configs=configs,
             groups=upper_groups(stage.team),
             starts={name: stage.team.start_pose(name) for name in robots},
+            batteries={entry.name: entry.battery for entry in stage.team.robots},
+            doors=tuple(_doorways(stage.world, configs[robots[0]].roadmap)),
         )
-        scenario = stage.scenario
-        last = max(
-            *(task.at for task in scenario.tasks), *(fault.at for fault in scenario.faults), 0.0
-        )
-        self._run = GivenTeamRun(team, seed, last + AWHILE_S)
-        self._director = Director(scenario, RUN, random.Random(f'{seed}/director'))
-        self._lanes_told = 0
+        self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
+        self._run.is_over = self._is_over
+        self._director = Director(stage.scenario, RUN, random.Random(f'{seed}/director'))
+        self._injector = FaultInjector(self._run, stage)
+        self._ready_at: float | None = None
+        """The scenario's times count from here."""
+
+    @property
+    def team_run(self) -> GivenTeamRun:
+        """The simulated team, to look at."""
+        return self._run
 
     def run(self) -> RunResult:
-        """The verdict; work that was not done in time counts as a broken promise too."""
-        self._run.agenda.after(1.0, self._direct)
+        """The verdict: its `violation` is a broken invariant, or else what is not done."""
+        self._run.agenda.after(LOOK_S, self._direct)
         result = self._run.run()
-        complaint = result.violation or self._complaint(result)
-        return msgspec.structs.replace(result, violation=complaint)
+        undone = '' if result.violation else '; '.join(self._undone())
+        if not undone:
+            return result
+        limit = self._stage.scenario.time_limit_s
+        when = '' if self._is_over() else f' at the time limit of {limit:g} s'
+        self._run.note(complaint := f'not done{when}: {undone}')
+        return msgspec.structs.replace(result, violation=complaint, trace=tuple(self._run.trace))
 
-    def _complaint(self, result: RunResult) -> str:
-        """What of the scenario is not done; empty if all is."""
-        answers = self._run.operators.answers
-        refused = [f'{one.request_id}: {one.reason}' for one in answers.values() if one.reason]
-        undone = [f'{count} {state}' for state, count in result.tasks.items() if state != 'DONE']
-        unheard = [
-            f'{task.name} was never answered'
-            for task in self._stage.scenario.tasks
-            if f'{RUN}/{task.name}' not in answers
+    def _is_over(self) -> bool:
+        """Everything was asked, answered, broken, brought back, and ended."""
+        run = self._run
+        if not (self._director.is_over and run.leader):
+            return False
+        answers = [
+            run.operators.answers.get(f'{RUN}/{one.name}') for one in self._stage.scenario.tasks
         ]
-        if refused or undone or unheard:
-            return f'not all was done: {"; ".join((*refused, *undone, *unheard))}'
-        return ''
+        ledger = run.ledger
+        return not any(ledger.open_tasks()) and all(
+            one is not None
+            and (
+                not one.accepted
+                or one.task_id in ledger.tasks
+                or ledger.has_forgotten(one.task_id)
+            )
+            for one in answers
+        )
+
+    def _undone(self) -> Iterator[str]:
+        if self._ready_at is None:
+            yield 'the team never got ready'
+            return
+        ledger, names = self._run.ledger, {}
+        for arrival in self._stage.scenario.tasks:
+            answer = self._run.operators.answers.get(f'{RUN}/{arrival.name}')
+            if answer is None:
+                yield f'{arrival.name} was never answered'
+            elif not answer.accepted:
+                yield f'{arrival.name} was refused: {answer.reason}'
+            elif answer.task_id in ledger.tasks:
+                names[answer.task_id] = arrival.name
+            elif not ledger.has_forgotten(answer.task_id):
+                yield f'no running robot knows what became of {arrival.name}'
+        for task in ledger.tasks.values():
+            is_void = task.spec.requester == TEAM and task.state is TaskState.CANCELLED
+            if task.state is not TaskState.DONE and not is_void:
+                why = f': {task.detail}' if task.detail else ''
+                yield f'{task.id} ({names.get(task.id, task.spec.kind)}) is {task.state.name}{why}'
+        if failed := ledger.forgotten.ends.get(TaskState.FAILED):
+            yield f'{failed} earlier tasks FAILED'
+        if not self._director.is_over:
+            yield 'the scenario was not played to its end'
 
     def _direct(self) -> None:
-        for action in self._director.step(self._scene()):
+        run = self._run
+        run.agenda.after(LOOK_S, self._direct)
+        if self._ready_at is None:
+            if not self._is_ready():
+                return
+            self._ready_at = run.agenda.now
+            run.seconds += self._ready_at
+            run.note('the team is ready: the times of the scenario count from here')
+        if self._director.is_over:
+            return
+        now = run.agenda.now - self._ready_at
+        for action in self._director.step(self._scene(now)):
             match action:
                 case Ask(submit=submit):
-                    self._run.operators.ask(submit)
+                    run.operators.ask(submit)
                 case Restart(robot=robot):
-                    self._run.robots[robot].boot()
+                    run.note(f'{robot} is started again')
+                    run.robots[robot].boot()
                 case Break():
-                    self._break(action)
-                    self._director.broke(action, self._run.agenda.now)
-        self._run.agenda.after(LOOK_S, self._direct)
+                    self._injector.inject(action.fault.upon(action.robot, action.companions))
+                    self._director.broke(action, now)
 
-    def _scene(self) -> Scene:
-        up = [one for one in self._run.robots.values() if one.takes_part]
+    def _is_ready(self) -> bool:
+        return bool(self._run.leader) and all(
+            one.coordinator is not None and one.coordinator.ledger.is_present(name)
+            for name, one in self._run.robots.items()
+        )
+
+    def _scene(self, now: float) -> Scene:
+        run = self._run
+        up = [one for one in run.robots.values() if one.takes_part]
+        tasks = list(run.ledger.open_tasks())
+        executing = {
+            task.id: task.crew
+            for one in up
+            if one.coordinator is not None and one.coordinator.replica.is_leader
+            for task in one.coordinator.ledger.open_tasks()
+            if task.state is TaskState.EXECUTING
+        }
+        doing = {one.name: one.body.doing for one in up}
         return Scene(
-            now=self._run.agenda.now,
-            node_time=self._run.node_time,
-            leader=next(
-                (one.name for one in up if one.host is not None and one.host.leads_team), ''
-            ),
-            alive=[one.name for one in up if not one.body.has_fallen],
-            busy={
-                robot
-                for one in up
-                if one.coordinator is not None
-                for task in one.coordinator.replica.ledger.open_tasks()
-                if task.state is TaskState.EXECUTING
-                for robot in task.crew
+            now=now,
+            node_time=run.node_time,
+            leader=run.leader,
+            alive=[one.name for one in up],
+            busy={robot for crew in executing.values() for robot in crew},
+            starting={
+                robot: task_id
+                for robot, (task_id, progress) in doing.items()
+                if robot in executing.get(task_id, ()) and progress < EARLY
             },
+            unbegun={task.id for task in tasks} - executing.keys(),
+            executing=executing,
         )
 
-    def _break(self, action: Break) -> None:
-        fault, at = action.fault, self._run.agenda.now
-        lasts_s = fault.duration_s or AWHILE_S
-        if fault.failure in ('blocked_aisle', 'jammed_door'):
-            self._close_lane(fault, lasts_s)
-            return
-        befall = BEFALLS.get(fault.failure)
-        robots = (action.robot, *action.companions)
-        self._run.inflict(
-            BodyFault(at, AWHILE_S, action.robot)
-            if befall is None
-            else befall(fault, robots, at, lasts_s)
+
+def _doorways(world: World, roadmap: Roadmap) -> Iterator[Doorway]:
+    """The doors of a world; one that names no lane is on all that lead between its posts."""
+    for door in world.doors:
+        width_m = world.leaf(door).size[1]
+        way = Doorway(world.door_pose(door), width_m, (), door.automatic, door.is_open)
+        crossing = (
+            (a, b)
+            for (a, b), _ in roadmap.lanes_near(way.at, width_m / 2)
+            if way.is_crossed(roadmap.places[a], roadmap.places[b])
         )
-
-    def _close_lane(self, fault: scenario_file.Fault, lasts_s: float) -> None:
-        """As whoever has seen the obstacle has the team do."""
-        a, b = fault.lane or self._stage.world.lanes[0]
-
-        def tell(is_closed: bool) -> None:
-            self._lanes_told += 1
-            self._run.operators.ask(SetLane(f'lane {self._lanes_told}', a, b, is_closed))
-
-        self._run.bites['lanes closed'] += 1
-        tell(True)
-        self._run.agenda.after(lasts_s, lambda: tell(False))
+        yield replace(way, lanes=(lane(*door.lane),) if door.lane else tuple(crossing))

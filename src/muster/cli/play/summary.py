@@ -215,7 +215,9 @@ def _shortcomings(
         yield f'{asked} tasks are in the ledger, but {facts.expected_tasks} were asked for'
     for task in tasks:
         is_void = task.is_own and task.state == TaskState.CANCELLED.name
-        if task.state != TaskState.DONE.name and not is_void:
+        if not TaskState[task.state].is_final:
+            yield f'{task.task_id} ({task.what}) is not done: it is {task.state}'
+        elif task.state != TaskState.DONE.name and not is_void:
             yield f'{task.task_id} ({task.what}) is {task.state}: {task.why}'
     for answer in history:
         if answer.kind == REQUEST_ANSWERED and not answer.data.get('accepted'):

@@ -1,0 +1,91 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Lists the fields of team, world and scenario files that a rehearsal honours and ignores.
+
+A test requires every field to be in one of the two tables, so a new field needs a decision.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from pydantic import BaseModel
+
+from muster.cli.play.rehearsal_faults import FALLS, STOPS
+from muster.runtime.scenario_file import Stage
+
+HONOURED: Mapping[str, str] = {
+    'Team': 'team world robots skills motion coordination between_squads allocation tools costs',
+    'RobotEntry': 'name squad start level home capabilities quantities motion battery',
+    'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
+    'SkillEntry': 'requires stops duration_s power_w needs tools',
+    'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '
+    'lease_s clock_drift lease_grace_s seat_patience_s bid_timeout_s schedule_capacity',
+    'BetweenSquads': 'most_squads report_s detection_s lease_s dissolve_after_s fewest_robots '
+    'most_robots resize_after_s',
+    'Allocation': 'weight_sum weight_max weight_latency duration_quantile stability_s '
+    'trade_budget_s',
+    'World': 'name bounds walls boxes doors places lanes zones access_m room_m levels lifts '
+    'one_way speed_limits maps planning_speed',
+    'Wall': 'start end thickness level',
+    'Box': 'name center size yaw level',
+    'Door': 'name lane width is_open posts level automatic',
+    'Place': 'x y yaw kind level',
+    'ZoneEntry': 'lanes width',
+    'Level': 'elevation',
+    'Lift': 'places wait_s travel_s width',
+    'SpeedLimit': 'speed lanes directed',
+    'OccupancyMap': 'level resolution origin png',
+    'Scenario': 'title team time_limit_s tasks faults hoist_needs_company',
+    'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
+    'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
+    'again_after_s',
+    'RoleEntry': 'name capabilities quantities',
+    'Fault': 'at target failure severity duration_s companions lane restart_after_s while_working',
+}
+"""Names of fields, by model."""
+
+_NO_PHYSICS = 'bodies have no physics'
+IGNORED: Mapping[str, Mapping[str, str]] = {
+    'Team': {
+        'network': 'the network is simulated',
+        'health': 'bodies have no temperatures or computers',
+        'keys': 'messages are not signed',
+    },
+    'RobotEntry': {'model': _NO_PHYSICS, 'tier': _NO_PHYSICS},
+    'World': {
+        'stairs': 'they are walked like level floor',
+        'parcels': 'a delivery visits its stops, and nothing is carried',
+        'people': 'nobody is in the way of a body',
+    },
+    'Wall': {'height': 'every wall is in the way'},
+    'Arrival': {'parameters': 'no skill is run: a task is its stops and its duration'},
+    'Fault': {'direction': _NO_PHYSICS, 'joints': _NO_PHYSICS, 'sensor': 'bodies have no sensors'},
+}
+"""The reason, by model and field."""
+
+
+def ignored_in(stage: Stage) -> list[str]:
+    """One line for each ignored field that the files set, and for each approximated failure."""
+    files = {'team': stage.team, 'world': stage.world, 'scenario': stage.scenario}
+    lines = [line for name, model in files.items() for line in _ignored(model, f'{name}: ')]
+    for name in (fault.failure for fault in stage.scenario.faults):
+        if name in FALLS | STOPS:
+            effect = 'falls' if name in FALLS else 'is unfit for work'
+            lines.append(f'scenario: the severity of {name} (the robot always {effect})')
+    return list(dict.fromkeys(lines))
+
+
+def _ignored(value: object, path: str) -> Iterator[str]:
+    if isinstance(value, BaseModel):
+        reasons = IGNORED.get(type(value).__name__, {})
+        for name, field in type(value).model_fields.items():
+            given = getattr(value, name)
+            if name not in reasons:
+                yield from _ignored(given, f'{path}{name}.')
+            elif given != field.get_default(call_default_factory=True):
+                yield f'{path}{name} ({reasons[name]})'
+    elif isinstance(value, tuple | dict):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _ignored(item, path)
