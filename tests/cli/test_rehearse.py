@@ -49,7 +49,7 @@ def test_work_that_nobody_can_do_is_told_of(tmp_path: Path) -> None:
 
 def test_a_run_is_the_same_each_time() -> None:
     once, again = (rehearse('steps', '--seeds', '5', '--trace') for _ in range(2))
-    assert 'lane_closed' in once.stdout
+    assert 'lane_blocked' in once.stdout
     assert once.stdout == again.stdout
 
 

@@ -1,9 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
+import msgspec
 import pytest
 
 from muster.invariants.nothing_lost import check_nothing_lost
+from muster.invariants.record import RUN_ENDED
 
 from .story import Story
 
@@ -62,3 +64,11 @@ def test_what_was_told_must_be_what_the_ledger_says():
 
 def test_a_run_without_a_ledger_proves_nothing():
     assert 'without a ledger' in check_nothing_lost(accepted().history).offences[0].text
+
+
+def test_a_task_open_at_the_time_limit_breaks_no_invariant():
+    history = accepted().ledger(9, 't1', 'r1', 'EXECUTING').history
+    ending = msgspec.structs.replace(history[-1], kind=RUN_ENDED, detail='time limit of 9 s')
+    verdict = check_nothing_lost([*history, ending])
+    assert verdict.holds
+    assert verdict.evidence == '1 acknowledged: 1 EXECUTING'

@@ -64,16 +64,26 @@ def test_a_named_parcel_is_fetched_from_where_somebody_dropped_it(world: World) 
     assert _lies_at_place(puppets)
 
 
-def test_without_a_name_a_dropped_parcel_is_fetched_but_not_one_that_lies_in_store(
-    world: World,
+@pytest.mark.parametrize(
+    ('at', 'parameters'), [((0.4, 2.6), ''), (PICK, '{"not_parcels": ["parcel_3"]}')]
+)
+def test_without_a_name_the_parcel_of_another_task_is_left_alone(
+    world: World, at: tuple[float, float], parameters: str
 ) -> None:
-    stored, dropped = (-6.0, 2.0), (0.4, 2.6)
-    puppets = Puppets({'a': (5.2, 0.0, 0.0)}, {'parcel_1': stored, 'parcel_3': dropped})
-    puppets.perform('a', _carry(world, ''))
-    assert puppets.run(90.0)
-    assert puppets['a'].end.outcome is Outcome.SUCCEEDED
-    assert _lies_at_place(puppets)
-    assert puppets.objects['parcel_1'].x == stored[0]
+    puppets = Puppets({'a': (5.2, -3.4, 0.0)}, {'parcel_3': at})
+    puppets.perform('a', _carry(world, parameters))
+    assert puppets.run(10.0)
+    assert puppets['a'].end.outcome is Outcome.TASK_FAILED
+    assert 'no parcel lies at pick_middle' in puppets['a'].end.detail
+
+
+def test_the_parcel_in_hand_is_reported_by_name(world: World) -> None:
+    puppets = Puppets({'a': (5.2, 0.0, 0.0)}, {'parcel_3': PICK})
+    body = puppets.perform('a', _carry(world, ''))
+    _run_until(puppets, body, 'taking')
+    assert body.step.carries == ''
+    _run_until(puppets, body, 'bringing')
+    assert body.step.carries == 'parcel_3'
 
 
 def test_a_parcel_that_lies_at_the_place_already_needs_no_carrying(world: World) -> None:

@@ -5,16 +5,16 @@
 
 The first stop is where the parcel should lie, the second where it is wanted. Which parcel: the one
 that the task's parameters name (`{"parcel": "parcel_1"}`), wherever it lies; without a name,
-whatever lies at the first stop when the attempt begins, or else the nearest one that lies out of
-place, where somebody dropped it, and that nobody is carrying. So an attempt that takes over from a
-robot lost on the way finds the parcel where that robot left it, and one that takes over after the
-parcel was set down has nothing left to do, provided that the task names it.
+whatever lies at the first stop and belongs to no other task. The skill reports the parcel that it
+holds, and the team names that one to any later attempt (`muster.core.ledger.cargo`). So an attempt
+that takes over finds the parcel where the other robot left it.
 """
 
 from __future__ import annotations
 
 import math
 from collections.abc import Callable
+from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble, Twist2D
@@ -22,7 +22,7 @@ from muster.runtime.world_file import World
 from muster_sim.skills.approach import Approach
 from muster_sim.skills.fitness import failed, unfit_step
 from muster_sim.skills.navigation import Getting, Leg, Navigator, facing
-from muster_sim.skills.parameters import parameter_of
+from muster_sim.skills.parameters import parameter_of, parcels_of_others
 from muster_sim.skills.routing import Router, gap
 
 LIES_AT_M = 1.0
@@ -73,9 +73,7 @@ class CarryParcel:
         )
         self._parcel = _named_parcel(spec, world)
         self._is_named = bool(self._parcel)
-        self._stores = [
-            world.pose_of(name) for name, place in world.places.items() if place.kind != 'waypoint'
-        ]
+        self._of_others = parcels_of_others(spec)
         self._phase: Phase = self._find
         self._since_s: float | None = None
         self._tries = 0
@@ -91,7 +89,9 @@ class CarryParcel:
             return unfit
         if self._since_s is None:
             self._since_s = body.now_s
-        return self._phase(body)
+        step = self._phase(body)
+        has_it = body.is_holding and self._phase in (self._bring, self._turn, self._set_down)
+        return replace(step, carries=self._parcel) if has_it else step
 
     def _find(self, body: BodyView) -> SkillStep:
         if not self._parcel:
@@ -233,14 +233,10 @@ class CarryParcel:
             (gap(at, self._pick), name)
             for name, at in objects.items()
             if not name.startswith((FALLEN, SHUT))
+            and name not in self._of_others
             and all(gap(at, other) > IN_HANDS_M for other in upright)
         )
-        if lying and lying[0][0] < LIES_AT_M:
-            return lying[0][1]
-        for _, name in lying:
-            if all(gap(objects[name], store) > LIES_AT_M for store in self._stores):
-                return name
-        return ''
+        return lying[0][1] if lying and lying[0][0] < LIES_AT_M else ''
 
     def _missing(self, body: BodyView) -> SkillStep:
         if not body.objects:

@@ -86,7 +86,8 @@ class CarryTogether:
         if self._name not in body.objects:
             detail = f'{self._name} is nowhere to be seen'
             return failed(detail, Trouble.NOT_FOUND, self._progress, Outcome.ROBOT_FAILED)
-        return self._phase(body)
+        step = self._phase(body)
+        return replace(step, carries=self._name) if body.is_holding else step
 
     def _approach(self, body: BodyView) -> SkillStep:
         if self._lies_at_goal(body):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.open_rmf.requests import KEPT
 
@@ -22,9 +23,17 @@ def parameter_of(spec: TaskSpec, name: str, default: Any = None) -> Any:
         raise ConfigurationError(
             'parameters must be a JSON object, such as {"parcel": "parcel_1"}'
         )
-    unknown = sorted(given.keys() - {name, KEPT})
+    unknown = sorted(given.keys() - {name, KEPT, NOT_PARCELS})
     if unknown:
         raise ConfigurationError(
             f'parameters: {spec.kind} knows no {", ".join(unknown)}, only {name}'
         )
     return given.get(name, default)
+
+
+def parcels_of_others(spec: TaskSpec) -> frozenset[str]:
+    """The parcels that a task must not take, by parameters that `parameter_of` has accepted."""
+    names = json.loads(spec.parameters or '{}').get(NOT_PARCELS, [])
+    if not isinstance(names, list):
+        raise ConfigurationError(f'parameters: {NOT_PARCELS} must be a list of names')
+    return frozenset(map(str, names))

@@ -14,6 +14,7 @@ from muster.cli.options import asked_again, new_request_id, request_id_option, t
 from muster.cli.output import json_option, print_json
 
 if TYPE_CHECKING:
+    from muster.cli.team_link import TeamLink
     from muster.core.types import Request, RequestId
 
 
@@ -30,12 +31,14 @@ def order(
     request_id: str,
     timeout: float,
     as_json: bool,
+    sequel: Callable[[TeamLink, str], str] | None = None,
 ) -> None:
     """Put a request to the team.
 
     Parameters
     ----------
     said : what to say when it was accepted; `{task}` is the task that it was about.
+    sequel : finds out more to say about that task.
 
     Raises
     ------
@@ -48,7 +51,8 @@ def order(
     with TeamLink(team_environment()) as link:
         link.find_team()
         response = link.ask(make(request_id), timeout, asked_again(request_id))
+        more = sequel(link, response.task_id) if sequel and not as_json else ''
     if as_json:
         print_json(response)
     else:
-        click.echo(said.format(task=response.task_id))
+        click.echo(said.format(task=response.task_id) + more)

@@ -132,6 +132,27 @@ class Stop(_Sparse, frozen=True):
     pose: Pose2D = Pose2D(0.0, 0.0)
 
 
+CARGO_MARK = 'parcel '
+"""Begins the part of a task's detail that says where its parcel is."""
+CARRIED = ' was last carried by '
+
+
+class Cargo(_Sparse, frozen=True):
+    """A parcel that an attempt has taken up."""
+
+    name: str
+    robot: RobotId
+    attempt: int
+    source: Stop
+    """The first stop of the task at that time."""
+    left_at: str = ''
+    """Where the attempt set it down short of its goal, in words; empty while it is carried."""
+
+    def __str__(self) -> str:
+        where = f' was left at {self.left_at}' if self.left_at else f'{CARRIED}{self.robot}'
+        return f'{CARGO_MARK}{self.name}{where}'
+
+
 class Role(_Sparse, frozen=True, kw_only=True):
     """What one robot of a coalition must have, on top of what its task asks of every robot."""
 

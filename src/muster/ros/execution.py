@@ -11,10 +11,22 @@ from __future__ import annotations
 
 import dataclasses
 import math
+from collections.abc import Mapping
 from dataclasses import dataclass
 from numbers import Real
 
-from muster.core.types import Outcome, Pose2D, TaskId, TaskSpec
+import msgspec
+
+from muster.core.types import (
+    LEVEL_MARK,
+    Cargo,
+    Outcome,
+    Pose2D,
+    Stop,
+    TaskId,
+    TaskSpec,
+    separation,
+)
 from muster.ros.authority import Authority
 from muster.runtime.skills import BodyView, Skill, SkillStep, Trouble
 
@@ -42,6 +54,7 @@ class Execution:
         skill: Skill,
         authority: Authority,
         limits: Limits,
+        places: Mapping[str, Pose2D] | None = None,
     ) -> None:
         self.task_id = task_id
         self.attempt = attempt
@@ -49,6 +62,9 @@ class Execution:
         self.stop_reason = ''
         """Set it to have the attempt stopped at the next step."""
         self.last = SkillStep(activity='starting')
+        self.cargo: Cargo | None = None
+        """The parcel that it has taken up, if any."""
+        self._places = places or {}
         self._skill = skill
         self._authority = authority
         self._limits = limits
@@ -59,8 +75,17 @@ class Execution:
         if body.is_holding and step.outcome not in (None, Outcome.SUCCEEDED):
             # Whoever takes the task over could not take the thing out of this robot's hands.
             step = dataclasses.replace(step, grip=False)
+        self._follow_cargo(step, body)
         self.last = step
         return step
+
+    def _follow_cargo(self, step: SkillStep, body: BodyView) -> None:
+        if step.carries and self.cargo is None:
+            source = self.spec.stops[0] if self.spec.stops else Stop()
+            self.cargo = Cargo(step.carries, '', self.attempt, source)
+        if self.cargo is not None and step.outcome not in (None, Outcome.SUCCEEDED):
+            at = body.objects.get(self.cargo.name, body.pose)
+            self.cargo = msgspec.structs.replace(self.cargo, left_at=_where(at, self._places))
 
     def _step(self, body: BodyView, now: float) -> SkillStep:
         if self.stop_reason:
@@ -98,6 +123,14 @@ class Execution:
         )
 
 
+def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:
+    """A position as `muster submit` takes it, and the nearest place."""
+    position = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
+    gaps = ((separation(at, pose), name) for name, pose in places.items())
+    metres, name = min(gaps, default=(math.inf, ''))
+    return f'{position} ({metres:.1f} m from {name})' if math.isfinite(metres) else position
+
+
 def _flaw(step: object) -> str:
     """What is wrong with the step that a skill returned; empty when nothing is."""
     if not isinstance(step, SkillStep):
@@ -109,6 +142,8 @@ def _flaw(step: object) -> str:
     at = step.obstacle
     if at is not None and not (isinstance(at, Pose2D) and math.isfinite(at.x + at.y)):
         return f'returned the obstacle {at!r}: not a finite Pose2D'
+    if not isinstance(step.carries, str):
+        return f'returned carries {step.carries!r}: not a name'
     if not isinstance(step.outcome, Outcome | None):
         return f'returned the outcome {step.outcome!r}'
     if not isinstance(step.trouble, int) or not 0 <= step.trouble < 2**16:

@@ -113,7 +113,7 @@ class SkillsNode(LifecycleNode):
         workplace = self._workplace
         if workplace is None:
             return BodySensed(self.report())
-        return BodySensed(self.report(), workplace.gate.whereabouts)
+        return BodySensed(self.report(), workplace.gate.whereabouts, workplace.cargo)
 
     def halt(self, reason: str) -> None:
         """Stop what is under way and hold still, at once."""

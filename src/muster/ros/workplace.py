@@ -18,7 +18,7 @@ from rclpy.lifecycle import LifecycleNode
 
 from muster.core.coordinator.effects import Report
 from muster.core.site.zones import Zones
-from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.core.types import Cargo, ConfigurationError, Outcome, TaskId, TaskSpec
 from muster.ros import names, qos
 from muster.ros.authority import Authority
 from muster.ros.body import Body
@@ -62,6 +62,9 @@ class Workplace:
         self.stepped_at = 0.0
         """Steady time of the newest step."""
         self.gate = Gate(zones)
+        self.cargo: tuple[TaskId, Cargo] | None = None
+        """The newest parcel that was taken up. Replaced as a whole: any thread may read it."""
+        self._places = {name: world.pose_of(name) for name in world.places}
         self._node = node
         self._body = body
         self._world = world
@@ -143,6 +146,8 @@ class Workplace:
         if self._roadmap is not None:
             step = within_speed_limit(step, view.pose, self._roadmap)
         self._body.obstacles.update(view.pose, step.obstacle, self._body.time())
+        if execution.cargo is not None:
+            self.cargo = (execution.task_id, execution.cargo)
         if step.outcome is None:
             self._move(step.command)
             self._commanded_at = node_time
@@ -174,7 +179,9 @@ class Workplace:
         self._event_log.tell(
             Report('execution_started', task_id=goal.task_id, attempt=goal.attempt)
         )
-        return Execution(goal.task_id, goal.attempt, spec, skill, self._authority, self._limits())
+        return Execution(
+            goal.task_id, goal.attempt, spec, skill, self._authority, self._limits(), self._places
+        )
 
     def _skill(self, spec: TaskSpec) -> Skill:
         """The skill that performs a task; ConfigurationError when nobody could perform it, and

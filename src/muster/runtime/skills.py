@@ -140,6 +140,9 @@ class SkillStep:
     """The way still ahead. Zones, doors, lifts and speed limits are found along it."""
     obstacle: Pose2D | None = None
     """A point on a lane at which it has just found no way past; the team routes around it."""
+    carries: str = ''
+    """The name in `BodyView.objects` of the task's parcel, while the body holds it. The team
+    records it, and where it is left if the attempt ends early."""
 
 
 class Skill(Protocol):

@@ -14,6 +14,7 @@ from typing import TypeAlias
 from muster.core.coordinator.outbox import Outbox
 from muster.core.coordinator.together import is_complete
 from muster.core.coordinator.wire import ClaimMade
+from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import (
     BeginTask,
     Claim,
@@ -21,6 +22,7 @@ from muster.core.ledger.commands import (
     DescribeRobot,
     EndTask,
     FreeResources,
+    NoteCargo,
     ReadyForTask,
     ReserveResources,
 )
@@ -103,6 +105,8 @@ class Claims:
             case CreditTask(task_id=task_id):
                 task = ledger.tasks.get(task_id)
                 return task is not None and wants_credit(task, claim.robot, claim.spec)
+            case NoteCargo():
+                return is_news(ledger.tasks.get(claim.task_id), claim.cargo)
             case EndTask():
                 return ledger.holds(self._me, claim.task_id, claim.attempt)
             case BeginTask():
@@ -130,6 +134,8 @@ def _key(claim: Claim) -> _Key:
             return type(claim), '', number
         case CreditTask(task_id=task_id):
             return type(claim), task_id, 0
+        case NoteCargo(cargo=cargo):
+            return type(claim), f'{claim.task_id} {cargo.left_at}', cargo.attempt
         case DescribeRobot(robot=robot):
             return type(claim), robot, 0
         case _:

@@ -10,7 +10,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.allocation.search import Plan
-from muster.core.types import GroupId, Outcome, Request, RobotId, RobotReport, TaskId
+from muster.core.types import Cargo, GroupId, Outcome, Request, RobotId, RobotReport, TaskId
 
 
 class EnvelopeReceived(msgspec.Struct, frozen=True):
@@ -61,6 +61,8 @@ class BodySensed(msgspec.Struct, frozen=True):
 
     report: RobotReport
     whereabouts: Whereabouts = Whereabouts()
+    cargo: tuple[TaskId, Cargo] | None = None
+    """The newest parcel that it took up, and for which task; the coordinator names the robot."""
 
 
 class SkillProgressed(msgspec.Struct, frozen=True):

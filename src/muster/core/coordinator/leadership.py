@@ -50,6 +50,7 @@ from muster.core.ledger.commands import (
     DescribeRobot,
     EndTask,
     FreeResources,
+    NoteCargo,
     ReserveResources,
     SetBlockers,
 )
@@ -206,6 +207,8 @@ class Leadership:
                 subject = str(number)
             case CreditTask(task_id=task_id):
                 subject = task_id
+            case NoteCargo(cargo=cargo):
+                subject = f'{claim.task_id} {cargo.attempt} {cargo.left_at}'
             case DescribeRobot():
                 subject = robot
             case _:
@@ -412,6 +415,7 @@ class Leadership:
 _SEVERITIES = {
     'task_failed': Severity.ERROR,
     'task_released': Severity.WARNING,
+    'parcel_left': Severity.WARNING,
     'task_troubled': Severity.WARNING,
     'trade_void': Severity.DEBUG,
     'resources_assigned': Severity.DEBUG,

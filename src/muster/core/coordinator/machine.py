@@ -247,10 +247,12 @@ class Coordinator:
                 self._on_envelope(event, now)
             case Persisted(sequence=sequence):
                 self._replica.persisted(sequence, now.steady)
-            case BodySensed(report=report, whereabouts=whereabouts):
+            case BodySensed(report=report, whereabouts=whereabouts, cargo=cargo):
                 if trouble := self._name_watch.trouble:
                     report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
                 self._performer.sensed(report, whereabouts)
+                if cargo is not None:
+                    self._performer.carried(*cargo)
                 self._position_alert.sensed(report, now.steady)
             case SkillProgressed():
                 self._performer.progressed(event)

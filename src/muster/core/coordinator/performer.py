@@ -15,6 +15,8 @@ import math
 from collections import deque
 from collections.abc import Sequence
 
+import msgspec
+
 from muster.core.allocation.consensus_bundle import Price
 from muster.core.allocation.messages import Bid, Bids, Call, RobotModel, TradeAsk, TradeReply
 from muster.core.coordinator.accord import Accord
@@ -39,11 +41,13 @@ from muster.core.coordinator.together import next_together
 from muster.core.coordinator.tools import Tools
 from muster.core.coordinator.way_ahead import WayAhead
 from muster.core.coordinator.way_home import WayHome
+from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
     BeginTask,
     DescribeRobot,
     EndTask,
     FreeResources,
+    NoteCargo,
     ReadyForTask,
 )
 from muster.core.ledger.state import DOCK
@@ -53,6 +57,7 @@ from muster.core.membership.congestion import Congestion
 from muster.core.membership.lease import AuthorityLease
 from muster.core.membership.messages import Grant, Heartbeat
 from muster.core.types import (
+    Cargo,
     Instant,
     Outcome,
     Outlook,
@@ -110,6 +115,7 @@ class Performer:
         self._told_of: TaskId = ''
         """What the leader was last told that the body is at."""
         self._silent_until = now + config.membership.grace_s if replica.incarnation > 1 else now
+        self._cargo: tuple[TaskId, Cargo] | None = None
         self._call: Call | None = None
         self._asks: list[TradeAsk] = []
         self._rest = Rest()
@@ -137,6 +143,12 @@ class Performer:
                 detail=report.unfit_reason,
             )
         self.report = report
+
+    def carried(self, task_id: TaskId, cargo: Cargo) -> None:
+        """The body has taken up a task's parcel, or has left it."""
+        if (task_id, cargo) != self._cargo:
+            self._cargo, me = (task_id, cargo), self._config.me
+            self._claims.make(NoteCargo(task_id, me, msgspec.structs.replace(cargo, robot=me)))
 
     def progressed(self, event: SkillProgressed) -> None:
         running = self._matching(event.task_id, event.attempt)
@@ -426,7 +438,8 @@ class Performer:
         self._returns.began(task.id)
         self.running = Running(task.id, task.attempt, task.spec)
         self.schedule = tuple(one for one in self.schedule if one is not task)
-        self._outbox.start(StartTask(task.id, task.attempt, task.spec))
+        spec = spec_for_attempt(self._replica.ledger, task)
+        self._outbox.start(StartTask(task.id, task.attempt, spec))
 
     def _willing_to_begin(self, now: Instant) -> list[Task]:
         """Tasks that the body may begin, as far as the team and the clock are concerned."""

@@ -24,6 +24,7 @@ from muster.core.coordinator.outbox import Outbox
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.hierarchy.unit import Unit
 from muster.core.hierarchy.wishes import Wishes
+from muster.core.ledger.cargo import recent_notes
 from muster.core.ledger.commands import (
     FollowDuty,
     FollowHomes,
@@ -270,6 +271,7 @@ class Agent:
             duty=ledger.duty.number,
             blockers=self.unit.blockers(now),
             blockers_known=fingerprint_of_blockers(ledger.blockers),
+            cargo=recent_notes(ledger, now.node)[:MOST_NEWS],
         )
         self._outbox.send(self.contact, report)
 

@@ -32,6 +32,7 @@ from muster.core.hierarchy.sizing import Sizing
 from muster.core.hierarchy.summary import guess, merge
 from muster.core.hierarchy.together import task_that_needs
 from muster.core.hierarchy.turns import Turns
+from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import BeginTask, EndTask, SetBlockers
 from muster.core.ledger.ledger import Applied
 from muster.core.ledger.state import Homes
@@ -197,6 +198,9 @@ class Directorate:
             return
         if not self._replica.is_settled:
             return
+        for note in report.cargo:
+            if is_news(self._ledger.tasks.get(note.task_id), note.cargo):
+                self._replica.propose(f'cargo {note.task_id}', note)
         for news in report.news:
             self._note(unit, news, now)
         self._reports[unit] = report

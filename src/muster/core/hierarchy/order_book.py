@@ -13,6 +13,7 @@ from itertools import groupby
 
 import msgspec
 
+from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.membership.units import OrderGiven
@@ -66,7 +67,8 @@ class OrderBook:
             for place, task in enumerate(company):
                 before = tuple(one.id for one in company[:place]) if group else ()
                 size = len(company) if group and not place else 1
-                spec = as_ordered(task, before)
+                parameters = spec_for_attempt(ledger, task).parameters
+                spec = msgspec.structs.replace(as_ordered(task, before), parameters=parameters)
                 self._steps.append(OrderGiven(task.id, task.attempt, spec, size))
                 self._told[task.id] = task.attempt
 

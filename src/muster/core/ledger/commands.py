@@ -13,6 +13,7 @@ import msgspec
 from muster.core.types import (
     UNREADABLE,
     Blocker,
+    Cargo,
     Duty,
     GroupId,
     Outcome,
@@ -284,6 +285,15 @@ class EndTask(msgspec.Struct, frozen=True, tag='end'):
     """Of a task that failed: no robot could do it as it is described."""
 
 
+class NoteCargo(msgspec.Struct, frozen=True, tag='cargo'):
+    """The robot has taken up the parcel of a task, or has left it short of its goal."""
+
+    task_id: TaskId
+    robot: RobotId
+    cargo: Cargo
+    at: float = 0.0
+
+
 class CreditTask(msgspec.Struct, frozen=True, tag='credit'):
     """A robot has done a task that no leader had given to it, while there was none to ask. Taken
     for tasks that are not exclusive, whoever holds them."""
@@ -463,6 +473,7 @@ Claim: TypeAlias = (
     | BeginTask
     | EndTask
     | CreditTask
+    | NoteCargo
     | ReserveResources
     | FreeResources
     | DescribeRobot

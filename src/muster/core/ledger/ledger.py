@@ -19,6 +19,7 @@ import msgspec
 
 from muster.core.ledger import (
     blockers,
+    cargo,
     commands,
     forgetting,
     homes,
@@ -62,6 +63,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.BeginTask: work.begin,
     commands.EndTask: work.end,
     commands.CreditTask: work.credit,
+    commands.NoteCargo: cargo.note,
     commands.FailTask: work.fail,
     commands.RecallTask: work.recall,
     commands.ForgetTasks: forgetting.forget,

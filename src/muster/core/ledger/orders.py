@@ -86,7 +86,9 @@ def _task(order: Order, known: Task | None, at: float) -> Task:
     )
     if known is None:
         return task
-    return msgspec.structs.replace(task, failed_on=known.failed_on, avoid=known.avoid)
+    return msgspec.structs.replace(
+        task, failed_on=known.failed_on, avoid=known.avoid, cargo=known.cargo
+    )
 
 
 def _can_set_out(state: LedgerState, mate: str) -> bool:

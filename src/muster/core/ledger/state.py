@@ -18,7 +18,7 @@ from typing import Any
 import msgspec
 
 from muster.core.ledger.commands import RecoverTeam
-from muster.core.ledger.task import LIFE, Task
+from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.types import (
     Blocker,
     Duty,
@@ -451,6 +451,8 @@ class LedgerState:
         """
         if state is not task.state and state not in LIFE[task.state]:
             raise AssertionError(f'{task.id} cannot go from {task.state.name} to {state.name}')
+        if 'detail' in fields and state is not TaskState.DONE:
+            fields['detail'] = with_cargo(fields['detail'], fields.get('cargo', task.cargo))
         moved = msgspec.structs.replace(task, state=state, **fields)
         for robot in task.crew:
             self._held.get(robot, {}).pop(task.id, None)

@@ -9,7 +9,7 @@ import zlib
 
 import msgspec
 
-from muster.core.types import RequestId, RobotId, TaskId, TaskSpec, TaskState
+from muster.core.types import CARGO_MARK, Cargo, RequestId, RobotId, TaskId, TaskSpec, TaskState
 
 ATTEMPTS_PER_ORDER = 1000
 """A group gives a task back before it has used up so many. Three levels of groups fit into the
@@ -101,6 +101,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """It goes back to the group above once its crew has stopped."""
     done_too: tuple[RobotId, ...] = ()
     """Robots that did it as well, while they had no leader."""
+    cargo: Cargo | None = None
+    """The parcel that its newest attempt with one has taken up."""
 
     @property
     def newest_auction(self) -> bytes:
@@ -130,6 +132,13 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     def is_at_work(self, robot: RobotId) -> bool:
         """Whether a robot holds the present attempt, and its body may be at it."""
         return self.is_held and robot in self.crew and robot not in self.ended
+
+
+def with_cargo(detail: str, cargo: Cargo | None) -> str:
+    """A task's detail, ending with where its parcel is now."""
+    if cargo is None or not detail:
+        return detail
+    return f'{detail.partition(f"; {CARGO_MARK}")[0]}; {cargo}'
 
 
 def first_attempt(order: int) -> int:
