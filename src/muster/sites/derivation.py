@@ -10,7 +10,8 @@
    the cheapest path, with a waypoint at each bend. So the roadmap is connected wherever the free
    space is.
 4. A connection is skipped if the lanes so far make only a short detour (the greedy spanner of
-   Althoefer et al. 1993), which keeps the result readable.
+   Althoefer et al. 1993), which keeps the result readable. A passage that a robot only just
+   fits is used only where it saves a long detour.
 
 Time and memory grow about linearly with the area.
 """
@@ -34,6 +35,8 @@ from muster.sites.site import listed
 
 SPACING_M = 2.6
 """[m] between waypoints that see each other."""
+BESIDE_PLACE_M = 1.8
+"""[m] from a given place to a waypoint; less, so that a junction nearby gets its own."""
 MIN_SPACING_M = 1.0
 """[m] between waypoints on a floor that is too small for two at the usual spacing."""
 COMFORT_M = 0.7
@@ -44,6 +47,10 @@ SNAP_M = 1.2
 """[m] within which a bend reuses a place that is already there."""
 DETOUR = 1.5
 """A connection is skipped when other lanes lead there within so many times its length."""
+TIGHT_M = BODY_M + 0.08
+"""[m] of clearance below which a walking robot only just fits."""
+TIGHT_DETOUR_M = 30.0
+"""[m] of further detour that is preferred to a tight passage."""
 ALONGSIDE = 1.05
 """Two lanes run alongside a third when together they are at most so many times as long."""
 
@@ -114,7 +121,8 @@ def _roadmap(floor: Floor, space: FreeSpace, given: list[str], left_out: list[st
         return nx.Graph()
     matrix = space.matrix()
     is_main = _main_area(space, csgraph.connected_components(matrix, False)[1], given, left_out)
-    seeds = _spread(space, space.central[is_main[space.central]], len(given), SPACING_M)
+    central = space.central[is_main[space.central] & (space.room[space.central] >= TIGHT_M)]
+    seeds = _spread(space, central, len(given), SPACING_M)
     if len(seeds) < 2:
         roomy = np.flatnonzero(is_main)
         seeds = _spread(space, roomy[roomy >= len(given)], len(given), MIN_SPACING_M)
@@ -124,15 +132,21 @@ def _roadmap(floor: Floor, space: FreeSpace, given: list[str], left_out: list[st
     paths = list(_paths_between_regions(space, costs, previous.tolist(), owners))
     lanes = _Lanes(floor, space, seeds)
     starts, ends = (space.points[[path[end] for path in paths]] for end in (0, -1))
-    bent = []
+    bent, tight = [], []
     for path, room in zip(paths, floor.line_clearance(starts, ends), strict=True):
-        if room >= lanes.room_wanted(path):
+        if space.room[path].min() < TIGHT_M <= space.room[[path[0], path[-1]]].min():
+            tight.append(path)
+        elif room >= lanes.room_wanted(path):
             lanes.connect([path[0], path[-1]])
         else:
             bent.append(path)
     for path in bent:
         if not lanes.has_route(path):
             lanes.connect(lanes.straightened(path))
+    for path in tight:
+        if not lanes.has_route(path, TIGHT_DETOUR_M):
+            lanes.connect(lanes.straightened(path))
+    lanes.merge_neighbours(len(given))
     _prune(lanes.graph, len(given))
     return lanes.graph
 
@@ -153,7 +167,7 @@ def _main_area(
     space: FreeSpace, areas: Indices, given: list[str], left_out: list[str]
 ) -> np.ndarray:
     """(nodes,) true in the area with most of the given places, or else in the largest."""
-    sizes = np.bincount(areas)
+    sizes = np.bincount(areas[: space.on_grid], minlength=areas.max() + 1)
     main = int(np.bincount(areas[: len(given)]).argmax() if given else sizes.argmax())
     if lost := [name for name, area in zip(given, areas, strict=False) if area != main]:
         first = given[int((areas == main).argmax())]
@@ -177,19 +191,19 @@ def _spread(space: FreeSpace, candidates: Indices, given: int, spacing_m: float)
     tree = KDTree(points, balanced_tree=False)
     is_open = np.ones(len(candidates), dtype=bool)
 
-    def cover(point: Array) -> None:
-        near = np.array(tree.query_ball_point(point, spacing_m), dtype=np.intp)
+    def cover(point: Array, radius_m: float) -> None:
+        near = np.array(tree.query_ball_point(point, radius_m), dtype=np.intp)
         near = near[is_open[near]]
         is_beside = np.hypot(*(points[near] - point).T) < 2 * BODY_M
         is_open[near[is_beside | space.sees(point, points[near], steps=12)]] = False
 
     seeds = list(range(given))
     for seed in seeds:
-        cover(space.points[seed])
+        cover(space.points[seed], min(spacing_m, BESIDE_PLACE_M))
     for index, node in enumerate(candidates.tolist()):
         if is_open[index]:
             seeds.append(node)
-            cover(points[index])
+            cover(points[index], spacing_m)
     return seeds
 
 
@@ -226,9 +240,9 @@ class _Lanes:
         room = float(self._space.room[path].min())
         return max(min(LEAST_M, room), min(COMFORT_M, STRAIGHTNESS * room))
 
-    def has_route(self, path: list[int]) -> bool:
+    def has_route(self, path: list[int], extra_m: float = 0.0) -> bool:
         """True if the lanes so far join the ends of a path with only a short detour."""
-        limit = DETOUR * sum(itertools.starmap(self._length, itertools.pairwise(path)))
+        limit = extra_m + DETOUR * sum(itertools.starmap(self._length, itertools.pairwise(path)))
         return path[-1] in nx.single_source_dijkstra_path_length(self.graph, path[0], limit)
 
     def connect(self, path: list[int]) -> None:
@@ -261,6 +275,39 @@ class _Lanes:
         (dx, dy), offsets = points[path[-1]] - points[path[0]], points[inner] - points[path[0]]
         split = 1 + int(np.abs(offsets[:, 0] * dy - offsets[:, 1] * dx).argmax())
         return self.straightened(path[: split + 1])[:-1] + self.straightened(path[split:])
+
+    def merge_neighbours(self, given: int) -> None:
+        """Replace two waypoints that are close together by one, where its lanes keep their room."""
+        points = self._space.points
+        for radius_m in (SNAP_M / 2, SNAP_M):
+            waypoints = sorted(node for node in self.graph if node >= given)
+            for pair in sorted(KDTree(points[waypoints]).query_pairs(radius_m)):
+                a, b = (waypoints[index] for index in pair)
+                if a in self.graph and b in self.graph:
+                    self._merge(a, b)
+
+    def _merge(self, a: int, b: int) -> None:
+        lanes = [(end, other) for end in (a, b) for other in self.graph[end]]
+        others = sorted({other for _, other in lanes} - {a, b})
+        if not others or self._room_between([a], b)[0] < BODY_M:
+            return
+        points = self._space.points
+        before = self._floor.line_clearance(*points[np.array(lanes).T])
+        wanted: dict[int, float] = {}
+        for (_, other), room in zip(lanes, before, strict=True):
+            wanted[other] = min(wanted.get(other, COMFORT_M), room)
+        near = self._space.nodes_near((points[a] + points[b]) / 2, SNAP_M / 2)
+        spots = [node for node in near if node in (a, b) or node not in self.graph]
+        if not spots:
+            return
+        room = np.array([self._room_between(spots, other) for other in others])
+        least = np.array([max(min(TIGHT_M, wanted[n]), STRAIGHTNESS * wanted[n]) for n in others])
+        fits = (room >= least[:, np.newaxis]).all(axis=0)
+        if fits.any():
+            spot = spots[int(np.where(fits, self._space.room[spots], 0.0).argmax())]
+            self.graph.remove_nodes_from((a, b))
+            for other in others:
+                self.graph.add_edge(spot, other, weight=self._length(spot, other))
 
     def _room_between(self, nodes: list[int], end: int) -> Array:
         starts = self._space.points[nodes]
