@@ -139,7 +139,8 @@ def test_a_killed_robot_stands_mid_lane_and_another_takes_over(tmp_path: Path) -
     rehearsal = Rehearsal(stage, 0)
     result = rehearsal.run()
     assert (result.violation, result.handovers) == ('', 1)
-    pose = rehearsal.team_run.robots[result.faults[0].robots[0]].body.pose
+    (killed,) = (line.split()[-1] for line in result.trace if 'process_kill' in line)
+    pose = rehearsal.team_run.robots[killed].body.pose
     assert 0.5 < pose.x < 3.5
     assert pose.y == 0
 

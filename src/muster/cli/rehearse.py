@@ -52,6 +52,7 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     if trace and len(seeds) > 1:
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
     from muster.cli.play.rehearsal import rehearse_one
+    from muster.cli.play.rehearsal_faults import FAULT_MARK
     from muster.cli.play.rehearsal_fields import ignored_in
     from muster.runtime.scenario_file import read_scenario
     from muster.runtime.share import find_config
@@ -88,8 +89,7 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
         click.echo(team_summary(result))
         if failure is not None:
             repeat = f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed} --trace'
-            text = failure_text(
-                failure.seed, failure.violation, failure.faults, failure.trace, repeat
-            )
+            faults = [line.strip() for line in failure.trace if FAULT_MARK in line]
+            text = failure_text(failure.seed, failure.violation, faults, failure.trace, repeat)
             click.echo(text, err=True)
     sys.exit(ExitCode.OK if failure is None else ExitCode.FAILED)

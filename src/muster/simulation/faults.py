@@ -172,16 +172,6 @@ class Pinning(msgspec.Struct, frozen=True, tag='pinning'):
     squad: GroupId = ''
 
 
-class ScenarioFault(msgspec.Struct, frozen=True, tag='scenario_fault'):
-    """A fault of a scenario file, as it was injected into a rehearsal."""
-
-    at: float
-    lasts_s: float
-    """0: over at once, or until it is mended."""
-    robots: tuple[RobotId, ...]
-    failure: str
-
-
 Fault: TypeAlias = (
     Crash
     | Partition
@@ -198,7 +188,6 @@ Fault: TypeAlias = (
     | TeamPause
     | HomeStay
     | Pinning
-    | ScenarioFault
 )
 
 

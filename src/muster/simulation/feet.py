@@ -254,7 +254,10 @@ class Feet:
         self._pose, self._since = self.pose, None
         self._legs[0] = replace(leg, start=self._pose, seconds=max(1e-6, leg.seconds - done_s))
         self._battery.rest()
-        self._referee.comes_to(self._robot, self._zones.at(self._pose))
+        zone = self._zones.at(self._pose)
+        if not zone:  # a leg in a zone begins and ends just outside it
+            self._referee.stands(self._robot)
+        self._referee.comes_to(self._robot, zone)
 
     def _wait(self, zone: str) -> None:
         """Stand before a zone, or in it."""

@@ -18,7 +18,6 @@ from muster.simulation.battery import Battery
 from muster.simulation.body import Body
 from muster.simulation.clock import draw_clock
 from muster.simulation.energy import EnergyReferee
-from muster.simulation.faults import Fault
 from muster.simulation.run import TeamRun
 from muster.simulation.terrain import Doorway, Terrain
 
@@ -76,10 +75,6 @@ class GivenTeamRun(TeamRun):
     def note(self, text: str) -> None:
         """Add a line to the trace."""
         self._tell(text)
-
-    def inflict(self, fault: Fault) -> None:
-        self.faults += (fault,)
-        super().inflict(fault)
 
     def _play(self) -> None:
         while self.agenda.now < self.seconds and not self.is_over():

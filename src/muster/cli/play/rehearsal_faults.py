@@ -20,7 +20,7 @@ from muster.core.site.rules import Lane, lane
 from muster.core.types import Blocker, RobotId, separation
 from muster.runtime.failures import MEND, Failure, severity_of
 from muster.runtime.scenario_file import Stage
-from muster.simulation.faults import BadWeather, Partition, ScenarioFault, ThinNetwork
+from muster.simulation.faults import BadWeather, Partition, ThinNetwork
 from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.terrain import between
 
@@ -34,6 +34,8 @@ STOPS = frozenset(
     | {'sensor_dropout', 'sensor_freeze', 'sensor_bias', 'sensor_noise', 'sensor_nan'}
 )
 """The robot stands, unfit for work, while the failure lasts."""
+FAULT_MARK = 'fault: '
+"""Begins the line of a trace that tells of an injected fault."""
 HOIST_S = 10.0
 """[s] until a fallen robot is helped up."""
 COMPANY_M = 2.5
@@ -56,10 +58,9 @@ class FaultInjector:
 
     def inject(self, failure: Failure) -> None:
         run, number = self._run, next(self._numbers)
-        robots = (failure.robot, *failure.companions)
-        run.inflict(
-            ScenarioFault(round(run.agenda.now, 3), failure.duration_s, robots, failure.failure)
-        )
+        robots = ', '.join((failure.robot, *failure.companions))
+        lasting = f' for {failure.duration_s:g} s' if failure.duration_s else ''
+        run.note(f'{FAULT_MARK}{failure.failure} of {robots}{lasting}')
         repair = self._begin(failure)
         if repair is not None:
             self._active[number] = (failure, repair)
@@ -130,7 +131,9 @@ class FaultInjector:
             case 'low_bandwidth':
                 return _add(network.thin, ThinNetwork(at, lasts_s, 2e3 * severity, robots=robots))
             case 'radio_range' | 'occlusion':
-                return _add(network.out_of_reach, partial(self._is_out_of_reach, failure))
+                return _add(
+                    network.out_of_reach, lambda a, b: self._is_out_of_reach(failure, a, b)
+                )
         raise AssertionError(f'a rehearsal has no rule for the failure {failure.failure}')
 
     def _is_out_of_reach(self, failure: Failure, sender: RobotId, recipient: RobotId) -> bool:
