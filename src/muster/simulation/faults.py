@@ -68,6 +68,8 @@ class BadWeather(msgspec.Struct, frozen=True, tag='bad_weather'):
     """[0..1]"""
     delay_s: float
     """Mean of the extra latency."""
+    robots: tuple[RobotId, ...] = ()
+    """Whose messages it hits, both ways; everybody's if empty."""
 
 
 class ThinNetwork(msgspec.Struct, frozen=True, tag='thin_network'):

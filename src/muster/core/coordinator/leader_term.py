@@ -32,6 +32,7 @@ MAX_DETAIL_LENGTH = 500
 SEVERITIES = {
     'task_failed': Severity.ERROR,
     'task_released': Severity.WARNING,
+    'parcel_left': Severity.WARNING,
     'task_troubled': Severity.WARNING,
     'trade_void': Severity.DEBUG,
     'resources_assigned': Severity.DEBUG,

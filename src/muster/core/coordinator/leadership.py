@@ -44,6 +44,7 @@ from muster.core.ledger.commands import (
     DescribeRobot,
     EndTask,
     FreeResources,
+    NoteCargo,
     ReserveResources,
 )
 from muster.core.ledger.ledger import Applied, Change
@@ -187,6 +188,8 @@ class Leadership(LeaderTerm):
                 subject = str(number)
             case CreditTask(task_id=task_id):
                 subject = task_id
+            case NoteCargo(cargo=cargo):
+                subject = f'{claim.task_id} {cargo.attempt} {cargo.left_at}'
             case DescribeRobot():
                 subject = robot
             case _:

@@ -14,6 +14,8 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
+import msgspec
+
 from muster.core.allocation.consensus_bundle import Price
 from muster.core.coordinator.accord import Accord
 from muster.core.coordinator.alone import Alone
@@ -34,11 +36,13 @@ from muster.core.coordinator.together import next_together
 from muster.core.coordinator.tools import Tools
 from muster.core.coordinator.way_ahead import WayAhead
 from muster.core.coordinator.work_state import LEAVES, WorkState
+from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
     BeginTask,
     DescribeRobot,
     EndTask,
     FreeResources,
+    NoteCargo,
     ReadyForTask,
 )
 from muster.core.ledger.state import DOCK
@@ -46,6 +50,7 @@ from muster.core.ledger.task import Task
 from muster.core.membership.lease import AuthorityLease
 from muster.core.membership.messages import Grant
 from muster.core.types import (
+    Cargo,
     Instant,
     Outcome,
     Pause,
@@ -83,6 +88,7 @@ class Performer:
         self._way_ahead = WayAhead(config, replica.incarnation)
         self._aside = StepAside(config, replica.ledger, replica.incarnation)
         self._leader: RobotId = ''
+        self._cargo: tuple[TaskId, Cargo] | None = None
 
     # What comes in
 
@@ -101,6 +107,14 @@ class Performer:
                 detail=report.unfit_reason,
             )
         self.state.report = report
+
+    def carried(self, task_id: TaskId, cargo: Cargo) -> None:
+        """The body has taken up a task's parcel, or has left it."""
+        if (task_id, cargo) != self._cargo:
+            self._cargo, me = (task_id, cargo), self._config.me
+            self.state.claims.make(
+                NoteCargo(task_id, me, msgspec.structs.replace(cargo, robot=me))
+            )
 
     def progressed(self, event: SkillProgressed) -> None:
         running = self.state.matching(event.task_id, event.attempt)
@@ -338,7 +352,8 @@ class Performer:
         self.state.returns.began(task.id)
         self.state.running = Running(task.id, task.attempt, task.spec)
         self.state.schedule = tuple(one for one in self.state.schedule if one is not task)
-        self._outbox.start(StartTask(task.id, task.attempt, task.spec))
+        spec = spec_for_attempt(self._replica.ledger, task)
+        self._outbox.start(StartTask(task.id, task.attempt, spec))
 
     # The lease
 
