@@ -4,4 +4,8 @@
 """muster: coordination for teams of humanoid robots, with no server and no single point of
 failure."""
 
+from muster import _moved
+
 __version__ = '0.1.0'
+
+_moved.install()

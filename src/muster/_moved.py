@@ -1,0 +1,49 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Keeps the import paths of earlier releases working.
+
+An old path gives the very same module object as the new one, and only when it is asked for. Type
+checkers do not see this; documented old paths have a `.pyi` file for them.
+"""
+
+from __future__ import annotations
+
+import importlib
+import sys
+from collections.abc import Sequence
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+
+MOVES = {
+    ('muster.core.allocation', 'muster.core.site'): 'roadmap zones',
+}
+"""Released modules by the package that they were in, and the one that they are in now."""
+
+MOVED = {
+    f'{old}.{name}': f'{new}.{name}' for (old, new), names in MOVES.items() for name in names.split()
+} | {
+    'muster_sim.skills': 'muster.skills',
+    'muster_sim.worlds.roadmap': 'muster.sites.derivation',
+    'muster_sim.worlds.world_text': 'muster.sites.writing',
+}
+
+
+class _OldPaths:
+    """An import finder and loader."""
+
+    def find_spec(
+        self, name: str, path: Sequence[str] | None, target: ModuleType | None = None
+    ) -> ModuleSpec | None:
+        return ModuleSpec(name, self) if name in MOVED else None  # type: ignore[arg-type]
+
+    def create_module(self, spec: ModuleSpec) -> None:
+        return None
+
+    def exec_module(self, module: ModuleType) -> None:
+        sys.modules[module.__name__] = importlib.import_module(MOVED[module.__name__])
+
+
+def install() -> None:
+    """Have `import` find the old paths."""
+    sys.meta_path.insert(0, _OldPaths())
