@@ -17,7 +17,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
-from muster.core.coordinator.doorkeeper import Doorkeeper
+from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.trust import keyring
 from muster.core.trust.keyring import Cover, Keyring, Refusal, all_of
 

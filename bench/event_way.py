@@ -24,7 +24,7 @@ from muster_msgs import msg as ros
 from tests.dashboard.invented_team import InventedTeam
 
 from muster.cli.live_runs import LiveRuns
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.dashboard.ros_session import RosSession
 from muster.ros import names, qos
 from muster.ros.conversions import report_to_msg, robot_view_to_msg, team_view_to_msg

@@ -16,9 +16,9 @@ from dataclasses import replace
 from functools import partial
 
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Effect, Persist, Search, Send, StartTask, StopTask
-from muster.core.coordinator.events import (
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Effect, Persist, Search, Send, StartTask, StopTask
+from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
     Event,
@@ -28,8 +28,8 @@ from muster.core.coordinator.events import (
     SkillEnded,
     SkillProgressed,
 )
+from muster.core.coordinator.base.wire import envelope_bytes
 from muster.core.coordinator.machine import Coordinator
-from muster.core.coordinator.wire import envelope_bytes
 from muster.core.hierarchy.host import Host
 from muster.core.hierarchy.plan import UpperGroup, plan_groups, squads_of
 from muster.core.membership.config import MembershipConfig

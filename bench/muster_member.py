@@ -30,11 +30,11 @@ import rclpy
 from rclpy.experimental import EventsExecutor
 from rclpy.node import Node
 
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Persist, Send
-from muster.core.coordinator.events import EnvelopeReceived, StorageFailed
-from muster.core.coordinator.replica import decode_records, encode_records
-from muster.core.coordinator.wire import decode_message, encode_message
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Persist, Send
+from muster.core.coordinator.base.events import EnvelopeReceived, StorageFailed
+from muster.core.coordinator.base.replica import decode_records, encode_records
+from muster.core.coordinator.base.wire import decode_message, encode_message
 from muster.core.raft import Entry, Message, NotLeaderError, RaftConfig, RaftNode
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import RobotProfile

@@ -21,7 +21,7 @@ from award_team import ROBOTS, AwardTeam, TeamError
 from harness import Report, parser, publish
 from muster_msgs.msg import Event, Stop, TaskRequest, TaskSpec
 
-from muster.core.coordinator.replica import Boot, encode_records
+from muster.core.coordinator.base.replica import Boot, encode_records
 from muster.core.ledger.commands import RefuseRequest, encode_command
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.config import MembershipConfig

@@ -15,7 +15,7 @@ from fleet import SQUAD, TEAM, Fleet
 from harness import percentile
 
 from muster.core.allocation.search.warm import warm
-from muster.core.coordinator.wire import encode_message, envelope_bytes
+from muster.core.coordinator.base.wire import encode_message, envelope_bytes
 from muster.core.membership.config import MembershipConfig
 from muster.core.membership.messages import Heartbeat
 from muster.core.types import GroupId, RobotId, RobotReport

@@ -17,11 +17,38 @@ from types import ModuleType
 
 MOVES = {
     ('muster.core.allocation', 'muster.core.site'): 'roadmap zones',
+    ('muster.core.coordinator', 'muster.core.coordinator.base'): (
+        'claims config effects events outbox post replica roster running talk team_time together '
+        'views wire'
+    ),
+    ('muster.core.coordinator', 'muster.core.coordinator.execution'): (
+        'charging performer pledges rest returns right_of_way tools way_ahead way_home'
+    ),
+    ('muster.core.coordinator', 'muster.core.coordinator.leader'): (
+        'auctioneer backups leadership lots oblivion recall trader'
+    ),
+    ('muster.core.coordinator', 'muster.core.coordinator.leaderless'): (
+        'alone alone_prices deeds'
+    ),
+    ('muster.core.coordinator', 'muster.core.coordinator.peers'): (
+        'accord applicant doorkeeper lookout name_watch registrar seats terms'
+    ),
+    ('muster.core.coordinator', 'muster.core.coordinator.planning'): (
+        'endurance hopeless own_costs planner present_plan private_costs'
+    ),
+    ('muster.core.coordinator', 'muster.core.coordinator.requests'): (
+        'amendment company intake lanes mailroom reception rescue'
+    ),
+    ('muster.core.coordinator', 'muster.core.coordinator.status'): (
+        'explanation portrait resources'
+    ),
 }
 """Released modules by the package that they were in, and the one that they are in now."""
 
 MOVED = {
-    f'{old}.{name}': f'{new}.{name}' for (old, new), names in MOVES.items() for name in names.split()
+    f'{old}.{name}': f'{new}.{name}'
+    for (old, new), names in MOVES.items()
+    for name in names.split()
 } | {
     'muster_sim.skills': 'muster.skills',
     'muster_sim.worlds.roadmap': 'muster.sites.derivation',

@@ -22,10 +22,8 @@ from rclpy.node import Node
 from std_srvs.srv import SetBool
 
 from muster.core.allocation.account import Account, Offer, encode_account
-from muster.core.coordinator.doorkeeper import Doorkeeper
-from muster.core.coordinator.effects import Report, Warn
-from muster.core.coordinator.explanation import explain
-from muster.core.coordinator.views import (
+from muster.core.coordinator.base.effects import Report, Warn
+from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
     ResourceView,
@@ -35,6 +33,8 @@ from muster.core.coordinator.views import (
     SquadView,
     TeamView,
 )
+from muster.core.coordinator.peers.doorkeeper import Doorkeeper
+from muster.core.coordinator.status.explanation import explain
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.trust.keyring import Keyring

@@ -14,7 +14,7 @@ from click.testing import CliRunner, Result
 
 from muster.cli.exits import ExitCode
 from muster.cli.main import cli
-from muster.core.coordinator.replica import Boot, encode_records
+from muster.core.coordinator.base.replica import Boot, encode_records
 from muster.core.raft import Entry, HardState
 from muster.core.types import StorageError
 from muster.runtime.wal import WriteAheadLog

@@ -15,7 +15,7 @@ from collections import deque
 
 import msgspec
 
-from muster.core.coordinator.views import (
+from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
     RobotSummary,

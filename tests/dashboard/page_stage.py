@@ -13,7 +13,7 @@ from types import TracebackType
 
 from aiohttp import web
 
-from muster.core.coordinator.explanation import Explanation, PricedOffer
+from muster.core.coordinator.status.explanation import Explanation, PricedOffer
 from muster.core.types import (
     MusterError,
     Request,

@@ -5,7 +5,7 @@ import math
 
 import msgspec
 
-from muster.core.coordinator.views import DiskView, GroupView, Role
+from muster.core.coordinator.base.views import DiskView, GroupView, Role
 from muster.dashboard.consensus_table import consensus_table, milliseconds
 
 from .test_tables import robot, text_of

@@ -9,7 +9,7 @@ import io
 
 from rich.console import Console
 
-from muster.core.coordinator.explanation import Explanation, PricedOffer
+from muster.core.coordinator.status.explanation import Explanation, PricedOffer
 from muster.core.types import TaskState
 from muster.dashboard.explanation_tables import explanation_tables
 

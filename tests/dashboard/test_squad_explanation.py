@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.coordinator.views import SquadView
+from muster.core.coordinator.base.views import SquadView
 from muster.dashboard.squad_explanation import explain_squad, squad_parts
 from muster.dashboard.squads_table import squad_rows
 

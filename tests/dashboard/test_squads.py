@@ -9,7 +9,7 @@ from typing import Any
 
 import msgspec
 
-from muster.core.coordinator.views import RobotSummary, TeamView
+from muster.core.coordinator.base.views import RobotSummary, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec, TaskState
 from muster.dashboard.squads import squads_in, with_crews, with_robots

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.coordinator.views import SquadView
+from muster.core.coordinator.base.views import SquadView
 from muster.dashboard.squads_table import squad_rows, squads_table
 
 from .test_tables import summary, team, text_of

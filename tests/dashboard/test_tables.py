@@ -6,7 +6,7 @@ import io
 import pytest
 from rich.console import Console
 
-from muster.core.coordinator.views import RobotSummary, RobotView, Role, TeamView
+from muster.core.coordinator.base.views import RobotSummary, RobotView, Role, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Stop, TaskSpec, TaskState
 from muster.dashboard.tables import (

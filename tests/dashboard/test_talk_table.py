@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-from muster.core.coordinator.views import RobotView, TalkView
+from muster.core.coordinator.base.views import RobotView, TalkView
 from muster.dashboard.talk_table import Sample, rates_between, talk_tables
 
 from .test_tables import robot, text_of

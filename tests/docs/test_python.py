@@ -16,7 +16,7 @@ from cli.test_split import SIZE, write_model
 from core.coordinator.team import Team
 from runtime.test_piloted import WORLD, Pilot
 
-from muster.core.coordinator.events import BodySensed
+from muster.core.coordinator.base.events import BodySensed
 from muster.core.types import Outcome, Pose2D, RobotReport, Stop, TaskSpec
 from muster.runtime.piloted import Getting, Leg
 from muster.runtime.skills import BodyView, Twist2D

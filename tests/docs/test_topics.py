@@ -9,7 +9,7 @@ from typing import Any
 
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 
-from muster.core.coordinator.wire import KINDS
+from muster.core.coordinator.base.wire import KINDS
 from muster.ros import names, qos
 from muster_sim.robot_port import TOPICS
 

@@ -20,7 +20,7 @@ from pathlib import Path
 from types import TracebackType
 
 from muster.cli.play.summary import progress_bounds
-from muster.core.coordinator.views import RobotView, TeamView
+from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec, TaskState
 from muster.dashboard.recorder import Recorder

@@ -9,7 +9,7 @@ import json
 
 import pytest
 
-from muster.core.coordinator.views import RobotSummary, TeamView
+from muster.core.coordinator.base.views import RobotSummary, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import Severity, Stop, Submit, TaskSpec, TaskState
 from muster.open_rmf.requests import request_of

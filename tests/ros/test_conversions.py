@@ -16,9 +16,8 @@ from muster_msgs import msg as ros
 from rclpy.serialization import deserialize_message, serialize_message
 
 from muster.core import types as task_types
-from muster.core.coordinator.effects import Report, Warn
-from muster.core.coordinator.explanation import Explanation, PricedOffer
-from muster.core.coordinator.views import (
+from muster.core.coordinator.base.effects import Report, Warn
+from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
     RobotSummary,
@@ -26,6 +25,7 @@ from muster.core.coordinator.views import (
     Role,
     TeamView,
 )
+from muster.core.coordinator.status.explanation import Explanation, PricedOffer
 from muster.core.ledger.task import Task
 from muster.core.types import (
     Amend,

@@ -17,8 +17,8 @@ from hypothesis import strategies as st
 from muster_msgs import msg as ros
 from rclpy.serialization import deserialize_message, serialize_message
 
-from muster.core.coordinator.effects import Persist
-from muster.core.coordinator.views import DiskView, GroupView, Role
+from muster.core.coordinator.base.effects import Persist
+from muster.core.coordinator.base.views import DiskView, GroupView, Role
 from muster.ros.diagnostics import SLOW_DISK_S, Level, consensus_status, disk_view, judge
 from muster.runtime.log_writer import LogWriter
 from muster.runtime.wal import WriteAheadLog

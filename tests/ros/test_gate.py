@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.coordinator.effects import ClearZone
-from muster.core.coordinator.events import Whereabouts
+from muster.core.coordinator.base.effects import ClearZone
+from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import Pose2D
 from muster.ros.authority import Authority

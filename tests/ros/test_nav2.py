@@ -28,8 +28,8 @@ from rclpy.logging import get_logger
 from rclpy.signals import SignalHandlerOptions
 from rclpy.task import Future
 
-from muster.core.coordinator.effects import StartTask, StopTask
-from muster.core.coordinator.events import SkillEnded, SkillProgressed
+from muster.core.coordinator.base.effects import StartTask, StopTask
+from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.health.fault_tree import FaultTree
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
 from muster.ros import names, nav2, qos

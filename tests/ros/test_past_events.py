@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from wire import Wire
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.dashboard.observer import TeamObserver
 from muster.dashboard.recording.listener import Listener
 from muster.ros import names

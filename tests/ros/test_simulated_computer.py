@@ -20,8 +20,8 @@ from rclpy.logging import get_logger
 from rclpy.parameter import Parameter
 from std_msgs.msg import String
 
-from muster.core.coordinator.effects import Persist, Report
-from muster.core.coordinator.events import Persisted
+from muster.core.coordinator.base.effects import Persist, Report
+from muster.core.coordinator.base.events import Persisted
 from muster.ros import steady
 from muster.ros.event_log import EventLog
 from muster.ros.fuse import Fuse

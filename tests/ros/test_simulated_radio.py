@@ -13,7 +13,7 @@ import msgspec
 import pytest
 from std_msgs.msg import String
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.ros import simulated_radio
 from muster.ros.simulated_radio import SimulatedRadio
 from muster.runtime.links import Links

@@ -27,8 +27,8 @@ from rclpy.signals import SignalHandlerOptions
 from std_msgs.msg import Bool
 from std_srvs.srv import SetBool
 
-from muster.core.coordinator.effects import StartTask, StopTask
-from muster.core.coordinator.events import SkillEnded, SkillProgressed
+from muster.core.coordinator.base.effects import StartTask, StopTask
+from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.health.fault_tree import FaultTree, Mode, Provision
 from muster.core.health.faults import Limit
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec

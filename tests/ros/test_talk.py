@@ -11,8 +11,8 @@ from diagnostic_msgs.msg import DiagnosticStatus
 from muster_msgs.msg import Envelope
 from rclpy.serialization import serialize_message
 
-from muster.core.coordinator.views import TalkView
-from muster.core.coordinator.wire import envelope_bytes
+from muster.core.coordinator.base.views import TalkView
+from muster.core.coordinator.base.wire import envelope_bytes
 from muster.core.membership.accrual import LinkView
 from muster.ros.diagnostics import link_status, talk_status
 

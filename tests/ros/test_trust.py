@@ -15,7 +15,7 @@ from diagnostic_msgs.msg import DiagnosticStatus
 from muster_msgs.msg import Envelope
 from wire import RobotProcesses, Wire
 
-from muster.core.coordinator.wire import decode_message, encode_message
+from muster.core.coordinator.base.wire import decode_message, encode_message
 from muster.core.membership.admission import JoinAnswered, JoinAsked, RollCall
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys

@@ -11,8 +11,8 @@ from pathlib import Path
 
 from core.coordinator.team import Team
 
-from muster.core.coordinator.effects import Effect
-from muster.core.coordinator.events import StorageFailed
+from muster.core.coordinator.base.effects import Effect
+from muster.core.coordinator.base.events import StorageFailed
 from muster.runtime.log_writer import LogWriter, Outcome
 from muster.runtime.system_calls import SystemCalls
 from muster.runtime.wal import WriteAheadLog

@@ -15,7 +15,7 @@ import yaml
 from pydantic import BaseModel, ValidationError
 
 from muster.core.allocation.config import AuctionConfig
-from muster.core.coordinator.intake import reason_to_refuse
+from muster.core.coordinator.requests.intake import reason_to_refuse
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from muster.core.coordinator.effects import Persist
-from muster.core.coordinator.events import Persisted, StorageFailed
+from muster.core.coordinator.base.effects import Persist
+from muster.core.coordinator.base.events import Persisted, StorageFailed
 from muster.core.types import StorageError
 from muster.runtime.log_writer import LogWriter
 from muster.runtime.wal import WriteAheadLog

@@ -14,8 +14,8 @@ import numpy as np
 from muster.core.allocation.problem import make_problem
 from muster.core.allocation.search import construct
 from muster.core.allocation.search.plan import Plan
-from muster.core.coordinator.effects import Search
-from muster.core.coordinator.events import SearchEnded
+from muster.core.coordinator.base.effects import Search
+from muster.core.coordinator.base.events import SearchEnded
 from muster.runtime.searcher import Searcher
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from core.raft.group import Group, led
 
-from muster.core.coordinator.replica import (
+from muster.core.coordinator.base.replica import (
     Boot,
     StoredRecord,
     Told,

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from muster.core.coordinator.effects import ClearZone
+from muster.core.coordinator.base.effects import ClearZone
 from muster.core.types import Outcome, Pose2D
 from muster.ros.gate import Gate
 from muster.runtime.skills import BodyView, Skill, SkillStep

@@ -12,12 +12,12 @@ from typing import Any, TypeAlias
 import msgspec
 import pytest
 
-from muster.core.coordinator import claims
-from muster.core.coordinator.accord import Accord
-from muster.core.coordinator.charging import Charging
-from muster.core.coordinator.performer import Performer
-from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.team_time import TeamTime
+from muster.core.coordinator.base import claims
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.execution.charging import Charging
+from muster.core.coordinator.execution.performer import Performer
+from muster.core.coordinator.peers.accord import Accord
 from muster.core.ledger.commands import Command, FreeResources, SubmitTask
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.membership.config import MembershipConfig

@@ -9,7 +9,7 @@ from collections import Counter
 
 import pytest
 
-from muster.core.coordinator.alone import Alone
+from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.types import TaskState
 from muster.simulation.faults import BadWeather, BodyFault, Crash, Fault, Partition
 from muster.simulation.run import TeamRun

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.rescue import STAND_BY
+from muster.core.coordinator.requests.rescue import STAND_BY
 from muster.core.types import TaskState
 from muster.simulation import run as simulated
 from muster.simulation.faults import BodyFault, Crash

@@ -10,8 +10,8 @@ import random
 import pytest
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.coordinator.effects import StartTask, StopTask
-from muster.core.coordinator.events import Event, SkillEnded
+from muster.core.coordinator.base.effects import StartTask, StopTask
+from muster.core.coordinator.base.events import Event, SkillEnded
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
 from muster.simulation import body as bodies

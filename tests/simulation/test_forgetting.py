@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.coordinator import oblivion
+from muster.core.coordinator.leader import oblivion
 from muster.core.ledger.state import LedgerState
 from muster.simulation.run import TeamRun
 

@@ -13,8 +13,8 @@ from typing import Any
 import msgspec
 import pytest
 
-from muster.core.coordinator.events import EnvelopeReceived
-from muster.core.coordinator.wire import pack, unpack
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.wire import pack, unpack
 from muster.core.trust.keyring import Cover
 from muster.core.types import ProtocolError
 from muster.simulation.robot import SimulatedRobot

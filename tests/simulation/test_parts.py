@@ -16,8 +16,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.coordinator.effects import Persist, StartTask, StopTask
-from muster.core.coordinator.events import Event, SkillEnded
+from muster.core.coordinator.base.effects import Persist, StartTask, StopTask
+from muster.core.coordinator.base.events import Event, SkillEnded
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, TaskSpec
 from muster.simulation.agenda import Agenda

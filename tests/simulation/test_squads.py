@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
-from muster.core.coordinator.events import SkillEnded
-from muster.core.coordinator.leadership import Leadership
+from muster.core.coordinator.base.events import SkillEnded
+from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.membership.config import MembershipConfig
 from muster.core.types import Outcome, Stop, Submit, TaskSpec
 from muster.simulation.body import Body

@@ -10,7 +10,7 @@ from collections import Counter
 
 import pytest
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import GroupId

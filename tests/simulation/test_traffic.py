@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from muster.core.coordinator.right_of_way import RightOfWay
+from muster.core.coordinator.execution.right_of_way import RightOfWay
 from muster.core.hierarchy.turns import Turns
 from muster.core.hierarchy.wishes import Wishes
 from muster.simulation.run import TeamRun

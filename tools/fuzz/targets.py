@@ -21,8 +21,7 @@ from muster_msgs.msg import Event
 
 from muster.cli.live_runs import LiveRuns
 from muster.core.allocation.account import Account, decode_account
-from muster.core.coordinator.intake import flaw_in_form
-from muster.core.coordinator.replica import (
+from muster.core.coordinator.base.replica import (
     Admitted,
     Boot,
     DoneAlone,
@@ -31,7 +30,8 @@ from muster.core.coordinator.replica import (
     Told,
     decode_records,
 )
-from muster.core.coordinator.wire import KINDS, decode_message, unpack
+from muster.core.coordinator.base.wire import KINDS, decode_message, unpack
+from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.ledger.commands import Command, decode_command
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import LedgerContents

@@ -20,7 +20,7 @@ from typing import Any
 from rclpy.node import Node
 from std_srvs.srv import SetBool
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.core.types import RobotId, Severity
 from muster.ros.conversions import time_to_msg
 from muster.ros.names import ESTOP, STATUS, owner_of

@@ -11,7 +11,7 @@ import msgspec
 from rich import box
 from rich.table import Table
 
-from muster.core.coordinator.views import TeamView
+from muster.core.coordinator.base.views import TeamView
 from muster.core.trust.keys import TeamKeys
 from muster.core.types import RobotId
 

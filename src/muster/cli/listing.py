@@ -10,8 +10,8 @@ from typing import Any
 
 import msgspec
 
-from muster.core.coordinator.explanation import Explanation
-from muster.core.coordinator.views import RobotView, TeamView
+from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId
 from muster.invariants.record import Record

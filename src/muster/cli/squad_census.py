@@ -8,7 +8,7 @@ from __future__ import annotations
 from diagnostic_msgs.msg import DiagnosticArray
 from rclpy.node import Node
 
-from muster.core.coordinator.views import SquadView
+from muster.core.coordinator.base.views import SquadView
 from muster.core.types import GroupId, RobotId
 from muster.ros import names, qos
 from muster.ros.diagnostics import squad_view_of

@@ -15,7 +15,7 @@ from muster.cli.exits import LeftAloneError, NoTeamError, OutcomeUnknownError, R
 from muster.cli.live_runs import team_environment as team_environment
 from muster.cli.request_desk import RequestDesk
 from muster.cli.requester import Injector, Requester
-from muster.core.coordinator.views import TeamView
+from muster.core.coordinator.base.views import TeamView
 from muster.core.types import Request, Response, RobotId
 from muster.dashboard.observer import TeamObserver
 from muster.dashboard.ros_session import RosSession

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from muster.core.coordinator.views import RobotSummary, RobotView
+from muster.core.coordinator.base.views import RobotSummary, RobotView
 
 
 def condition(summary: RobotSummary | None, view: RobotView | None) -> tuple[str, str]:

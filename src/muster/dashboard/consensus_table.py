@@ -13,7 +13,7 @@ from rich.filesize import decimal
 from rich.table import Table
 from rich.text import Text
 
-from muster.core.coordinator.views import GroupView, RobotView
+from muster.core.coordinator.base.views import GroupView, RobotView
 from muster.ros.diagnostics import Level, judge
 
 LEVEL_STYLES = {

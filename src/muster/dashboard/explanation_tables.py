@@ -11,7 +11,7 @@ from rich.table import Table
 from rich.text import Text
 
 from muster.core.allocation.costs import Term
-from muster.core.coordinator.explanation import Explanation
+from muster.core.coordinator.status.explanation import Explanation
 
 
 def explanation_tables(explanation: Explanation) -> tuple[RenderableType, ...]:

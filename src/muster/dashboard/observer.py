@@ -19,7 +19,7 @@ from rclpy.node import Node
 from rclpy.qos import QoSProfile
 from std_msgs.msg import String
 
-from muster.core.coordinator.views import RobotView, TeamView
+from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, Response, RobotId
 from muster.dashboard.readings import (

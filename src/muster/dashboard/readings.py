@@ -12,7 +12,7 @@ from typing import Any
 from msgspec.structs import replace
 from muster_msgs import msg as ros
 
-from muster.core.coordinator.views import (
+from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
     RobotSummary,

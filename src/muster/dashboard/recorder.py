@@ -14,7 +14,7 @@ from typing import Any, BinaryIO
 
 import msgspec
 
-from muster.core.coordinator.views import RobotView
+from muster.core.coordinator.base.views import RobotView
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskSpec
 from muster.dashboard.tables import stop_name

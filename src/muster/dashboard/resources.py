@@ -13,7 +13,7 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.core.coordinator.views import ResourceView
+from muster.core.coordinator.base.views import ResourceView
 from muster.core.types import Blocker
 from muster.ros import names, qos
 from muster.ros.diagnostics import blockers_in, closed_lanes_in, resources_in

@@ -16,7 +16,7 @@ from rich.console import RenderableType
 from rich.table import Table
 from rich.text import Text
 
-from muster.core.coordinator.views import RobotSummary, RobotView
+from muster.core.coordinator.base.views import RobotSummary, RobotView
 from muster.core.types import GroupId, RobotId
 from muster.dashboard.condition import condition
 from muster.dashboard.squads_table import Member, SquadRow

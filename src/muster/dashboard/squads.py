@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 
 import msgspec
 
-from muster.core.coordinator.views import RobotSummary, TeamView
+from muster.core.coordinator.base.views import RobotSummary, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId
 

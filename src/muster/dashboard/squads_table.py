@@ -17,7 +17,7 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.core.coordinator.views import RobotSummary, SquadView
+from muster.core.coordinator.base.views import RobotSummary, SquadView
 from muster.core.types import GroupId, RobotId
 
 

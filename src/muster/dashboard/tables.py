@@ -11,7 +11,7 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.core.coordinator.views import RobotSummary, RobotView, TeamView
+from muster.core.coordinator.base.views import RobotSummary, RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, Severity, Stop, TaskSpec, TaskState
 from muster.invariants.record import Record

@@ -13,7 +13,7 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.core.coordinator.views import RobotView
+from muster.core.coordinator.base.views import RobotView
 from muster.core.types import RobotId
 
 

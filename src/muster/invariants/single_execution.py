@@ -16,9 +16,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from itertools import pairwise
 
-from muster.core.coordinator.right_of_way import way_out_of
-from muster.core.coordinator.way_ahead import WAY_AHEAD
-from muster.core.coordinator.way_home import WAY_HOME
+from muster.core.coordinator.execution.right_of_way import way_out_of
+from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
+from muster.core.coordinator.execution.way_home import WAY_HOME
 from muster.core.types import RobotId, TaskId
 from muster.invariants.record import (
     PROCESS_EXITED,

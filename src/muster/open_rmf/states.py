@@ -14,7 +14,7 @@ from typing import Any
 
 import msgspec
 
-from muster.core.coordinator.views import RobotSummary, RobotView, TeamView
+from muster.core.coordinator.base.views import RobotSummary, RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, Severity, TaskId, TaskState
 from muster.open_rmf.errors import Fault, error_of

@@ -16,7 +16,7 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
-from muster.core.coordinator.effects import ClearZone, Reroute
+from muster.core.coordinator.base.effects import ClearZone, Reroute
 from muster.core.site.rules import RouteConditions
 
 

@@ -22,7 +22,7 @@ from rclpy.lifecycle import LifecycleNode
 from rclpy.publisher import Publisher
 from std_msgs.msg import Header, String
 
-from muster.core.coordinator.views import Board, DiskView
+from muster.core.coordinator.base.views import Board, DiskView
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, Instant

@@ -18,15 +18,15 @@ import msgspec
 from builtin_interfaces.msg import Time
 from muster_msgs import msg as ros
 
-from muster.core.coordinator.effects import Report, Warn
-from muster.core.coordinator.explanation import Explanation, PricedOffer
-from muster.core.coordinator.views import (
+from muster.core.coordinator.base.effects import Report, Warn
+from muster.core.coordinator.base.views import (
     GroupView,
     RobotSummary,
     RobotView,
     TalkView,
     TeamView,
 )
+from muster.core.coordinator.status.explanation import Explanation, PricedOffer
 from muster.core.ledger.task import Task
 from muster.core.types import (
     LEVEL_MARK,

@@ -14,8 +14,8 @@ from pathlib import Path
 
 from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
 
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.events import BodySensed
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import BodySensed
 from muster.core.hierarchy.host import Host
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.types import Instant, RobotId, StorageError

@@ -18,8 +18,7 @@ from typing import NamedTuple
 import msgspec
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 
-from muster.core.coordinator.doorkeeper import Doorkeeper
-from muster.core.coordinator.views import (
+from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
     ResourceView,
@@ -27,6 +26,7 @@ from muster.core.coordinator.views import (
     SquadView,
     TalkView,
 )
+from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.membership.accrual import LinkView
 from muster.core.site.roadmap import Lane
 from muster.core.trust.keyring import Refusal

@@ -20,16 +20,16 @@ from typing import Any
 import msgspec
 from rclpy.lifecycle import LifecycleNode
 
-from muster.core.coordinator import effects
-from muster.core.coordinator.applicant import Applicant
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.events import (
+from muster.core.coordinator.base import effects
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import (
     EnvelopeReceived,
     Event,
     RequestReceived,
     StorageFailed,
 )
-from muster.core.coordinator.views import DiskView
+from muster.core.coordinator.base.views import DiskView
+from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.host import Host
 from muster.core.hierarchy.plan import UpperGroup, logs_of
 from muster.core.types import GroupId, Instant, RobotId, Severity

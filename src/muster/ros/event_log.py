@@ -16,7 +16,7 @@ from collections.abc import Callable
 from muster_msgs.msg import Alert, Event
 from rclpy.node import Node
 
-from muster.core.coordinator.effects import Report, Warn
+from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.types import RobotId
 from muster.ros import names, qos
 from muster.ros.conversions import report_to_msg, time_to_msg, warning_to_msg

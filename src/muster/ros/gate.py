@@ -14,8 +14,8 @@ from __future__ import annotations
 import dataclasses
 import math
 
-from muster.core.coordinator.effects import ClearZone
-from muster.core.coordinator.events import Whereabouts
+from muster.core.coordinator.base.effects import ClearZone
+from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D
 from muster.runtime.skills import SkillStep, Twist2D

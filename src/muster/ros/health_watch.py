@@ -17,7 +17,7 @@ from typing import Any
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 from rclpy.node import Node
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.core.health.fault_tree import FaultTree, Mode
 from muster.core.health.faults import Gate
 from muster.core.health.monitor import Condition, Health

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from rclpy.node import Node
 
-from muster.core.coordinator.doorkeeper import Doorkeeper
-from muster.core.coordinator.effects import Report, Warn
+from muster.core.coordinator.base.effects import Report, Warn
+from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.trust.keyring import Keyring
 from muster.core.types import ConfigurationError
 from muster.ros.event_log import EventLog

@@ -21,11 +21,11 @@ from rclpy.publisher import Publisher
 from rclpy.qos import QoSProfile
 from rclpy.subscription import Subscription
 
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.doorkeeper import Doorkeeper
-from muster.core.coordinator.effects import Report, Send
-from muster.core.coordinator.events import EnvelopeReceived
-from muster.core.coordinator.wire import NAMESAKE, envelope_bytes
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Report, Send
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.wire import NAMESAKE, envelope_bytes
+from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.trust.keyring import Cover
 from muster.core.types import GroupId, ProtocolError, RobotId, Severity
 from muster.ros import names, qos

@@ -8,7 +8,7 @@ from __future__ import annotations
 from builtin_interfaces.msg import Time
 from rclpy.node import Node
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.core.inference.governor import Change
 from muster.core.types import RobotId, Severity
 from muster.ros.notice_board import NoticeBoard

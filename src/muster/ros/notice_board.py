@@ -14,7 +14,7 @@ from muster_msgs.msg import Event
 from rclpy.duration import Duration
 from rclpy.node import Node
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.core.types import RobotId
 from muster.ros import qos
 from muster.ros.conversions import report_to_msg

@@ -18,7 +18,7 @@ from muster_msgs.msg import TaskRequest, TaskResponse
 from rclpy.lifecycle import LifecycleNode
 from rclpy.serialization import deserialize_message
 
-from muster.core.coordinator.effects import Reply
+from muster.core.coordinator.base.effects import Reply
 from muster.core.types import Request, Response, RobotId
 from muster.ros import names, qos
 from muster.ros.conversions import request_from_msg, response_to_msg

@@ -18,7 +18,7 @@ from rclpy.executors import Executor
 from rclpy.logging import get_logger
 from rclpy.signals import SignalHandlerOptions
 
-from muster.core.coordinator.effects import Warn
+from muster.core.coordinator.base.effects import Warn
 from muster.core.types import StorageError
 from muster.ros import names
 from muster.ros.authority import Authority

@@ -18,7 +18,7 @@ import msgspec
 from rclpy.node import Node
 from std_msgs.msg import String
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.core.types import RobotId, Severity
 from muster.ros import names, qos
 from muster.ros.event_log import EventLog

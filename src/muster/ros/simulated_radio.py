@@ -23,7 +23,7 @@ from rclpy.node import Node
 from rclpy.timer import Timer
 from std_msgs.msg import String
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.core.types import RobotId, Severity
 from muster.ros import names, qos
 from muster.ros.steady import steady_now

@@ -21,8 +21,8 @@ from rclpy.action.client import ClientGoalHandle
 from rclpy.lifecycle import LifecycleNode
 from rclpy.task import Future
 
-from muster.core.coordinator.effects import StartTask, StopTask
-from muster.core.coordinator.events import SkillEnded, SkillProgressed
+from muster.core.coordinator.base.effects import StartTask, StopTask
+from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.types import MusterError, Outcome
 from muster.ros import names
 from muster.ros.conversions import spec_to_msg

@@ -14,7 +14,7 @@ from collections.abc import Callable, Mapping
 from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
 from std_srvs.srv import SetBool
 
-from muster.core.coordinator.events import BodySensed
+from muster.core.coordinator.base.events import BodySensed
 from muster.core.health.fault_tree import FaultTree
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, RobotReport

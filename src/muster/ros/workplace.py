@@ -16,7 +16,7 @@ from geometry_msgs.msg import Twist, Vector3
 from muster_msgs.action import ExecuteTask
 from rclpy.lifecycle import LifecycleNode
 
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.effects import Report
 from muster.core.site.zones import Zones
 from muster.core.types import Cargo, ConfigurationError, Outcome, TaskId, TaskSpec
 from muster.ros import names, qos

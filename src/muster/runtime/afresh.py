@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from muster.core.coordinator.replica import belongs
+from muster.core.coordinator.base.replica import belongs
 from muster.core.types import StorageError
 from muster.runtime.wal import WriteAheadLog
 

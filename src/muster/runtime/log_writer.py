@@ -16,8 +16,8 @@ from collections.abc import Callable
 from queue import Empty, SimpleQueue
 from typing import TypeAlias
 
-from muster.core.coordinator.effects import Persist
-from muster.core.coordinator.events import Persisted, StorageFailed
+from muster.core.coordinator.base.effects import Persist
+from muster.core.coordinator.base.events import Persisted, StorageFailed
 from muster.core.types import StorageError
 from muster.runtime.latency import LatencyWindow
 from muster.runtime.wal import WriteAheadLog

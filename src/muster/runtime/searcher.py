@@ -17,8 +17,8 @@ from collections.abc import Callable
 from queue import SimpleQueue
 
 from muster.core.allocation.search import improve, warm
-from muster.core.coordinator.effects import Search
-from muster.core.coordinator.events import SearchEnded
+from muster.core.coordinator.base.effects import Search
+from muster.core.coordinator.base.events import SearchEnded
 
 
 class Searcher:

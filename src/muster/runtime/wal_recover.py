@@ -18,7 +18,7 @@ from pathlib import Path
 
 import msgspec
 
-from muster.core.coordinator.replica import decode_records, encode_records
+from muster.core.coordinator.base.replica import decode_records, encode_records
 from muster.core.ledger.commands import RecoverTeam, decode_command, encode_command
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task

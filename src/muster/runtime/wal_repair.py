@@ -17,7 +17,7 @@ from __future__ import annotations
 from datetime import datetime, timezone
 from pathlib import Path
 
-from muster.core.coordinator.replica import Boot, StoredRecord, encode_records
+from muster.core.coordinator.base.replica import Boot, StoredRecord, encode_records
 from muster.core.raft import HardState
 from muster.core.types import StorageError
 from muster.runtime.system_calls import SystemCalls

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import msgspec
 
-from muster.core.coordinator.replica import Boot, decode_records
+from muster.core.coordinator.base.replica import Boot, decode_records
 from muster.core.raft import Entry, HardState, RaftConfig, Snapshot
 from muster.core.raft.restore import restore
 from muster.core.types import ConfigurationError, StorageError

@@ -14,18 +14,18 @@ import random
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.core.coordinator.effects import ClearZone, Reroute, StartTask, StopTask
-from muster.core.coordinator.events import (
+from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
+from muster.core.coordinator.base.events import (
     BodySensed,
     Event,
     SkillEnded,
     SkillProgressed,
     Whereabouts,
 )
-from muster.core.coordinator.planner import CHARGE
-from muster.core.coordinator.right_of_way import way_out_of
-from muster.core.coordinator.way_ahead import WAY_AHEAD
-from muster.core.coordinator.way_home import WAY_HOME
+from muster.core.coordinator.execution.right_of_way import way_out_of
+from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
+from muster.core.coordinator.execution.way_home import WAY_HOME
+from muster.core.coordinator.planning.planner import CHARGE
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones

@@ -14,7 +14,7 @@ import math
 from collections.abc import Mapping
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.coordinator.effects import StartTask
+from muster.core.coordinator.base.effects import StartTask
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda

@@ -14,8 +14,8 @@ from collections import deque
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
-from muster.core.coordinator.effects import ClearZone
-from muster.core.coordinator.events import Whereabouts
+from muster.core.coordinator.base.effects import ClearZone
+from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import RouteConditions

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
-from muster.core.coordinator.config import CoordinatorConfig
+from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.timing import Timing

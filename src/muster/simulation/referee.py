@@ -19,8 +19,8 @@ from typing import NoReturn
 
 import msgspec
 
-from muster.core.coordinator.effects import Persist, StartTask
-from muster.core.coordinator.replica import Replica, decode_records
+from muster.core.coordinator.base.effects import Persist, StartTask
+from muster.core.coordinator.base.replica import Replica, decode_records
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.commands import AwardTasks, Command, TradeTasks, decode_command
 from muster.core.ledger.ledger import Ledger

@@ -17,10 +17,8 @@ from functools import partial
 
 from muster.core.allocation import kernel
 from muster.core.allocation.search import improve
-from muster.core.coordinator.applicant import Applicant
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.doorkeeper import Doorkeeper
-from muster.core.coordinator.effects import (
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import (
     ClearZone,
     Effect,
     Persist,
@@ -33,7 +31,7 @@ from muster.core.coordinator.effects import (
     StopTask,
     Warn,
 )
-from muster.core.coordinator.events import (
+from muster.core.coordinator.base.events import (
     EnvelopeReceived,
     Event,
     Persisted,
@@ -41,9 +39,11 @@ from muster.core.coordinator.events import (
     SearchEnded,
     StorageFailed,
 )
+from muster.core.coordinator.base.replica import Replica, belongs
+from muster.core.coordinator.base.wire import envelope_bytes
 from muster.core.coordinator.machine import Coordinator
-from muster.core.coordinator.replica import Replica, belongs
-from muster.core.coordinator.wire import envelope_bytes
+from muster.core.coordinator.peers.applicant import Applicant
+from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.hierarchy.host import Host
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.trust.keyring import Cover, Keyring

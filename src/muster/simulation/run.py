@@ -16,9 +16,9 @@ import msgspec
 
 from muster.core.allocation import kernel
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.coordinator.company import is_beyond
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Report
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Report
+from muster.core.coordinator.requests.company import is_beyond
 from muster.core.hierarchy.plan import (
     MOST_UNITS,
     groups_above,

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.core.coordinator.effects import StartTask, StopTask
+from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.types import Outcome
 
 from .team import STEP_S, Team

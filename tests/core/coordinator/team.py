@@ -19,9 +19,8 @@ import msgspec
 
 from muster.core.allocation.config import AuctionConfig, SkillProfile
 from muster.core.allocation.search import Plan, improve
-from muster.core.coordinator.applicant import Applicant
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import (
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import (
     ClearZone,
     Effect,
     Persist,
@@ -32,7 +31,7 @@ from muster.core.coordinator.effects import (
     StartTask,
     StopTask,
 )
-from muster.core.coordinator.events import (
+from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
     Event,
@@ -43,8 +42,9 @@ from muster.core.coordinator.events import (
     SkillProgressed,
     Whereabouts,
 )
+from muster.core.coordinator.base.wire import unpack
 from muster.core.coordinator.machine import Coordinator
-from muster.core.coordinator.wire import unpack
+from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.ledger.task import Task
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from muster.core.coordinator.effects import Warn
+from muster.core.coordinator.base.effects import Warn
 from muster.core.membership.config import MembershipConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, Stop

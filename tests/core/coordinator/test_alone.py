@@ -12,9 +12,9 @@ import pytest
 
 from muster.core.allocation.config import AuctionConfig
 from muster.core.allocation.consensus_bundle import Standings
-from muster.core.coordinator.events import EnvelopeReceived
-from muster.core.coordinator.replica import Boot, encode_records
-from muster.core.coordinator.wire import ClaimMade, decode_message, encode_message
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.replica import Boot, encode_records
+from muster.core.coordinator.base.wire import ClaimMade, decode_message, encode_message
 from muster.core.ledger.commands import CreditTask
 from muster.core.types import (
     Amend,

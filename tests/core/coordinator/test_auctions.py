@@ -10,8 +10,8 @@ from collections.abc import Callable
 import pytest
 
 from muster.core.allocation.config import AuctionConfig
-from muster.core.coordinator.effects import StartTask
-from muster.core.coordinator.events import EnvelopeReceived
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.types import Outcome, RobotReport, TaskState
 
 from .bodies import Bodies

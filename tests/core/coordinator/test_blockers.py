@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from muster.core.coordinator.effects import Reroute, StartTask, Warn
+from muster.core.coordinator.base.effects import Reroute, StartTask, Warn
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotReport, SetLane
 

@@ -10,7 +10,7 @@ from collections import Counter
 import pytest
 
 from muster.core.allocation.config import AuctionConfig
-from muster.core.coordinator import mailroom, reception
+from muster.core.coordinator.requests import mailroom, reception
 
 from .team import Team, cut_off, team_at_work
 

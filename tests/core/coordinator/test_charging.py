@@ -13,9 +13,9 @@ import msgspec
 import pytest
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
-from muster.core.coordinator import charging
-from muster.core.coordinator.effects import StartTask, StopTask
-from muster.core.coordinator.wire import decode_message
+from muster.core.coordinator.base.effects import StartTask, StopTask
+from muster.core.coordinator.base.wire import decode_message
+from muster.core.coordinator.execution import charging
 from muster.core.ledger.commands import FreeResources
 from muster.core.membership.messages import Heartbeat
 from muster.core.types import Cancel, Outcome, Outlook, Pose2D, SetLane, Stop, TaskState

@@ -10,11 +10,11 @@ from dataclasses import replace
 import pytest
 
 from muster.core.allocation.messages import Bid, Bids, Call
-from muster.core.coordinator.effects import Warn
-from muster.core.coordinator.events import EnvelopeReceived
-from muster.core.coordinator.performer import LEAVES
-from muster.core.coordinator.replica import belongs
-from muster.core.coordinator.wire import decode_message, encode_message, unpack
+from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.replica import belongs
+from muster.core.coordinator.base.wire import decode_message, encode_message, unpack
+from muster.core.coordinator.execution.performer import LEAVES
 from muster.core.ledger.commands import DismissRobot, ForgetRobot
 from muster.core.membership.config import MembershipConfig
 from muster.core.types import Leave, RobotProfile, TaskState

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.intake import reason_to_refuse
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.requests.intake import reason_to_refuse
 from muster.core.ledger.commands import Award, AwardTasks, BeginTask, JoinRobot, SubmitTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.config import RaftConfig

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.coordinator.doorkeeper import AGAIN_S, Doorkeeper
+from muster.core.coordinator.peers.doorkeeper import AGAIN_S, Doorkeeper
 from muster.core.trust.keyring import Cover, Keyring, Refusal
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 

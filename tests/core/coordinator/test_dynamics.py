@@ -12,7 +12,7 @@ import pytest
 
 from muster.core.allocation.config import AuctionConfig
 from muster.core.allocation.messages import Bids
-from muster.core.coordinator.wire import decode_message
+from muster.core.coordinator.base.wire import decode_message
 from muster.core.types import (
     Amend,
     Outcome,

@@ -13,7 +13,7 @@ import pytest
 from muster.core.allocation.account import Account, Offer, encode_account
 from muster.core.allocation.bidder import REFUSALS
 from muster.core.allocation.costs import TERMS, Reason, Term
-from muster.core.coordinator.explanation import Explanation, explain
+from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.ledger.commands import (
     Award,
     AwardTasks,

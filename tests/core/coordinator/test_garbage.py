@@ -13,7 +13,7 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from muster.core.coordinator.events import EnvelopeReceived
+from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.types import (
     UNREADABLE,
     Amend,

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import math
 
-from muster.core.coordinator.events import StorageFailed
-from muster.core.coordinator.views import DiskView, GroupView, Role
+from muster.core.coordinator.base.events import StorageFailed
+from muster.core.coordinator.base.views import DiskView, GroupView, Role
 
 from .team import Team, team_at_work
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.coordinator.events import EnvelopeReceived
-from muster.core.coordinator.wire import encode_message
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.wire import encode_message
 from muster.core.membership.messages import Heartbeat
 from muster.core.raft import Append, Entry
 from muster.core.types import ProtocolError, RobotReport

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections import Counter
 
-from muster.core.coordinator.effects import Send, Warn
-from muster.core.coordinator.views import RobotSummary
-from muster.core.coordinator.wire import envelope_bytes
+from muster.core.coordinator.base.effects import Send, Warn
+from muster.core.coordinator.base.views import RobotSummary
+from muster.core.coordinator.base.wire import envelope_bytes
 from muster.core.trust.keyring import MARK_BYTES
 from muster.core.trust.keys import MOST_KEYS
 

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from muster.core.allocation.config import AuctionConfig
-from muster.core.coordinator import lots
-from muster.core.coordinator.lots import Lots
+from muster.core.coordinator.leader import lots
+from muster.core.coordinator.leader.lots import Lots
 
 
 @pytest.mark.parametrize(

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.coordinator.effects import Warn
-from muster.core.coordinator.events import EnvelopeReceived
-from muster.core.coordinator.wire import encode_message
+from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.wire import encode_message
 from muster.core.membership.messages import Namesake
 from muster.core.types import Stop
 

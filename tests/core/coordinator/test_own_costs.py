@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from muster.core.allocation.custom import Context
-from muster.core.coordinator.effects import Warn
+from muster.core.coordinator.base.effects import Warn
 from muster.core.types import Pose2D, RobotReport, Stop, TaskSpec, TaskState
 
 from .team import WALL_S, Team, with_task

@@ -9,11 +9,11 @@ import math
 
 import pytest
 
-from muster.core.coordinator.effects import Send
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.post import MOST_BYTES, Post
-from muster.core.coordinator.talk import Talk
-from muster.core.coordinator.wire import encode_message, pack, unpack
+from muster.core.coordinator.base.effects import Send
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.post import MOST_BYTES, Post
+from muster.core.coordinator.base.talk import Talk
+from muster.core.coordinator.base.wire import encode_message, pack, unpack
 from muster.core.membership.messages import Grant
 from muster.core.raft.messages import AppendReply
 from muster.core.types import ProtocolError

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from muster.core.coordinator.effects import Reply
+from muster.core.coordinator.base.effects import Reply
 from muster.core.types import Cancel, Pose2D, RobotReport, Stop, Submit, TaskSpec, TaskState
 
 from .team import WALL_S, Team, cut_off, team_at_work, with_task

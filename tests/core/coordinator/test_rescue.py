@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import msgspec
 
-from muster.core.coordinator.rescue import AGAIN_S, STAND_BY
+from muster.core.coordinator.requests.rescue import AGAIN_S, STAND_BY
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, RobotReport, TaskState
 

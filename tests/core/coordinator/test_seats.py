@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from muster.core.coordinator.seats import MOST_VOTERS, plan_seats
+from muster.core.coordinator.peers.seats import MOST_VOTERS, plan_seats
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.membership import Membership
 

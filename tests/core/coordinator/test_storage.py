@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.coordinator.effects import Reply, Send, Warn
-from muster.core.coordinator.events import StorageFailed
+from muster.core.coordinator.base.effects import Reply, Send, Warn
+from muster.core.coordinator.base.events import StorageFailed
 from muster.core.coordinator.machine import Coordinator
 from muster.core.types import StorageError, TaskState
 

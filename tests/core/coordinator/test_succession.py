@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.coordinator.effects import Note
+from muster.core.coordinator.base.effects import Note
 from muster.core.types import Pose2D, RobotReport
 
 from .team import team_at_work

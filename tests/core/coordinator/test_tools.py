@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.resources import draw_resources
+from muster.core.coordinator.status.resources import draw_resources
 
 from .team import SKILLS, Team
 

@@ -12,9 +12,9 @@ import pytest
 
 from muster.core.allocation.config import AuctionConfig
 from muster.core.allocation.messages import TradeAsk, TradeReply
-from muster.core.coordinator.effects import Search
-from muster.core.coordinator.events import SkillProgressed
-from muster.core.coordinator.wire import PeerMessage, decode_message
+from muster.core.coordinator.base.effects import Search
+from muster.core.coordinator.base.events import SkillProgressed
+from muster.core.coordinator.base.wire import PeerMessage, decode_message
 from muster.core.types import RobotReport, Stop, TakeBack, TaskState
 
 from .bodies import Bodies

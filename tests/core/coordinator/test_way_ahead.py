@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import pytest
 
-from muster.core.coordinator.config import CoordinatorConfig
+from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import Cancel, Outcome, Pose2D, RobotReport, SetPause, Stop, TaskState
 from muster.core.types import Pause as Duty

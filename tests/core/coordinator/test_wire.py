@@ -14,7 +14,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from muster.core.coordinator.wire import (
+from muster.core.coordinator.base.wire import (
     KINDS,
     MAX_UNPACKED_BYTES,
     PeerMessage,

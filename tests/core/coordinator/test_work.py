@@ -8,9 +8,9 @@ from __future__ import annotations
 import pytest
 
 from muster.core.allocation.messages import Bids, Call
-from muster.core.coordinator.effects import StartTask
-from muster.core.coordinator.events import EnvelopeReceived, SkillEnded
-from muster.core.coordinator.wire import ClaimMade, decode_message, encode_message
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.coordinator.base.events import EnvelopeReceived, SkillEnded
+from muster.core.coordinator.base.wire import ClaimMade, decode_message, encode_message
 from muster.core.ledger.commands import EndTask
 from muster.core.membership.messages import Grant
 from muster.core.types import Cancel, Outcome, Pose2D, RobotReport, Stop, TaskState

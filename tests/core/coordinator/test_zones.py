@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import ClearZone, StartTask
-from muster.core.coordinator.events import Whereabouts
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import ClearZone, StartTask
+from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop
 

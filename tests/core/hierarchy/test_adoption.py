@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import random
 
-from muster.core.coordinator.effects import Persist, Send
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.wire import decode_message
+from muster.core.coordinator.base.effects import Persist, Send
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.wire import decode_message
 from muster.core.hierarchy.adoption import GAP_S, Adoption
 from muster.core.hierarchy.attendance import Attendance
 from muster.core.hierarchy.plan import plan_groups

@@ -10,10 +10,10 @@ import random
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Effect, Persist, Send
-from muster.core.coordinator.events import EnvelopeReceived, Persisted
-from muster.core.coordinator.wire import PeerMessage, decode_message, encode_message
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Effect, Persist, Send
+from muster.core.coordinator.base.events import EnvelopeReceived, Persisted
+from muster.core.coordinator.base.wire import PeerMessage, decode_message, encode_message
 from muster.core.hierarchy.host import Host
 from muster.core.hierarchy.plan import plan_groups, squads_of
 from muster.core.membership.admission import Admission, JoinAnswered, JoinAsked

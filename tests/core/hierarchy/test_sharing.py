@@ -10,9 +10,9 @@ import random
 
 import msgspec
 
-from muster.core.coordinator.effects import Persist
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.effects import Persist
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.turns import Turns
 from muster.core.hierarchy.wishes import Wishes
 from muster.core.ledger.commands import (

@@ -10,9 +10,9 @@ import random
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.effects import Persist
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.effects import Persist
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.attendance import Attendance
 from muster.core.hierarchy.plan import plan_groups
 from muster.core.hierarchy.sizing import BEGINS_S, Sizing

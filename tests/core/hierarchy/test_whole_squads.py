@@ -9,7 +9,7 @@ import msgspec
 import pytest
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.config import CoordinatorConfig
+from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.hierarchy.homes import crews_to_be, elsewhere
 from muster.core.hierarchy.intake import reason_to_refuse_team
 from muster.core.hierarchy.together import task_that_needs

@@ -10,7 +10,7 @@ import json
 import msgspec
 import pytest
 
-from muster.core.coordinator.events import BodySensed
+from muster.core.coordinator.base.events import BodySensed
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import CancelTask, NoteCargo, SubmitTask
 from muster.core.ledger.ledger import Ledger

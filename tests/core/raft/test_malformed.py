@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from muster.core.coordinator.wire import decode_message, encode_message
+from muster.core.coordinator.base.wire import decode_message, encode_message
 from muster.core.raft import Append, AppendReply, Entry, Message, RaftConfig, Vote, VoteReply
 from muster.core.types import ConfigurationError, ProtocolError
 

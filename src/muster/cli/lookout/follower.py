@@ -24,7 +24,7 @@ from muster.cli.exits import NoTeamError, OutcomeUnknownError, RefusedError
 from muster.cli.lookout.errands import Ask, Errands, Explain, Inject, PullBrakes
 from muster.cli.requester import Injector
 from muster.cli.team_link import TeamLink, team_environment
-from muster.core.coordinator.explanation import Explanation
+from muster.core.coordinator.status.explanation import Explanation
 from muster.core.types import Request, Response, RobotId, TaskId, TaskSpec
 from muster.dashboard.markers import markers_of
 from muster.dashboard.resources import ResourceObserver

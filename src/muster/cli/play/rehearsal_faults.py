@@ -15,7 +15,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import TypeAlias, TypeVar
 
-from muster.core.coordinator.blockers import OBSTACLE
+from muster.core.coordinator.leader.blockers import OBSTACLE
 from muster.core.site.rules import Lane, lane
 from muster.core.types import Blocker, RobotId, separation
 from muster.runtime.failures import MEND, Failure, severity_of

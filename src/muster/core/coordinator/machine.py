@@ -21,10 +21,9 @@ import msgspec
 
 from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
-from muster.core.coordinator.accord import Accord
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Effect, Reroute, Warn
-from muster.core.coordinator.events import (
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Effect, Reroute, Warn
+from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
     Event,
@@ -35,28 +34,18 @@ from muster.core.coordinator.events import (
     SkillProgressed,
     StorageFailed,
 )
-from muster.core.coordinator.explanation import Explanation, explain
-from muster.core.coordinator.leader_role import LeaderRole
-from muster.core.coordinator.leadership import Leadership
-from muster.core.coordinator.lookout import Lookout
-from muster.core.coordinator.name_watch import NameWatch
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.performer import Performer
-from muster.core.coordinator.portrait import draw_group, draw_robot, draw_team
-from muster.core.coordinator.position_alert import PositionAlert
-from muster.core.coordinator.registrar import later_life
-from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.roster import Roster
-from muster.core.coordinator.team_time import SQUAD, TeamTime
-from muster.core.coordinator.terms import terms_of
-from muster.core.coordinator.views import (
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.base.team_time import SQUAD, TeamTime
+from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
     RobotView,
     TalkView,
     TeamView,
 )
-from muster.core.coordinator.wire import (
+from muster.core.coordinator.base.wire import (
     ClaimMade,
     PeerMessage,
     RaftMessage,
@@ -64,6 +53,17 @@ from muster.core.coordinator.wire import (
     decode_message,
     unpack,
 )
+from muster.core.coordinator.execution.performer import Performer
+from muster.core.coordinator.execution.position_alert import PositionAlert
+from muster.core.coordinator.leader.leader_role import LeaderRole
+from muster.core.coordinator.leader.leadership import Leadership
+from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.peers.lookout import Lookout
+from muster.core.coordinator.peers.name_watch import NameWatch
+from muster.core.coordinator.peers.registrar import later_life
+from muster.core.coordinator.peers.terms import terms_of
+from muster.core.coordinator.status.explanation import Explanation, explain
+from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.ledger.task import Task
 from muster.core.membership.accrual import LinkView

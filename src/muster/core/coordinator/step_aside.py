@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import math
 
-from muster.core.coordinator.config import WALK, CoordinatorConfig
-from muster.core.coordinator.right_of_way import way_out_of
-from muster.core.coordinator.running import Errand, Running, walk
+from muster.core.coordinator.base.config import WALK, CoordinatorConfig
+from muster.core.coordinator.base.running import Errand, Running, walk
+from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import OBSTACLE, Pose2D, separation
 

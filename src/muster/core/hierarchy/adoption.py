@@ -16,8 +16,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.attendance import Attendance
 from muster.core.hierarchy.homes import choose_squad, home_of, is_to_begin
 from muster.core.hierarchy.plan import UpperGroup

@@ -19,8 +19,8 @@ import math
 from collections.abc import Iterator
 
 from muster.core.allocation.messages import Offer, Prices
-from muster.core.coordinator.oblivion import Oblivion
-from muster.core.coordinator.outbox import Outbox
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.hierarchy.unit import Unit
 from muster.core.hierarchy.wishes import Wishes

@@ -9,7 +9,7 @@ roster, whoever leads it.
 
 from __future__ import annotations
 
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.ledger.commands import JoinRobot, LoseRobot
 from muster.core.ledger.ledger import RosterEntry

@@ -17,9 +17,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from muster.core.allocation.messages import Lot, Offer, Prices
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.attendance import Attendance
 from muster.core.hierarchy.order_book import as_ordered
 from muster.core.hierarchy.summary import guess

@@ -15,11 +15,11 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from muster.core.allocation.messages import Lot, Prices
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.team_time import TeamTime
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
 from muster.core.hierarchy.adoption import Adoption
 from muster.core.hierarchy.attendance import Attendance
 from muster.core.hierarchy.dealer import Dealer

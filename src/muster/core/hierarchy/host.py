@@ -19,23 +19,19 @@ from functools import partial
 import msgspec
 
 from muster.core.allocation.messages import Offer, Prices
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Effect, Persist
-from muster.core.coordinator.events import (
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Effect, Persist
+from muster.core.coordinator.base.events import (
     EnvelopeReceived,
     Event,
     Persisted,
     RequestReceived,
     StorageFailed,
 )
-from muster.core.coordinator.explanation import Explanation
-from muster.core.coordinator.machine import Coordinator
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.portrait import draw_group
-from muster.core.coordinator.replica import Replica, begin_as_admitted
-from muster.core.coordinator.resources import draw_resources
-from muster.core.coordinator.team_time import SQUAD, TeamTime
-from muster.core.coordinator.views import (
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica, begin_as_admitted
+from muster.core.coordinator.base.team_time import SQUAD, TeamTime
+from muster.core.coordinator.base.views import (
     Board,
     DiskView,
     GroupView,
@@ -45,7 +41,11 @@ from muster.core.coordinator.views import (
     TalkView,
     TeamView,
 )
-from muster.core.coordinator.wire import PeerMessage, decode_message, unpack
+from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
+from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.portrait import draw_group
+from muster.core.coordinator.status.resources import draw_resources
 from muster.core.hierarchy.agent import Agent
 from muster.core.hierarchy.plan import UpperGroup, groups_above, origin_of, squads_in
 from muster.core.hierarchy.residence import Residence, squad_configs

@@ -20,13 +20,13 @@ from collections.abc import Callable, Iterable
 
 import msgspec
 
-from muster.core.coordinator.applicant import Applicant
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Effect, Send
-from muster.core.coordinator.events import EnvelopeReceived
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Effect, Send
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import begin_squad
 from muster.core.coordinator.machine import Coordinator
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import begin_squad
+from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.ledger.state import Parting
 from muster.core.membership.units import AskThere, HomeAsked, HomeGiven

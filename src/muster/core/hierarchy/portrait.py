@@ -6,9 +6,9 @@ robot."""
 
 from __future__ import annotations
 
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.views import RobotSummary, TeamView
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.views import RobotSummary, TeamView
 from muster.core.hierarchy.attendance import Attendance
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.types import GroupId, Instant, TaskState

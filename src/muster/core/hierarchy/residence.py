@@ -19,19 +19,19 @@ from collections.abc import Callable, Iterable, Sequence
 
 import msgspec
 
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.effects import Effect, Persist, Report, Send
-from muster.core.coordinator.events import (
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Effect, Persist, Report, Send
+from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
     Event,
     Persisted,
     StorageFailed,
 )
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import squad_of
+from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.machine import Coordinator
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import squad_of
-from muster.core.coordinator.team_time import TeamTime
 from muster.core.hierarchy.orphan import Orphan, config_as_adopted
 from muster.core.hierarchy.plan import UpperGroup, origin_of, squads_of
 from muster.core.types import GroupId, Instant, RobotId, RobotReport, StorageError

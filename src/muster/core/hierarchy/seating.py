@@ -15,9 +15,9 @@ import math
 from collections import Counter
 from collections.abc import Mapping
 
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.seats import plan_seats
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.peers.seats import plan_seats
 from muster.core.hierarchy.plan import MOST_SEATS, UpperGroup
 from muster.core.membership.admission import Admission
 from muster.core.membership.units import SeatGiven, UnitReport

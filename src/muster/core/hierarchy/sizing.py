@@ -16,7 +16,7 @@ import math
 from collections.abc import Callable, Mapping
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.attendance import Attendance
 from muster.core.hierarchy.homes import choose_squad, crews_to_be, home_of
 from muster.core.hierarchy.plan import UpperGroup, name_part

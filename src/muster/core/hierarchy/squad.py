@@ -12,11 +12,11 @@ from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import Circumstances, Work
 from muster.core.allocation.messages import Bid, Lot, RobotModel
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.machine import Coordinator
-from muster.core.coordinator.planner import Planner, work_of
-from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.rescue import fallen_among
-from muster.core.coordinator.roster import Roster
+from muster.core.coordinator.planning.planner import Planner, work_of
+from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.summary import merge
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task

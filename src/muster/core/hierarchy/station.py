@@ -15,14 +15,14 @@ import random
 from collections.abc import Callable, Iterable, Sequence
 
 from muster.core.allocation.messages import Prices
-from muster.core.coordinator.config import CoordinatorConfig
-from muster.core.coordinator.explanation import Explanation, explain
-from muster.core.coordinator.leader_role import LeaderRole
-from muster.core.coordinator.outbox import Outbox
-from muster.core.coordinator.replica import Replica
-from muster.core.coordinator.team_time import TeamTime
-from muster.core.coordinator.views import TeamView
-from muster.core.coordinator.wire import PeerMessage, RequestForwarded
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.base.views import TeamView
+from muster.core.coordinator.base.wire import PeerMessage, RequestForwarded
+from muster.core.coordinator.leader.leader_role import LeaderRole
+from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.hierarchy.directorate import Directorate
 from muster.core.hierarchy.plan import UpperGroup
 from muster.core.hierarchy.portrait import draw_units

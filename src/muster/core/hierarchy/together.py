@@ -14,7 +14,7 @@ from collections.abc import Iterator, Mapping
 from typing import TypeAlias
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.coordinator.company import count_missing
+from muster.core.coordinator.requests.company import count_missing
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, RobotId, RobotProfile, TaskId

@@ -14,7 +14,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.replica import Replica
 from muster.core.ledger.commands import FreeResources, ReserveResources
 from muster.core.ledger.resources import reservations_from
 from muster.core.membership.units import UnitReport

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from typing import Protocol
 
 from muster.core.allocation.messages import Lot
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.replica import Replica
 from muster.core.membership.units import Headcount, Summary
 from muster.core.types import Blocker, GroupId, Instant, Pose2D, RobotId, RobotProfile
 

@@ -11,7 +11,7 @@ that it is over may be said by any leader, however late, and stays true.
 
 from __future__ import annotations
 
-from muster.core.coordinator.replica import Replica
+from muster.core.coordinator.base.replica import Replica
 from muster.core.ledger.commands import FollowTurns
 from muster.core.ledger.state import Reservation
 from muster.core.membership.units import UnitGrant, Wish

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import Protocol
 
-from muster.core.coordinator.explanation import Explanation
+from muster.core.coordinator.status.explanation import Explanation
 from muster.core.types import Request, Response, RobotId, TaskId, TaskSpec
 from muster.runtime.failures import Failure
 

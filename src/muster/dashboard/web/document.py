@@ -28,7 +28,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from muster.core.coordinator.views import RobotView, TeamView
+from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.site.roadmap import lane
 from muster.core.types import Blocker, Pose2D, RobotId, Stop, TaskId, separation

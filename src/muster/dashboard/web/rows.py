@@ -11,7 +11,7 @@ from __future__ import annotations
 import math
 from typing import Any
 
-from muster.core.coordinator.views import GroupView, RobotSummary, RobotView, Role, TeamView
+from muster.core.coordinator.base.views import GroupView, RobotSummary, RobotView, Role, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Severity, Stop
 from muster.dashboard.condition import condition

@@ -1,0 +1,131 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Where the parts of a coordinator put what they want done, until the step is over.
+
+The order in which effects leave matters to those outside: first what must become durable, then
+what the body must do, then what people are told, and messages to peers last. So nobody can act on
+a committed entry before the event that tells of it is out, and a process that dies between the two
+leaves no gap in the record. A body may answer at once, which is a step of its own within this one:
+were its records handed over before those of the step around it, the log would be out of order.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from muster.core.coordinator.base.effects import (
+    ClearZone,
+    Effect,
+    Note,
+    Persist,
+    Reply,
+    Report,
+    Reroute,
+    Search,
+    StartTask,
+    StopTask,
+    Warn,
+)
+from muster.core.coordinator.base.post import Post
+from muster.core.coordinator.base.talk import Talk
+from muster.core.coordinator.base.wire import PeerMessage, encode_message
+from muster.core.types import GroupId, Response, RobotId, Severity, TaskId
+
+
+class Outbox:
+    """Effects of the step under way. Messages to the robot itself come back by `take_own`.
+
+    Parameters
+    ----------
+    group : of which the parts speak; empty for the robot's squad.
+    """
+
+    def __init__(self, me: RobotId, group: GroupId = '') -> None:
+        self.group = group
+        self.talk = Talk()
+        self._me = me
+        self._post = Post(self.talk, group)
+        self._persists: list[Effect] = []
+        self._body: list[Effect] = []
+        self._people: list[Effect] = []
+        self._own: list[PeerMessage] = []
+        self._sent: PeerMessage | None = None
+        """The newest, often for several peers: it is encoded once."""
+        self._encoded = ('', b'')
+
+    def persist(self, effect: Persist) -> None:
+        self._persists.append(effect)
+
+    def start(self, effect: StartTask) -> None:
+        self._body.append(effect)
+
+    def stop(self, effect: StopTask) -> None:
+        self._body.append(effect)
+
+    def clear(self, effect: ClearZone) -> None:
+        self._body.append(effect)
+
+    def reroute(self, effect: Reroute) -> None:
+        self._body.append(effect)
+
+    def report(
+        self,
+        kind: str,
+        *,
+        severity: Severity = Severity.INFO,
+        task_id: TaskId = '',
+        attempt: int = 0,
+        subject: RobotId = '',
+        detail: str = '',
+        data: dict[str, Any] | None = None,
+    ) -> None:
+        self._people.append(
+            Report(kind, severity, task_id, attempt, subject, detail, data if data else {})
+        )
+
+    def reply(self, response: Response) -> None:
+        self._people.append(Reply(response))
+
+    def warn(self, effect: Warn) -> None:
+        self._people.append(effect)
+
+    def note(self, text: str) -> None:
+        self._people.append(Note(text))
+
+    def search(self, effect: Search) -> None:
+        self._people.append(effect)
+
+    def send(self, recipient: RobotId, message: PeerMessage, patience_s: float = 0.0) -> None:
+        """Tell a peer. A message with patience waits so long for others to the same peer, and
+        leaves with them."""
+        if recipient == self._me:
+            self._own.append(message)
+            return
+        if message is not self._sent:
+            self._sent, self._encoded = message, encode_message(message)
+        self._post.add(recipient, *self._encoded, patience_s)
+
+    def call_name(self, message: PeerMessage) -> None:
+        """Tell whoever else may have this robot's name."""
+        self._post.add(self._me, *encode_message(message), patience_s=0.0)
+
+    def fall_silent(self) -> None:
+        """Tell peers nothing of what was to be said."""
+        self._post.discard()
+
+    def take_own(self) -> list[PeerMessage]:
+        """Messages that the robot sent to itself since the last call."""
+        own, self._own = self._own, []
+        return own
+
+    def drain(self, now: float) -> tuple[Effect, ...]:
+        """All effects that are due, in the order in which they must be performed."""
+        effects = (*self._persists, *self._body, *self._people, *self._post.collect(now))
+        for pile in (self._persists, self._body, self._people):
+            pile.clear()
+        return effects
+
+    def next_due(self) -> float:
+        """Steady time at which something leaves that waits."""
+        return self._post.next_due()

@@ -1,0 +1,477 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""This robot's copy of the ledger: a Raft member, the state machine that it feeds, and their form
+on disk.
+
+A robot's *incarnation* is the number of times it has booted. It is a record in the same log,
+durable before the robot says a word, so that no peer can take a robot that has forgotten its work
+for the one that had it.
+"""
+
+from __future__ import annotations
+
+import itertools
+import random
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from typing import TypeAlias
+
+import msgspec
+
+from muster.core.coordinator.base.effects import Persist, Warn
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.wire import RaftMessage
+from muster.core.ledger.commands import Command, CreditTask, decode_command, encode_command
+from muster.core.ledger.ledger import Applied, Ledger, RosterEntry
+from muster.core.membership.admission import Admission
+from muster.core.raft.config import RaftConfig
+from muster.core.raft.leader import MembershipRefusedError
+from muster.core.raft.membership import Membership
+from muster.core.raft.messages import (
+    AppendReply,
+    Entry,
+    EntryKind,
+    HardState,
+    Ready,
+    Snapshot,
+    StateChange,
+)
+from muster.core.raft.node import NotLeaderError, RaftNode
+from muster.core.types import (
+    UNREADABLE,
+    GroupId,
+    ProtocolError,
+    RobotId,
+    RobotProfile,
+    StorageError,
+)
+
+HOLD_S = 0.01
+"""Longest that proposals wait for those before them to be committed."""
+
+
+class Boot(msgspec.Struct, frozen=True, tag='boot', omit_defaults=True):
+    """The process has started for the `incarnation`-th time."""
+
+    incarnation: int
+    squad: GroupId = ''
+    """To which the robot was admitted; empty for one that was there from the beginning."""
+
+
+class Told(msgspec.Struct, frozen=True, tag='told'):
+    """The ledger was applied up to here, so a leader had told the world of it."""
+
+    index: int
+
+
+class DoneAlone(msgspec.Struct, frozen=True, tag='done_alone'):
+    """Some robot did a task where no leader was, and no leader is known to have recorded it."""
+
+    credit: CreditTask
+
+
+class Admitted(msgspec.Struct, frozen=True, tag='admitted'):
+    """The beginning of the log of a robot that was admitted to a group at work. One record, so
+    that a crash leaves all of it or nothing."""
+
+    admission: Admission
+
+    def unfold(self) -> tuple[StoredRecord, ...]:
+        """What it stands for: earlier lives, the group as it was, and promises that an earlier
+        robot of its name may have made."""
+        told = self.admission
+        group = Snapshot(0, 0, Membership(told.voters, told.learners), b'')
+        promises = HardState(told.term, '', forgot_until=told.term, forgot_index=told.index)
+        return (Boot(told.incarnation, told.squad), group, promises)
+
+
+class Left(msgspec.Struct, frozen=True, tag='left'):
+    """The robot belongs to the group no more: this log is of no use to it."""
+
+    reason: str
+    was_member: bool = True
+    """False: it never did. The log is of use if it comes to."""
+
+
+class Entries(msgspec.Struct, frozen=True, tag='entries'):
+    """Entries that were written together."""
+
+    entries: tuple[Entry, ...]
+
+
+StoredRecord: TypeAlias = Boot | Told | Left | DoneAlone | Entry | HardState | Snapshot
+
+_ENCODER = msgspec.msgpack.Encoder()
+_Written: TypeAlias = Boot | Told | Admitted | Left | DoneAlone | Entries | HardState | Snapshot
+_DECODER: msgspec.msgpack.Decoder[_Written] = msgspec.msgpack.Decoder(_Written)
+
+
+def encode_records(records: Iterable[StoredRecord]) -> tuple[bytes, ...]:
+    """Records as they are written to disk; entries that follow one another make one."""
+    encoded = []
+    for is_entry, run in itertools.groupby(records, lambda one: type(one) is Entry):
+        if is_entry:
+            encoded.append(_ENCODER.encode(Entries(tuple(run))))  # type: ignore[arg-type]
+        else:
+            encoded.extend(map(_ENCODER.encode, run))
+    return tuple(encoded)
+
+
+def decode_records(records: Iterable[bytes]) -> list[StoredRecord]:
+    """What the log on disk says; StorageError when a record cannot be understood."""
+    decoded: list[StoredRecord] = []
+    for number, record in enumerate(records, start=1):
+        try:
+            one = _DECODER.decode(record)
+        except UNREADABLE as error:
+            raise StorageError(
+                f'record {number} of the log is not one of this version of muster ({error}); '
+                'start the version that wrote it, or set the folder aside and let the robot join '
+                'under a new name: under its own it would have to keep promises it has forgotten'
+            ) from error
+        match one:
+            case Entries(entries=entries):
+                decoded.extend(entries)
+            case Admitted():
+                decoded.extend(one.unfold())
+            case _:
+                decoded.append(one)
+    return decoded
+
+
+def begin_as_admitted(admission: Admission) -> tuple[bytes, ...]:
+    """The log with which a robot begins that has been admitted to a group."""
+    return (_ENCODER.encode(Admitted(admission)),)
+
+
+def begin_squad(
+    me: RobotId, has: RobotProfile, incarnation: int, before: Ledger
+) -> tuple[bytes, ...]:
+    """The log of a squad that a robot begins by itself; others are admitted to it.
+
+    Parameters
+    ----------
+    has : names the new squad.
+    incarnation : of the robot's life in its former one.
+    before : the ledger of that one. Turns count on from there, for the robot's body may know some.
+    """
+    ledger = Ledger()
+    ledger.members = {me: has}
+    ledger.roster = {me: RosterEntry(incarnation, False)}
+    ledger.turns_taken = before.turns_taken
+    ledger.closed_lanes, ledger.seats_above = before.closed_lanes, before.seats_above
+    ledger.duty = before.duty
+    group = Snapshot(1, 1, Membership((me,), ()), ledger.encode())
+    return encode_records((Boot(incarnation, has.squad), group, HardState(1, '')))
+
+
+def belongs(records: Iterable[bytes]) -> bool:
+    """Whether a log is that of a member: it has begun, and the robot has not left for good.
+
+    Nor was it told that nobody knows it, or it has heard of the ledger since."""
+    stored = decode_records(records)
+    is_member = bool(stored)
+    for one in stored:
+        match one:
+            case Left(was_member=True):
+                return False
+            case Left():
+                is_member = False
+            case Entry() | Snapshot():
+                is_member = True
+    return is_member
+
+
+def squad_of(records: Iterable[bytes]) -> GroupId:
+    """The squad to which the robot was admitted that a log is of; empty when it was there from the
+    beginning. Every log begins with a boot or an admission."""
+    first = decode_records(itertools.islice(records, 1))
+    return first[0].squad if first and isinstance(first[0], Boot) else ''
+
+
+class Replica:
+    """The ledger as this robot knows it, and the means to extend it.
+
+    Parameters
+    ----------
+    config : the Raft group.
+    records : everything that was ever persisted, oldest first.
+    on_applied : called with the effect of each command as it is applied, and whether that is news:
+        a robot that has restarted goes through all that it knew before.
+    is_of_units : the ledger is one of squads, not of robots.
+    written : sequence of the newest write to the same log, if this process has written before.
+    """
+
+    def __init__(
+        self,
+        config: RaftConfig,
+        records: Iterable[bytes],
+        rng: random.Random,
+        now: float,
+        outbox: Outbox,
+        on_applied: Callable[[Applied, bool], None],
+        is_of_units: bool = False,
+        written: int = 0,
+    ) -> None:
+        stored = decode_records(records)
+        boots = [record for record in stored if isinstance(record, Boot)]
+        self.incarnation = max((boot.incarnation for boot in boots), default=0) + 1
+        self._squad = boots[0].squad if boots else ''
+        self._told = max((one.index for one in stored if isinstance(one, Told)), default=0)
+        self.owed = {
+            one.credit.task_id: one.credit for one in stored if isinstance(one, DoneAlone)
+        }
+        """What was done without a leader, by task, until a leader has recorded it."""
+        self.ledger = Ledger(is_of_units)
+        self.applied_index = 0
+        self.applied_term = 0
+        """Of the newest entry applied."""
+        self.has_left = False
+        """It can no longer be trusted with the ledger: it says and promises nothing any more."""
+        self.left_because = ''
+        """Why, and the remedy; empty while it has not left."""
+        self._outbox = outbox
+        self._on_applied = on_applied
+        self.written = written
+        """Sequence of the newest write."""
+        self._boot_sequence: int | None = None
+        self._has_booted = False
+        self._saving: dict[int, int] = {}
+        self._proposals: list[tuple[str, Command]] = []
+        self._is_urgent = False
+        """Somebody waits for one of the proposals."""
+        self._held_since = now
+        self._under_way: dict[str, int] = {}
+        self._term_of_proposals = 0
+        self._compact_every = config.compact_every
+        self.has_parted = False
+        """It has left for good: the team does not count on it."""
+        self._farewell = next(
+            (one.reason for one in stored if isinstance(one, Left) and one.was_member), ''
+        )
+        members = (
+            record for record in stored if not isinstance(record, Boot | Told | Left | DoneAlone)
+        )
+        self.raft = RaftNode(config, members, rng, now)
+
+    @property
+    def is_awake(self) -> bool:
+        """The incarnation is durable and the disk works: the robot may speak."""
+        return self._has_booted and not self.has_left
+
+    @property
+    def leader(self) -> RobotId:
+        """Whom this robot follows; nobody while it may not speak."""
+        return self.raft.leader if self.is_awake else ''
+
+    @property
+    def is_leader(self) -> bool:
+        return self.raft.is_leader and self.is_awake
+
+    @property
+    def is_settled(self) -> bool:
+        """It leads, and its ledger holds all that was committed before it did."""
+        return self.raft.is_settled and self.applied_term == self.raft.term
+
+    def boot(self) -> None:
+        """Write down that this incarnation has begun."""
+        self._boot_sequence = self._persist((Boot(self.incarnation, self._squad),))
+        if self._farewell:
+            self.part(self._farewell)
+
+    def persisted(self, sequence: int, now: float) -> None:
+        if self._boot_sequence is not None and sequence >= self._boot_sequence:
+            self._has_booted = True
+        done = [number for number in self._saving if number <= sequence]
+        for number in done:
+            self.raft.persisted(self._saving.pop(number), now)
+
+    def part(self, reason: str, was_member: bool = True) -> None:
+        """Belong to the group no more, also after a restart if it ever did."""
+        if self.has_left:
+            return
+        if not self._farewell:
+            self._persist((Left(reason, was_member),))
+        self.has_left = self.has_parted = True
+        again = ' again' if was_member else ''
+        self.left_because = (
+            f'{reason}; start it with --join and the name of another robot to have it take part'
+            f'{again}'
+        )
+        self._outbox.warn(Warn('left_team', True, self.left_because))
+
+    def leave(self, code: str, reason: str) -> None:
+        """Take no further part in the team, until the process is started again.
+
+        The robot falls silent, so its authority runs out and others get its work.
+        """
+        if not self.has_left:
+            self.has_left = True
+            self._outbox.fall_silent()
+            self.left_because = f'{reason}; the robot has left the team until it is restarted'
+            self._outbox.warn(Warn(code, True, self.left_because, is_critical=True))
+
+    def step(self, sender: RobotId, message: RaftMessage, now: float) -> None:
+        """A peer's Raft message; ProtocolError when no correct peer sends it."""
+        self.raft.step(sender, message, now)
+
+    def tick(self, now: float) -> None:
+        if self.is_awake and now >= self.raft.next_tick():
+            self._propose_all(now)  # what has waited takes the heartbeat's place
+            self.raft.tick(now)
+
+    def next_tick(self) -> float:
+        """Steady time at which something is due, if nothing else happens."""
+        due = self.raft.next_tick()
+        return min(due, self._held_since + HOLD_S) if self._is_urgent else due
+
+    def owe(self, credit: CreditTask) -> None:
+        """Remember, beyond a restart, what the next leader must be told."""
+        if credit.task_id not in self.owed:
+            self.owed[credit.task_id] = credit
+            if self.is_awake:
+                self._persist((DoneAlone(credit),))
+
+    # Proposing
+
+    def propose(self, key: str, command: Command, may_wait: bool = False) -> None:
+        """Have the leader append a command at the end of the step, unless one of that key is under
+        way. One that may wait leaves with whatever the leader says next, be it a heartbeat."""
+        if key not in self._under_way:
+            self._under_way[key] = 0
+            self._proposals.append((key, command))
+            self._is_urgent |= not may_wait
+
+    def change_members(self, planned: Membership, now: float) -> None:
+        """Have the leader begin a change of the group, if one is due and none is under way. One
+        that cannot be made yet is to be asked for again."""
+        raft = self.raft
+        # What the configuration says of the beginning may be edited; what is in the log stays.
+        is_written = raft.log.membership_index > 0
+        if raft.is_changing or (planned == raft.membership and is_written):
+            return
+        with suppress(MembershipRefusedError):
+            raft.change_membership(planned.voters, planned.learners, now)
+
+    @property
+    def has_proposals(self) -> bool:
+        """Something waits for the next `flush`."""
+        return self._is_urgent
+
+    def is_under_way(self, key: str) -> bool:
+        """Proposed by this leader in this term, and not applied yet."""
+        return key in self._under_way
+
+    def flush(self, now: float) -> bool:
+        """Propose, persist, send and apply all that is due; returns whether anything was."""
+        if not self.is_awake:
+            return False
+        if not self._holds_back(now):
+            self._propose_all(now)
+        ready = self.raft.ready()
+        if ready.records:
+            self._write(ready)
+        for recipient, message in ready.messages:
+            self._outbox.send(recipient, message, self._patience_with(message))
+        for change in ready.changes:
+            self._outbox.note(_sentence(change))
+        if ready.snapshot is not None:
+            self._restore(ready.snapshot)
+        self._apply(ready.committed)
+        if ready.committed and self._under_way:
+            self._under_way = {
+                key: index
+                for key, index in self._under_way.items()
+                if index == 0 or index > self.applied_index
+            }
+        is_long = self.applied_index - self.raft.log.snapshot.index >= self._compact_every
+        if is_long and not self.has_left:
+            self.raft.compact(self.applied_index, self.ledger.encode(), self._compact_every // 4)
+        return not ready.is_empty
+
+    def _patience_with(self, message: RaftMessage) -> float:
+        """[s] An answer that acknowledges nothing but what is committed only says that this robot
+        hears its leader."""
+        if not isinstance(message, AppendReply) or not message.is_accepted:
+            return 0.0
+        is_awaited = message.match_index > self.raft.commit_index
+        return 0.0 if is_awaited else self.raft.config.answer_patience_s
+
+    def _write(self, ready: Ready) -> None:
+        records: list[StoredRecord] = list(ready.records)
+        if ready.is_checkpoint:
+            records.insert(0, Boot(self.incarnation, self._squad))
+            records += map(DoneAlone, self.owed.values())
+        if self.applied_index > self._told or ready.is_checkpoint:
+            self._told = max(self._told, self.applied_index)
+            records.append(Told(self._told))
+        self._saving[self._persist(records, ready.is_checkpoint)] = ready.sequence
+
+    def _restore(self, snapshot: Snapshot) -> None:
+        try:
+            self.ledger.restore(snapshot.data)
+        except ProtocolError as error:
+            self._cannot_read(f'the snapshot at entry {snapshot.index}', error)
+            return
+        self.applied_index, self.applied_term = snapshot.index, snapshot.term
+        self._on_applied(Applied(), False)
+
+    def _cannot_read(self, what: str, error: ProtocolError) -> None:
+        """The team has agreed on it, so to skip it would make two ledgers of one."""
+        text = f'{what} of the ledger is of a later version: {error}'
+        self.leave('ledger_unreadable', f'{text}; install that version')
+
+    def _apply(self, entries: Iterable[Entry]) -> None:
+        for entry in entries:
+            if entry.kind is EntryKind.COMMAND and entry.data:
+                try:
+                    command = decode_command(entry.data)
+                except ProtocolError as error:
+                    self._cannot_read(f'entry {entry.index}', error)
+                    return
+                result = msgspec.structs.replace(self.ledger.apply(command), entry=entry.index)
+                self._on_applied(result, entry.index > self._told)
+            self.applied_index, self.applied_term = entry.index, entry.term
+
+    def _holds_back(self, now: float) -> bool:
+        """Whether proposals wait for those before them: what comes in meanwhile goes together."""
+        raft = self.raft
+        if self._proposals and not self._is_urgent and raft.is_leader:
+            return True
+        if not self._proposals or not raft.is_leader or raft.commit_index >= raft.log.last_index:
+            self._held_since = now
+            return False
+        return now - self._held_since < HOLD_S
+
+    def _propose_all(self, now: float) -> None:
+        if self._term_of_proposals != self.raft.term or not self.raft.is_leader:
+            fresh = {key for key, _ in self._proposals} if self.raft.is_leader else set()
+            self._under_way = {key: 0 for key in self._under_way if key in fresh}
+            self._term_of_proposals = self.raft.term
+        if not self._proposals:
+            return
+        proposals, self._proposals = self._proposals, []
+        is_urgent, self._is_urgent = self._is_urgent, False
+        if not self.raft.is_leader:
+            return
+        commands = [encode_command(command) for _, command in proposals]
+        try:
+            indices = self.raft.propose(commands, now, is_urgent)
+        except NotLeaderError:
+            for key, _ in proposals:
+                del self._under_way[key]
+            return
+        for (key, _), index in zip(proposals, indices, strict=True):
+            self._under_way[key] = index
+
+    def _persist(self, records: Iterable[StoredRecord], is_checkpoint: bool = False) -> int:
+        self.written += 1
+        encoded = encode_records(records)
+        self._outbox.persist(Persist(self.written, encoded, is_checkpoint, self._outbox.group))
+        return self.written
+
+
+def _sentence(change: StateChange) -> str:
+    leader = f', led by {change.leader}' if change.leader else ''
+    return f'consensus: {change.role.value} in term {change.term}{leader}: {change.cause}'

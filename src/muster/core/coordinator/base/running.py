@@ -1,0 +1,50 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The attempt that a robot's body is at."""
+
+from __future__ import annotations
+
+import enum
+from dataclasses import dataclass
+
+from muster.core.coordinator.base.config import WALK
+from muster.core.types import Pose2D, RobotId, Stop, TaskId, TaskSpec
+
+
+class Errand(enum.Enum):
+    """What a robot does by itself: nobody has submitted it, and the ledger does not know it."""
+
+    CHARGE = 'at a dock'
+    WAY_OUT = 'of a zone'
+    WAY_HOME = 'where an operator has sent it'
+    WAY_AHEAD = 'where it is to begin later'
+
+
+@dataclass
+class Running:
+    """The attempt that the body is at."""
+
+    task_id: TaskId
+    attempt: int
+    spec: TaskSpec
+    progress: float = 0.0
+    activity: str = 'starting'
+    has_begun: bool = False
+    stopping_because: str = ''
+    is_alone: bool = False
+    """Won where nobody leads: the ledger does not know of it."""
+    errand: Errand | None = None
+
+    @property
+    def is_charging(self) -> bool:
+        return self.errand is Errand.CHARGE
+
+
+def walk(
+    name: TaskId, number: int, goal: Pose2D, me: RobotId, errand: Errand, priority: int = 100
+) -> Running:
+    """A way that a robot makes by itself. Numbers under one name only grow, or its body refuses
+    them."""
+    spec = TaskSpec(kind=WALK, stops=(Stop(pose=goal),), priority=priority, requester=me)
+    return Running(name, number, spec, errand=errand)

@@ -1,0 +1,99 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Sends a robot's heartbeats to its leader, and measures the link by the grants that return."""
+
+from __future__ import annotations
+
+import math
+from collections import deque
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.execution.work_state import WorkState
+from muster.core.membership.accrual import Link
+from muster.core.membership.congestion import Congestion
+from muster.core.membership.messages import Grant, Heartbeat
+from muster.core.types import (
+    Instant,
+    RobotId,
+    TaskId,
+)
+
+MOST_BEATS = 64
+"""More than are sent while an answer is on its way."""
+
+
+class Heartbeats:
+    """Of one process. A restarted robot stays silent until its body has certainly stopped."""
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        replica: Replica,
+        outbox: Outbox,
+        state: WorkState,
+        now: float,
+    ) -> None:
+        self.congestion = Congestion(4 * config.raft.heartbeat_s)
+        """A heartbeat and its reply may each be delayed one period for batching."""
+        self.link = Link()
+        self._config = config
+        self._replica = replica
+        self._outbox = outbox
+        self._state = state
+        self._began_at = now
+        self._beats: deque[float] = deque(maxlen=MOST_BEATS)
+        """When heartbeats were sent that the leader may still answer."""
+        self._report_due = -math.inf
+        self._told_of: TaskId = ''
+        """What the leader was last told that the body is at."""
+        self._silent_until = now + config.membership.grace_s if replica.incarnation > 1 else now
+
+    def hurry(self) -> None:
+        """Send the next one at once."""
+        self._report_due = -math.inf
+
+    def next_tick(self) -> float:
+        """Steady time at which the next one is due."""
+        return max(self._report_due, self._silent_until)
+
+    def answered(self, grant: Grant, now: float) -> bool:
+        """Whether a grant answers a heartbeat of this process, in the current term."""
+        if grant.term != self._replica.raft.term or grant.heard_at not in self._beats:
+            return False
+        self.congestion.answered(now - grant.heard_at)
+        self.link.heard(self._replica.leader, now - grant.heard_at, now)
+        return True
+
+    def tick(self, leader: RobotId, now: Instant) -> None:
+        """Tell the leader how things stand: regularly, and when the body takes up something
+        else."""
+        at = self._state.running.task_id if self._state.running is not None else ''
+        if at != self._told_of:
+            self._report_due = -math.inf
+        if not leader or now.steady < max(self._report_due, self._silent_until):
+            return
+        self._told_of = at
+        is_news = math.isinf(self._report_due)
+        slowdown = self.congestion.slowdown
+        self._report_due = now.steady + self._config.membership.report_when(slowdown)
+        beat = Heartbeat(
+            sent_at=now.steady,
+            report=self._state.report,
+            outlook=self._state.outlook(),
+            slowdown=slowdown,
+            is_predictable=self._is_predictable(now),
+            began_at=self._began_at,
+        )
+        self._beats.append(beat.sent_at)
+        # The leader's next sign of life is answered within that time.
+        patience_s = self._config.raft.heartbeat_when(slowdown)
+        self._outbox.send(leader, beat, 0.0 if is_news else patience_s)
+
+    def _is_predictable(self, now: Instant) -> bool:
+        """The leader can work out this robot's bids."""
+        has_all_docks = self._state.planner.docks == self._state.planner.team.docks
+        has_reasons = self._state.unwilling(now) or self._state.returns.is_waiting(now.steady)
+        return not self._config.costs and has_all_docks and not has_reasons

@@ -1,0 +1,371 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A robot's own work: which task its body is at, by what authority, and what it tells the leader
+of it.
+
+The body is at one attempt at a time. It may be at an exclusive one only while the ledger says that
+the attempt is this robot's and the authority lease runs (invariants I1 and I6); when either ends,
+the body is told to stop.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+
+import msgspec
+
+from muster.core.allocation.consensus_bundle import Price
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import StartTask, StopTask
+from muster.core.coordinator.base.events import SkillEnded, SkillProgressed, Whereabouts
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.base.together import next_together
+from muster.core.coordinator.execution.backlog import Backlog
+from muster.core.coordinator.execution.bidding import Bidding
+from muster.core.coordinator.execution.charging import Prospect
+from muster.core.coordinator.execution.heartbeats import Heartbeats
+from muster.core.coordinator.execution.right_of_way import RightOfWay
+from muster.core.coordinator.execution.tools import Tools
+from muster.core.coordinator.execution.way_ahead import WayAhead
+from muster.core.coordinator.execution.work_state import LEAVES, WorkState
+from muster.core.coordinator.leaderless.alone import Alone
+from muster.core.coordinator.leaderless.alone_prices import price_alone
+from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.step_aside import StepAside
+from muster.core.ledger.cargo import spec_for_attempt
+from muster.core.ledger.commands import (
+    BeginTask,
+    DescribeRobot,
+    EndTask,
+    FreeResources,
+    NoteCargo,
+    ReadyForTask,
+)
+from muster.core.ledger.state import DOCK
+from muster.core.ledger.task import Task
+from muster.core.membership.lease import AuthorityLease
+from muster.core.membership.messages import Grant
+from muster.core.types import (
+    Cargo,
+    Instant,
+    Outcome,
+    Pause,
+    RobotId,
+    RobotReport,
+    Severity,
+)
+
+PAUSED = 'the team is paused'
+TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
+
+
+class Performer:
+    """One robot's schedule and its execution."""
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        replica: Replica,
+        outbox: Outbox,
+        now: float,
+        accord: Accord,
+    ) -> None:
+        self.state = WorkState(config, replica, outbox, accord)
+        self.lease = AuthorityLease()
+        self.heartbeats = Heartbeats(config, replica, outbox, self.state, now)
+        self.bidding = Bidding(config, replica, outbox, self.state)
+        self.alone = Alone(config, replica, outbox, self.state.claims, self._price_alone, now)
+        self._config = config
+        self._replica = replica
+        self._outbox = outbox
+        self._backlog = Backlog(config, replica, self.state, self.alone, self.heartbeats)
+        self._tools = Tools(config, replica.ledger, self.state.claims)
+        self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
+        self._way_ahead = WayAhead(config, replica.incarnation)
+        self._aside = StepAside(config, replica.ledger, replica.incarnation)
+        self._leader: RobotId = ''
+        self._cargo: tuple[TaskId, Cargo] | None = None
+
+    # What comes in
+
+    def sensed(self, report: RobotReport, whereabouts: Whereabouts = Whereabouts()) -> None:
+        """The body has reported; word of what it can no longer do, or can again, goes to the
+        leader at once."""
+        self._way.sensed(whereabouts)
+        if report.mode != self.state.report.mode:
+            self.heartbeats.hurry()
+        if report.is_fit != self.state.report.is_fit:
+            self.state.rest.forget()
+            self._outbox.report(
+                'robot_fit' if report.is_fit else 'robot_unfit',
+                severity=Severity.INFO if report.is_fit else Severity.WARNING,
+                subject=self._config.me,
+                detail=report.unfit_reason,
+            )
+        self.state.report = report
+
+    def carried(self, task_id: TaskId, cargo: Cargo) -> None:
+        """The body has taken up a task's parcel, or has left it."""
+        if (task_id, cargo) != self._cargo:
+            self._cargo, me = (task_id, cargo), self._config.me
+            self.state.claims.make(
+                NoteCargo(task_id, me, msgspec.structs.replace(cargo, robot=me))
+            )
+
+    def progressed(self, event: SkillProgressed) -> None:
+        running = self.state.matching(event.task_id, event.attempt)
+        if running is not None:
+            running.progress = event.progress
+            running.activity = event.activity
+            if not running.has_begun and not (running.is_alone or running.errand):
+                running.has_begun = True
+                self.state.claims.make(BeginTask(event.task_id, event.attempt, self._config.me))
+
+    def ended(self, event: SkillEnded, now: float) -> None:
+        """The body has stopped working on an attempt."""
+        running = self.state.matching(event.task_id, event.attempt)
+        if running is None:
+            return
+        self.state.running = None
+        outcome, detail = event.outcome, event.detail
+        if outcome is Outcome.STOPPED and running.stopping_because:
+            detail = running.stopping_because
+        match running.errand:
+            case Errand.CHARGE:
+                self.state.charging.ended(running, outcome, detail, now)
+                return
+            case Errand.WAY_OUT:
+                self._way.stepped_out(outcome, now)
+                return
+            case Errand.WAY_HOME:
+                self.state.way_home.ended(now)
+                return
+            case Errand.WAY_AHEAD:
+                self._way_ahead.ended(outcome, now)
+                return
+        self.state.rest.ended(outcome, now)
+        if running.is_alone:
+            self.alone.ended(event.task_id, outcome, detail, now)
+        else:
+            me, is_impossible = self._config.me, event.is_impossible
+            end = EndTask(
+                event.task_id, event.attempt, me, outcome, detail, is_impossible=is_impossible
+            )
+            self.state.claims.make(end)
+
+    def granted(self, grant: Grant, now: float) -> bool:
+        """The leader lets this robot work on; whether that is news for it. What answers no
+        heartbeat of this process is for another one of its name."""
+        if not self.heartbeats.answered(grant, now):
+            return False
+        self.lease.granted(grant, self._replica.applied_index, now)
+        self.state.pledges.granted(grant)
+        return True
+
+    # What follows from it
+
+    def tick(self, now: Instant) -> None:
+        """Bring body, schedule and leader in line with ledger, lease and time."""
+        leader = self._replica.leader
+        if leader != self._leader:
+            self._leader = leader
+            self.heartbeats.hurry()
+            self.state.claims.hurry()
+        self.lease.applied(self._replica.applied_index)
+        self.state.pledges.applied(self._replica.applied_index, self._replica.applied_term)
+        self._note_lease(now)
+        is_paused = self._replica.ledger.duty.pause is not Pause.NONE
+        is_willing = not (is_paused or self._way.is_stuck or self.state.unwilling(now))
+        self.alone.tick(now, is_willing=is_willing)
+        self._see_to_the_body(now)
+        self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
+        self.bidding.tick(now)
+        self.state.claims.make(DescribeRobot(self._config.me, self._config.profile))
+        self.heartbeats.tick(leader, now)
+        self.state.claims.tick(leader, now.steady)
+
+    def next_tick(self) -> float:
+        """Steady time at which `tick` is next needed."""
+        due = math.inf
+        if self._leader:
+            due = min(self.heartbeats.next_tick(), self.state.claims.next_tick())
+        due = min(due, self.alone.next_tick(), self.state.charging.next_tick())
+        return min(due, self.lease.expires_at()) if self.state.has_lease else due
+
+    # The body
+
+    def _see_to_the_body(self, now: Instant) -> None:
+        mine = self.state.mine()
+        running = self.state.running
+        if running is not None and running.is_alone and any(map(self.state.is_running, mine)):
+            running.is_alone = False
+            self.alone.adopted(running.task_id)
+        self.state.schedule = mine
+        if running is not None:
+            self.state.schedule = tuple(task for task in mine if not self.state.is_running(task))
+        self.state.charging.consider(self.state.report, running, self.state.schedule, now)
+        self._backlog.give_back_the_hopeless(now)
+        willing = self._backlog.willing_to_begin(now)
+        able = [task for task in willing if not self.state.charging.reason_to_wait(task)]
+        for task in willing:
+            if task.has_set_out and task not in able:
+                self._backlog.give_back(task, Outcome.ROBOT_FAILED, TOO_WEAK, now)
+        has_promised = any(map(self._backlog.is_ready, willing))
+        together = next_together(self._replica.ledger, willing)
+        if (
+            together is not None
+            and together not in able
+            and (has_promised or not self.state.charging.could_help(together))
+        ):
+            self._backlog.give_back(together, Outcome.ROBOT_FAILED, TOO_WEAK, now)
+        if self.state.is_present():
+            able = self._tools.equipped(able, running, has_promised)
+        chosen = self._backlog.choose(able, together, has_promised)
+        due = together or next(iter(willing), None)
+        prospect = Prospect(
+            has_work=chosen is not None,
+            due=due.id if due is not None and chosen is None else '',
+            is_promised=has_promised or any(task.has_set_out for task in able),
+        )
+        if running is not None and not running.stopping_because:
+            reason = self._reason_to_stop(running, prospect, now)
+            if reason:
+                running.stopping_because = reason
+                running.activity = f'stopping: {reason}'
+                self._outbox.stop(StopTask(running.task_id, running.attempt, reason))
+        if self.state.is_holding():
+            return
+        self._see_to_charging(prospect, now)
+        can_begin = chosen is not None and not chosen.awaits_others
+        if self.state.running is None and self._way.should_step_out(chosen, can_begin):
+            if self.state.report.is_fit and self.state.has_lease:
+                self._set_out(self._way.step_out(self.state.report.pose, now.steady))
+            return
+        if self.state.running is None and self.state.report.is_fit and chosen is not None:
+            self._begin_or_stand_ready(chosen)
+        if self.state.running is None and self.state.report.is_fit:
+            self._start_alone(now)
+        if self.state.running is None and self.state.report.is_fit:
+            self._set_out(self.state.way_home.set_out(self.state.report.pose, now.steady))
+        if self.state.running is None and self._may_go_ahead():
+            later = (
+                task
+                for task in self.state.schedule
+                if not self.state.charging.reason_to_wait(task)
+            )
+            self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.steady))
+        if self.state.running is None and self._may_go_ahead():
+            self._set_out(self._aside.set_out(self.state.report.pose, now.steady))
+
+    def _may_go_ahead(self) -> bool:
+        """Nothing keeps the robot from going where it is to begin later."""
+        is_paused = bool(self._replica.ledger.duty.pause)
+        return self.state.report.is_fit and not is_paused and self.state.has_lease
+
+    def _set_out(self, errand: Running | None) -> None:
+        """Have the body do something that nobody has submitted, if there is anything."""
+        self.state.running = errand
+        if errand is not None:
+            self._outbox.start(StartTask(errand.task_id, errand.attempt, errand.spec))
+
+    def _see_to_charging(self, prospect: Prospect, now: Instant) -> None:
+        """Queue for a dock, and go there when it is this robot's turn."""
+        if not self.state.is_present():
+            return
+        if self.state.is_leaving():
+            self._give_up_docks()
+            return
+        self.state.charging.seek(self.state.report, self.state.running, prospect, now)
+        is_free = self.state.running is None and self.state.report.is_fit
+        if is_free and self.state.has_lease:
+            self._set_out(self.state.charging.begin(self.state.report, prospect, now))
+
+    def _give_up_docks(self) -> None:
+        """A robot that leaves makes room; its body is at a dock only while a charge runs."""
+        ledger, me = self._replica.ledger, self._config.me
+        if self.state.running is not None and self.state.running.is_charging:
+            return
+        turn = ledger.reservation_of(me, DOCK)
+        if turn is not None:
+            self.state.claims.make(FreeResources(me, turn.number))
+
+    def _reason_to_stop(self, running: Running, prospect: Prospect, now: Instant) -> str:
+        ledger = self._replica.ledger
+        if self.state.is_holding() and not (
+            running.is_charging and self.state.charging.is_docked(self.state.report)
+        ):
+            return PAUSED
+        if running.is_alone:
+            reason = self.alone.reason_to_stop(running.task_id, running.spec)
+            return reason or self.state.reason_to_rest()
+        if running.errand is Errand.WAY_HOME:
+            reason = '' if self.state.way_home.is_wanted else 'it is called back'
+            return reason or self.state.reason_to_rest()
+        if running.errand is Errand.WAY_OUT:
+            return self._reason_without_authority() or self.state.reason_to_rest()
+        if running.errand is Errand.WAY_AHEAD:
+            reason = 'something can begin' if prospect.has_work else ''
+            if not self._way_ahead.leads_to(self.state.schedule):
+                reason = 'it has nothing to do there any more'
+            return reason or self._reason_without_authority() or self.state.reason_to_rest()
+        if running.is_charging:
+            reason = LEAVES if self.state.is_leaving() else ''
+            reason = reason or self.state.charging.reason_to_stop(
+                self.state.report, prospect.has_work
+            )
+            return reason or self._reason_without_authority() or self.state.reason_to_rest()
+        if not ledger.holds(self._config.me, running.task_id, running.attempt):
+            return 'the ledger has taken it back'
+        if ledger.tasks[running.task_id].trouble:
+            return ledger.tasks[running.task_id].trouble
+        reason = self._reason_without_authority() if running.spec.exclusive else ''
+        return reason or self.state.reason_to_rest()
+
+    def _reason_without_authority(self) -> str:
+        if self.state.has_lease:
+            return ''
+        return 'its authority has lapsed: no leader with a quorum answers'
+
+    def _start_alone(self, now: Instant) -> None:
+        """Begin what was won where nobody leads."""
+        found = self.alone.next_task(now)
+        if found is not None:
+            task, attempt = found
+            self.state.running = Running(task.id, attempt, task.spec, is_alone=True)
+            self._outbox.start(StartTask(task.id, attempt, task.spec))
+            self.alone.began(task.id, attempt, now.steady)
+
+    def _price_alone(
+        self, path: Sequence[Task], lots: Sequence[Task], at: float
+    ) -> list[Price | None]:
+        held = [task for task in self.state.schedule if not task.spec.exclusive]
+        return price_alone(self.state.planner, self.state.model(), held, path, lots, at)
+
+    def _begin_or_stand_ready(self, task: Task) -> None:
+        if task.awaits_others:
+            self.state.claims.make(ReadyForTask(task.id, task.attempt, self._config.me))
+            return
+        self.state.returns.began(task.id)
+        self.state.running = Running(task.id, task.attempt, task.spec)
+        self.state.schedule = tuple(one for one in self.state.schedule if one is not task)
+        spec = spec_for_attempt(self._replica.ledger, task)
+        self._outbox.start(StartTask(task.id, task.attempt, spec))
+
+    # The lease
+
+    def _note_lease(self, now: Instant) -> None:
+        has_lease = self.lease.remaining(now.steady) > 0
+        if has_lease != self.state.has_lease:
+            self.state.has_lease = has_lease
+            self._outbox.report(
+                'lease_restored' if has_lease else 'lease_lapsed',
+                severity=Severity.INFO if has_lease else Severity.WARNING,
+                subject=self._config.me,
+                detail=''
+                if has_lease
+                else 'no leader with a quorum answers: exclusive work stops',
+            )

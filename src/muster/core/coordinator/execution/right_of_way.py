@@ -1,0 +1,167 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Zones with room for one robot: when a robot's body may walk in one, and when it steps out.
+
+The body says which zone it is in, or has to pass next (`Whereabouts`). The robot then reserves
+that zone, and its body waits outside, with nothing, until it may enter. It may walk in a zone only
+while the ledger gives it the zone and the authority lease runs, as for docks (invariants I1 and
+I6); where the lease lapses it stands still.
+
+Robots can never wait for each other's zones: each has one at a time, and whoever has one needs
+nothing else to leave it (docs/resources.md). So a robot that has nothing to do, or has to wait for
+anything, does not tarry in a zone but makes way: it walks to the nearest refuge. It gives a zone
+back when its body has said that it is outside, and knows that it may not enter any more.
+
+A robot may find itself in a zone that is not its own: it was started there, or was lost and comes
+back. It stands still, and is the next to have it, before all that wait outside.
+"""
+
+from __future__ import annotations
+
+from muster.core.coordinator.base.claims import Claims
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import ClearZone
+from muster.core.coordinator.base.events import Whereabouts
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.running import Errand, Running, walk
+from muster.core.coordinator.execution.rest import Rest
+from muster.core.ledger.commands import FreeResources, ReserveResources
+from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.state import ZONE, Reservation
+from muster.core.ledger.task import Task
+from muster.core.types import Outcome, Pose2D, Standing, TaskId
+
+FIRST = 255
+"""Priority of a robot on its way to a dock, say: as that of the most urgent task."""
+
+
+class RightOfWay:
+    """One robot's way through the zones."""
+
+    def __init__(
+        self, config: CoordinatorConfig, ledger: Ledger, claims: Claims, outbox: Outbox
+    ) -> None:
+        self._me = config.me
+        self._zones = config.zones
+        self._roadmap = config.roadmap
+        self._ledger = ledger
+        self._claims = claims
+        self._outbox = outbox
+        self._seen = Whereabouts()
+        self._cleared = ''
+        self._order = 0
+        """Of the newest word to the body."""
+        self._asked_for = ''
+        self._over: set[int] = set()
+        """Reservations that were given back, though the ledger still shows them."""
+        self._ways_made = 0
+        """Counts on with the numbers of reservations, for the body may know some from a life in
+        another squad."""
+        self._rest = Rest()
+
+    def sensed(self, whereabouts: Whereabouts) -> None:
+        """The body has told where it is among the zones."""
+        self._seen = whereabouts
+
+    @property
+    def is_stuck(self) -> bool:
+        """The body stands in a zone in which it may not walk."""
+        return self._seen.is_inside and self._cleared != self._seen.zone
+
+    def tick(self, running: Running | None, is_present: bool, has_authority: bool) -> None:
+        """Bring reservation and body in line with what the body needs.
+
+        Parameters
+        ----------
+        is_present : the ledger knows this life of this robot.
+        """
+        if not self._zones:
+            return
+        if not is_present:
+            self._clear('')
+            return
+        ledger, seen = self._ledger, self._seen
+        self._over &= ledger.reservations.keys()
+        mine = ledger.reservation_of(self._me, ZONE)
+        is_wanted = mine is not None and mine.number not in self._over and self._wants(mine)
+        may_pass = mine is not None and is_wanted and mine.is_granted and has_authority
+        self._clear(seen.zone if may_pass else '')
+        if mine is None:
+            self._ask(running)
+        elif not is_wanted and seen.heard == self._order:
+            self._over.add(mine.number)
+            self._claims.make(FreeResources(self._me, mine.number))
+
+    def _wants(self, mine: Reservation) -> bool:
+        """The body still needs what is reserved, and nobody needs it more."""
+        seen = self._seen
+        if mine.names != (seen.zone,):
+            return False
+        if seen.is_inside:
+            return mine.is_granted or mine.is_inside
+        return mine.standing is not Standing.IN_THE_WAY
+
+    def _ask(self, running: Running | None) -> None:
+        zone = self._seen.zone
+        if zone != self._asked_for:
+            self._asked_for = zone
+            self._claims.withdraw(ReserveResources, ZONE)
+        if not zone:
+            return
+        purpose, priority = ('', 0), FIRST
+        if running is not None:
+            purpose = (running.task_id, running.attempt)
+            is_urgent = running.errand not in (None, Errand.WAY_AHEAD)
+            priority = FIRST if is_urgent else running.spec.priority
+        self._claims.make(
+            ReserveResources(self._me, ZONE, (zone,), *purpose, priority, self._seen.is_inside)
+        )
+
+    def _clear(self, zone: str) -> None:
+        if zone != self._cleared:
+            self._cleared = zone
+            self._order += 1
+            self._outbox.clear(ClearZone(zone, self._order))
+
+    # Making way
+
+    def should_step_out(self, next_task: Task | None, can_begin: bool) -> bool:
+        """The body stands in a zone and would tarry there.
+
+        Parameters
+        ----------
+        next_task : what the robot would begin, or stand ready for.
+        can_begin : at once; else it would wait there.
+        """
+        zone = self._seen.zone
+        if not self._seen.is_inside:
+            return False
+        if next_task is None or not can_begin:
+            return True
+        stops = next_task.spec.stops
+        pose = self._roadmap.pose_of(stops[0]) if stops else None
+        stays = pose is None or self._zones.at(pose) == zone
+        mine = self._ledger.reservation_of(self._me, ZONE)
+        return stays and (mine is None or mine.standing is not Standing.HAS)
+
+    def step_out(self, here: Pose2D, now: float) -> Running | None:
+        """What the body is to be at in order to make way; None while it may not walk."""
+        zone = self._seen.zone
+        mine = self._ledger.reservation_of(self._me, ZONE)
+        if mine is None or self._cleared != zone or now < self._rest.until:
+            return None
+        self._ways_made = max(self._ways_made + 1, mine.number)
+        distance = self._roadmap.distance
+        refuge = min(self._zones.refuges(zone), key=lambda spot: distance(here, spot))
+        return walk(way_out_of(zone), self._ways_made, refuge, self._me, Errand.WAY_OUT)
+
+    def stepped_out(self, outcome: Outcome, now: float) -> None:
+        """The body has made way, or could not."""
+        failed = outcome in (Outcome.ROBOT_FAILED, Outcome.TASK_FAILED)
+        self._rest.ended(Outcome.ROBOT_FAILED if failed else outcome, now)
+
+
+def way_out_of(zone: str) -> TaskId:
+    """The name under which a body makes way."""
+    return f'make_way@{zone}'

@@ -1,0 +1,89 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The way to where a robot is to begin later.
+
+A task that may not begin before a certain time should begin then, not when its robot has come from
+afar. So a robot that has nothing else to do walks to the task's first stop, and waits there. It
+goes as late as it can: until then it may be given something else, and it is in nobody's way.
+
+Only tasks that are one robot's own business are gone ahead for. Those that set out together do so
+at one moment, and what waits for another task has no time of its own.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.running import Errand, Running, walk
+from muster.core.coordinator.execution.rest import Rest
+from muster.core.ledger.task import Task
+from muster.core.types import Outcome, Pose2D, RobotReport, TaskId, separation
+
+WAY_AHEAD = 'go_ahead@'
+"""Begins the name under which a body goes ahead."""
+THERE_M = 0.5
+"""Nearer than this, it need not walk."""
+SLOWNESS = 1.25
+"""How much longer than planned the way may take."""
+SPARE_S = 3.0
+"""[s] by which a robot comes too early if all goes well."""
+
+
+class WayAhead:
+    """One robot's, for the life of its process."""
+
+    def __init__(self, config: CoordinatorConfig, incarnation: int) -> None:
+        self._config = config
+        self._name = f'{WAY_AHEAD}{incarnation}'
+        self._ways = 0
+        self._rest = Rest()
+        self._goal: tuple[TaskId, int] = ('', 0)
+
+    def set_out(
+        self, report: RobotReport, schedule: Iterable[Task], node_now: float, now: float
+    ) -> Running | None:
+        """What the body is to be at in order to be there in time; None when it need not walk, or
+        not yet.
+
+        Parameters
+        ----------
+        schedule : what the robot has before it, and could do, in its order.
+        node_now, now : [s] of the node's and of the steady clock.
+        """
+        if now < self._rest.until:
+            return None
+        task = next((one for one in schedule if one.spec.earliest_start_s > node_now), None)
+        entry = self._entry(task) if task is not None else None
+        if task is None or entry is None:
+            return None
+        if separation(entry, report.pose) <= THERE_M:
+            return None
+        metres = self._config.roadmap.distance(report.pose, entry)
+        speed = max(self._config.own_motion.speed * report.speed_factor, 1e-3)
+        leaves_at = task.spec.earliest_start_s - SLOWNESS * metres / speed - SPARE_S
+        if math.isinf(metres) or node_now < leaves_at:
+            return None
+        self._goal = (task.id, task.attempt)
+        self._ways += 1
+        me, priority = self._config.me, task.spec.priority
+        return walk(self._name, self._ways, entry, me, Errand.WAY_AHEAD, priority)
+
+    def leads_to(self, schedule: Iterable[Task]) -> bool:
+        """The robot still has the task for which it has gone."""
+        return any((task.id, task.attempt) == self._goal for task in schedule)
+
+    def ended(self, outcome: Outcome, now: float) -> None:
+        """The body has come there, or could not."""
+        failed = outcome in (Outcome.ROBOT_FAILED, Outcome.TASK_FAILED)
+        self._rest.ended(Outcome.ROBOT_FAILED if failed else outcome, now)
+
+    def _entry(self, task: Task) -> Pose2D | None:
+        """Where to wait for a task; None where a robot does not."""
+        spec = task.spec
+        if not spec.stops or spec.predecessors or task.sets_out_together:
+            return None
+        pose = self._config.roadmap.pose_of(spec.stops[0])
+        return pose if pose is not None and self._config.can_wait_at(pose) else None

@@ -1,0 +1,56 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The way home of a robot that an operator has sent there.
+
+Such a robot takes no work, gives back what it has not begun, and ends what it is at. Then it walks
+home and stays there, but for its way to a dock when its battery is low. That it is to be at home
+is in the ledger: so it is whoever leads, and also when the robot has been started anew.
+"""
+
+from __future__ import annotations
+
+from muster.core.coordinator.base.config import WALK, CoordinatorConfig
+from muster.core.coordinator.base.running import Errand, Running, walk
+from muster.core.coordinator.execution.rest import Rest
+from muster.core.ledger.ledger import Ledger
+from muster.core.types import Outcome, Pose2D, separation
+
+WAY_HOME = 'go_home@'
+"""Begins the name under which a body walks home."""
+AT_HOME_M = 0.5
+"""Nearer than this, it need not walk."""
+
+
+class WayHome:
+    """One robot's, for the life of its process."""
+
+    def __init__(self, config: CoordinatorConfig, ledger: Ledger, incarnation: int) -> None:
+        self._me = config.me
+        self._ledger = ledger
+        self._home = config.home if WALK in config.skills else None
+        self._name = f'{WAY_HOME}{incarnation}'
+        self._ways = 0
+        self._rest = Rest()
+
+    @property
+    def is_wanted(self) -> bool:
+        """The robot is to be at home."""
+        return self._me in self._ledger.duty.at_home
+
+    def set_out(self, here: Pose2D, now: float) -> Running | None:
+        """What the body is to be at in order to come home; None when it need not walk, or should
+        not yet."""
+        home = self._home
+        if home is None or not self.is_wanted or now < self._rest.until:
+            return None
+        if separation(home, here) <= AT_HOME_M:
+            self._rest.forget()
+            return None
+        self._ways += 1
+        return walk(self._name, self._ways, home, self._me, Errand.WAY_HOME)
+
+    def ended(self, now: float) -> None:
+        """The body walks home no more. Where it has not come there, it tries again after a while,
+        a longer one each time."""
+        self._rest.ended(Outcome.ROBOT_FAILED, now)

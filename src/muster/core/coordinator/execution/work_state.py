@@ -1,0 +1,117 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The state of one robot's work, which execution, bidding and heartbeats all read."""
+
+from __future__ import annotations
+
+from muster.core.allocation.messages import RobotModel
+from muster.core.coordinator.base.claims import Claims
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.execution.charging import Charging
+from muster.core.coordinator.execution.pledges import Pledges
+from muster.core.coordinator.execution.rest import Rest
+from muster.core.coordinator.execution.returns import Returns
+from muster.core.coordinator.execution.way_home import WayHome
+from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.planning.own_costs import OwnCosts
+from muster.core.coordinator.planning.planner import Planner
+from muster.core.ledger.task import Task
+from muster.core.types import (
+    Instant,
+    Outlook,
+    Pause,
+    RobotReport,
+    TaskId,
+)
+
+LEAVES = 'it is about to leave'
+SENT_HOME = 'an operator has sent it home'
+NOT_SENSED = 'nothing has been heard from its body yet'
+
+
+class WorkState:
+    """What the body reports and is doing, what the robot holds, and why it takes no more."""
+
+    def __init__(
+        self, config: CoordinatorConfig, replica: Replica, outbox: Outbox, accord: Accord
+    ) -> None:
+        self.report = RobotReport(is_fit=False, unfit_reason=NOT_SENSED)
+        self.running: Running | None = None
+        self.schedule: tuple[Task, ...] = ()
+        """Awarded tasks that the body is not at, in the order in which they will be done."""
+        self.has_lease = False
+        """At the moment of the newest tick."""
+        self.claims = Claims(config.me, replica.ledger, outbox)
+        self.planner = Planner(config, replica.ledger, OwnCosts(config, outbox))
+        self.charging = Charging(config, replica.ledger, self.claims, self.planner, outbox)
+        self.way_home = WayHome(config, replica.ledger, replica.incarnation)
+        self.pledges = Pledges()
+        self.rest = Rest()
+        self.returns = Returns()
+        self._config = config
+        self._replica = replica
+        self._accord = accord
+
+    def mine(self) -> tuple[Task, ...]:
+        """Tasks that the ledger gives to this life of this robot, and that are not over here."""
+        if not self.is_present():
+            return ()
+        return self.claims.not_ended(self._replica.ledger.held_by(self._config.me))
+
+    def is_holding(self) -> bool:
+        """The body must not move, but to come to a stop."""
+        return self._replica.ledger.duty.pause is Pause.HOLDING
+
+    def reason_to_retire(self) -> str:
+        """Why others are to do all that this robot has not begun; empty when it works."""
+        if self.is_leaving():
+            return LEAVES
+        return SENT_HOME if self.way_home.is_wanted else self._accord.trouble
+
+    def is_leaving(self) -> bool:
+        """It is about to leave the team, or belongs to it no more."""
+        ledger, me = self._replica.ledger, self._config.me
+        return me in ledger.leaving or (bool(ledger.members) and me not in ledger.members)
+
+    def is_present(self) -> bool:
+        """The ledger knows this life of this robot."""
+        known = self._replica.ledger.roster.get(self._config.me)
+        return (
+            known is not None
+            and known.is_present
+            and known.incarnation == self._replica.incarnation
+        )
+
+    def is_running(self, task: Task) -> bool:
+        return self.matching(task.id, task.attempt) is not None
+
+    def matching(self, task_id: TaskId, attempt: int) -> Running | None:
+        running = self.running
+        if running is None or (running.task_id, running.attempt) != (task_id, attempt):
+            return None
+        return running
+
+    def reason_to_rest(self) -> str:
+        return '' if self.report.is_fit else f'robot is unfit: {self.report.unfit_reason}'
+
+    def outlook(self) -> Outlook:
+        if self.running is not None and self.running.is_charging:
+            return self.charging.outlook(self.report)
+        # A robot on its way ahead can do something else at any moment.
+        is_ahead = self.running is not None and self.running.errand is Errand.WAY_AHEAD
+        return self.planner.outlook(self.report, None if is_ahead else self.running)
+
+    def model(self) -> RobotModel:
+        return RobotModel(robot=self._config.me, report=self.report, outlook=self.outlook())
+
+    def unwilling(self, now: Instant) -> str:
+        """Why this robot takes nothing new; empty when it does."""
+        if reason := self.reason_to_retire():
+            return reason
+        if not self.report.is_fit:
+            return self.report.unfit_reason
+        return self.rest.reason(now.steady)

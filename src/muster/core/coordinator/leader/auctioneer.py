@@ -1,0 +1,399 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""When to hold an auction, whom to ask, and what to do with its result.
+
+One auction runs at a time. It is called when there is work that somebody could take and something
+has changed since the last one; when nobody would take what is left, it is tried again every
+`retry_s`. All that an auction needs is in the ledger and in the bids, so a new leader just holds
+the next one.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from itertools import groupby
+
+from muster.core.allocation.account import Account, encode_account, offers_of, sentence
+from muster.core.allocation.auction import Answer, Auction
+from muster.core.allocation.bidder import REFUSALS
+from muster.core.allocation.companies import place_companies
+from muster.core.allocation.costs import Reason
+from muster.core.allocation.foresight import foresee
+from muster.core.allocation.formulation import Formulation
+from muster.core.allocation.kernel import is_compiled
+from muster.core.allocation.messages import Bids, Call, RobotModel
+from muster.core.allocation.search import Plan, construct
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.leader.backups import Backups
+from muster.core.coordinator.leader.lots import Lots
+from muster.core.coordinator.leader.recall import recalls, recalls_for_room
+from muster.core.coordinator.planning.planner import Planner
+from muster.core.coordinator.planning.private_costs import PrivateCosts
+from muster.core.ledger.commands import Award, AwardTasks
+from muster.core.ledger.task import Task
+from muster.core.membership.watch import Watch
+from muster.core.types import Instant, Outlook, RobotId, Severity, TaskId, TaskState
+
+_KEY = 'award'
+PLAIN_BIDS = 8
+"""Most that a leader works out itself while kernels are not compiled: an auction must not keep it
+from its heartbeats."""
+
+
+class Auctioneer:
+    """Auctions of one leader in one term."""
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        replica: Replica,
+        watch: Watch,
+        outbox: Outbox,
+        planner: Planner,
+        private: PrivateCosts,
+    ) -> None:
+        self._config = config
+        self._replica = replica
+        self._ledger = replica.ledger
+        self._roster = Roster(config, replica.ledger)
+        self._watch = watch
+        self._outbox = outbox
+        self._planner = planner
+        self._private = private
+        self._backups = Backups(replica.ledger, watch, planner, private)
+        self._auction: Auction | None = None
+        self._called_at = 0.0
+        self._number = 0
+        self._next_at = -math.inf
+        self._strays = 0
+        """Answers to auctions that were over, or to none."""
+        self._lots = Lots(config.auction, replica.ledger)
+        self._in_vain_until = -math.inf
+        """Until then nobody need look through the tasks that wait: nobody had room for any, and
+        all were told so."""
+        self._unplaced: dict[TaskId, Account] = {}
+        """Why tasks that wait went to nobody when last offered."""
+
+    @property
+    def is_open(self) -> bool:
+        """An auction is under way, or its result is."""
+        return self._auction is not None or self._replica.is_under_way(_KEY)
+
+    def wake(self) -> None:
+        """Something has changed: do not wait for the next try."""
+        self._next_at = -math.inf
+
+    def bids(self, robot: RobotId, bids: Bids) -> None:
+        """A robot's answer to a call of this leader's term; others are out of date."""
+        answer = Answer.STRAY
+        if self._auction is not None and bids.term == self._replica.raft.term:
+            answer = self._auction.answer(robot, bids)
+        self._strays += answer is Answer.STRAY
+
+    def unplaced(self, task_id: TaskId) -> Account | None:
+        """Why a task went to nobody when it was last offered; None if that is not known."""
+        return self._unplaced.get(task_id)
+
+    def tick(self, now: Instant) -> None:
+        if self._auction is not None:
+            if self._auction.is_over(self._alive(now), now.steady):
+                self._close(self._auction, now)
+        elif now.steady >= self._next_at and not self._replica.is_under_way(_KEY):
+            self._open(now)
+
+    # The call
+
+    def _open(self, now: Instant) -> None:
+        passed_over = self._passed_over(now)
+        invited = frozenset(self._roster) - passed_over.keys()
+        if not invited and now.steady < self._in_vain_until:
+            self._next_at = self._in_vain_until
+            return
+        waiting = self._lots.waiting(now.node)
+        if not waiting:
+            self._next_at = math.inf if not self._ledger.waiting_tasks() else self._next_try(now)
+            return
+        self._next_at = self._next_try(now)
+        self._make_room(now)
+        if not invited:
+            self._in_vain_until = self._next_at
+            nobody = Account(
+                'auction', self._number, self._replica.raft.term, refusals=passed_over
+            )
+            self._unplaced.update(dict.fromkeys((task.id for task in waiting), nobody))
+        if not invited or self._promote_backups(waiting, invited, now):
+            return
+        lots = tuple(task.id for task in self._lots.next_call(waiting, invited))
+        self._number += 1
+        self._called_at = now.steady
+        closes_at = now.steady + self._config.auction.bid_timeout_s
+        self._auction = Auction(self._number, lots, invited, closes_at, passed_over)
+        stated = self._foresee(self._auction, now)
+        if stated is not None:
+            self._close(self._auction, now, stated)
+            return
+        call = Call(
+            auction=self._number,
+            term=self._replica.raft.term,
+            at=now.node,
+            commit_index=self._replica.applied_index,
+            lots=lots,
+        )
+        self._replica.raft.announce_commit(now.steady)
+        for robot in sorted(invited):
+            self._outbox.send(robot, call)
+
+    def _make_room(self, now: Instant) -> None:
+        capacity = self._config.auction.schedule_capacity
+        for recall in recalls_for_room(
+            self._ledger, self._unplaced, self._roster, capacity, now.node
+        ):
+            self._replica.propose(f'recall {recall.task_id} {recall.attempt}', recall)
+
+    def _foresee(self, auction: Auction, now: Instant) -> Formulation | None:
+        """Answer for all robots, where there are few bids and each follows from what the robots
+        have told. Returns the team's problem then, else nothing."""
+        most = self._config.auction.foreseen_bids
+        if not is_compiled():
+            most = min(most, PLAIN_BIDS)
+        seen = {robot: self._watch.sighting(robot) for robot in auction.invited}
+        outlooks = {robot: one.outlook for robot, one in seen.items() if one is not None}
+        if len(auction.lots) * len(outlooks) > most or not all(
+            self._watch.is_foreseeable(robot, now.steady) for robot in auction.invited
+        ):
+            return None
+        robots = self._models(outlooks)
+        lots = [self._ledger.tasks[task_id] for task_id in auction.lots]
+        stated = self._planner.formulate(robots, lots, now.node, {})
+        bids = foresee(self._planner.team, robots, stated, list(map(self._planner.work_of, lots)))
+        term = self._replica.raft.term
+        for robot, some in bids.items():
+            auction.answers[robot] = Bids(
+                auction=auction.number, term=term, outlook=outlooks[robot], bids=some
+            )
+        return stated if bids else None
+
+    def _next_try(self, now: Instant) -> float:
+        return now.steady + self._config.auction.retry_s
+
+    def _alive(self, now: Instant) -> list[RobotId]:
+        return [
+            robot
+            for robot in self._roster
+            if self._ledger.is_present(robot) and self._watch.is_alive(robot, now.steady)
+        ]
+
+    def _passed_over(self, now: Instant) -> dict[RobotId, str]:
+        """Robots that need not be asked, and why."""
+        alive = self._alive(now)
+        capacity = self._config.auction.schedule_capacity
+        passed_over = {}
+        for robot in self._roster:
+            seen = self._watch.sighting(robot)
+            if robot not in alive or seen is None:
+                passed_over[robot] = 'is not heard'
+            elif robot in self._ledger.leaving:
+                passed_over[robot] = 'is about to leave'
+            elif robot in self._ledger.duty.at_home:
+                passed_over[robot] = 'is sent home'
+            elif not seen.report.is_fit:
+                passed_over[robot] = seen.report.unfit_reason or 'is not fit'
+            elif self._ledger.count_held(robot) > capacity:  # one under way, the rest to come
+                passed_over[robot] = REFUSALS[Reason.MAX_TASKS]
+        return passed_over
+
+    def _promote_backups(
+        self, waiting: Sequence[Task], invited: frozenset[RobotId], now: Instant
+    ) -> bool:
+        """Give critical tasks whose robot has failed to their backups, without asking anybody."""
+        account = Account('backup', self._number, self._replica.raft.term)
+        awards = tuple(self._backups.promotions(waiting, invited, account, now))
+        if awards:
+            self._replica.propose(_KEY, AwardTasks(awards, now.node, are_promotions=True))
+            self.wake()
+        return bool(awards)
+
+    # The result
+
+    def _close(self, auction: Auction, now: Instant, stated: Formulation | None = None) -> None:
+        """Give away what can be given; `stated` is the team's problem, if it is known already."""
+        self._auction = None
+        tasks = [
+            task
+            for task in map(self._ledger.tasks.__getitem__, auction.lots)
+            if task.state is TaskState.PENDING
+        ]
+        awards: tuple[Award, ...] = ()
+        obstacles: dict[TaskId, str] = {}
+        robots = self._models({one: answer.outlook for one, answer in auction.answers.items()})
+        if tasks and robots:
+            self._note_private_costs(auction)
+            stated = stated or self._state(auction, robots, tasks, now)
+            plan = self._plan(stated, tasks)
+            awards = self._awards(auction, stated, plan, robots)
+            obstacles = {
+                stated.slots[slot][0]: REFUSALS[reason] for slot, reason in plan.unassigned.items()
+            }
+            if awards:
+                paths = _paths(stated, plan, awards)
+                self._replica.propose(_KEY, AwardTasks(awards, now.node, paths))
+                self.wake()
+            awarded = {award.task_id for award in awards}
+            for recall in recalls(
+                self._ledger, self._planner.team, tasks, awarded, robots, now.node
+            ):
+                self._replica.propose(f'recall {recall.task_id} {recall.attempt}', recall)
+        self._note_unplaced(auction, awards, obstacles)
+        self._tell(auction, awards, now)
+
+    def _models(self, outlooks: Mapping[RobotId, Outlook]) -> list[RobotModel]:
+        """Robots with the outlooks that they have told."""
+        models = []
+        for robot in self._roster:
+            seen = self._watch.sighting(robot)
+            if robot in outlooks and seen is not None and self._ledger.is_present(robot):
+                outlook = outlooks[robot]
+                models.append(RobotModel(robot=robot, report=seen.report, outlook=outlook))
+        return models
+
+    def _note_private_costs(self, auction: Auction) -> None:
+        for robot, answer in auction.answers.items():
+            for task_id, bid in zip(auction.lots, answer.bids, strict=True):
+                self._private.note(robot, task_id, sum(bid.extra.values()))
+
+    def _state(
+        self,
+        auction: Auction,
+        robots: Sequence[RobotModel],
+        tasks: Sequence[Task],
+        now: Instant,
+    ) -> Formulation:
+        refused = frozenset(
+            (robot, task.id) for task in tasks for robot in auction.refusals(task.id)
+        )
+        self._private.forget(self._ledger)
+        return self._planner.formulate(robots, tasks, now.node, self._private.known, refused)
+
+    def _plan(self, stated: Formulation, tasks: Sequence[Task]) -> Plan:
+        """Urgent tasks first, within a priority where they cost the team least.
+
+        What robots hold already may have to give way for a moment, where it waits for a task that
+        is only now being placed; it is placed again as soon as it can be.
+        """
+        plan = stated.present
+        held = {slot for route in stated.routes for slot in route}
+        for _, alike in groupby(tasks, key=self._lots.urgency):
+            slots = [slot for task in alike for slot in stated.slots_of(task.id)]
+            slots += held & plan.unassigned.keys()
+            plan = construct(stated.problem, plan, slots, tab=stated.tab)
+            plan = place_companies(stated.problem, plan, slots)
+        return plan
+
+    def _awards(
+        self, auction: Auction, stated: Formulation, plan: Plan, robots: Sequence[RobotModel]
+    ) -> tuple[Award, ...]:
+        crews = stated.crews(plan)
+        outlooks = {model.robot: model.outlook for model in robots}
+        awards = []
+        for task_id in auction.lots:
+            task = self._ledger.tasks[task_id]
+            crew = crews.get(task_id, ())
+            if task.state is not TaskState.PENDING or len(set(crew)) != max(
+                1, task.spec.robots_needed
+            ):
+                continue
+            offers = offers_of(auction.bids_on(task_id), crew)
+            others = [one.robot for one in offers if one.robot not in crew]
+            robot = crew[0]
+            held = self._ledger.count_held(robot)
+            mine = next((one.cost for one in offers if one.robot == robot), 0.0)
+            account = Account(
+                'auction',
+                auction.number,
+                self._replica.raft.term,
+                offers,
+                auction.objections(task_id),
+                auction.silent,
+            )
+            awards.append(
+                Award(
+                    task_id,
+                    task.attempt + 1,
+                    robot,
+                    round(mine, 2),
+                    sentence(robot, offers, outlooks[robot].free_in_s, held),
+                    encode_account(account),
+                    crew if len(crew) > 1 else (),
+                    others[0] if _has_backup(task) and others else '',
+                )
+            )
+        return tuple(awards)
+
+    def _note_unplaced(
+        self, auction: Auction, awards: Sequence[Award], obstacles: Mapping[TaskId, str]
+    ) -> None:
+        awarded = {award.task_id for award in awards}
+        waiting = {task.id for task in self._ledger.waiting_tasks()} - awarded
+        self._unplaced = {one: kept for one, kept in self._unplaced.items() if one in waiting}
+        for task_id in waiting.intersection(auction.lots):
+            self._unplaced[task_id] = Account(
+                'auction',
+                auction.number,
+                self._replica.raft.term,
+                offers_of(auction.bids_on(task_id), ()),
+                auction.objections(task_id),
+                auction.silent,
+                obstacle=obstacles.get(task_id, ''),
+            )
+
+    def _tell(self, auction: Auction, awards: Sequence[Award], now: Instant) -> None:
+        awarded = {award.task_id: award.robot for award in awards}
+        left = [task_id for task_id in auction.lots if task_id not in awarded]
+        self._lots.declined(left)
+        counts = Counter(strays=self._strays, doubles=auction.doubles)
+        self._strays = 0
+        self._outbox.report(
+            'auction_closed',
+            severity=Severity.INFO if awards else Severity.DEBUG,
+            detail=f'{len(awards)} of {len(auction.lots)} tasks awarded',
+            data={
+                'auction': auction.number,
+                'tasks': len(auction.lots),
+                'invited': sorted(auction.invited),
+                'answered': sorted(auction.answers),
+                'awarded': awarded,
+                'refusals': {task_id: auction.refusals(task_id) for task_id in left[:4]},
+                'took_s': round(now.steady - self._called_at, 4),
+                **counts,
+            },
+        )
+
+
+def _has_backup(task: Task) -> bool:
+    """Several robots that also set out with those of other tasks are found by auction alone."""
+    return task.spec.is_critical and (task.spec.robots_needed <= 1 or not task.group)
+
+
+def _paths(
+    stated: Formulation, plan: Plan, awards: Sequence[Award]
+) -> dict[RobotId, tuple[TaskId, ...]]:
+    """The new order of each robot's tasks, where it changes.
+
+    To place a task, a plan may have moved others that robots have already. An auction does not:
+    what changes hands is for trades. Such a task keeps its robot, and comes last there.
+    """
+    won = {(robot, one.task_id) for one in awards for robot in one.crew or (one.robot,)}
+    paths = {}
+    for robot, route, before in zip(stated.robots, plan.routes, stated.routes, strict=True):
+        held = set(before)
+        path = [slot for slot in route if slot in held or (robot, stated.slots[slot][0]) in won]
+        path += [slot for slot in before if slot not in path]
+        if tuple(path) != before:
+            paths[robot] = stated.names(path)
+    return paths

@@ -1,0 +1,150 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The duties that the leader of any group has, whether its members are robots or squads.
+
+An object lives from an election to its end. It starts from the ledger and from nothing else:
+whatever a former leader had under way, and had not committed, is forgotten, and members and
+operators repeat it.
+"""
+
+from __future__ import annotations
+
+import abc
+import math
+from collections.abc import Collection, Mapping
+from typing import Any, ClassVar
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.leader.oblivion import Oblivion
+from muster.core.coordinator.planning.hopeless import hopeless
+from muster.core.coordinator.requests.reception import Reception
+from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
+from muster.core.ledger.commands import SetBlockers
+from muster.core.ledger.ledger import Applied, Change
+from muster.core.types import Blocker, Instant, Pose2D, Request, RobotId, Severity
+
+MAX_DETAIL_LENGTH = 500
+"""Of what a skill says about an attempt: the ledger keeps it."""
+SEVERITIES = {
+    'task_failed': Severity.ERROR,
+    'task_released': Severity.WARNING,
+    'parcel_left': Severity.WARNING,
+    'task_troubled': Severity.WARNING,
+    'trade_void': Severity.DEBUG,
+    'resources_assigned': Severity.DEBUG,
+    'circle_broken': Severity.WARNING,
+    'lane_closed': Severity.WARNING,
+    'lane_blocked': Severity.WARNING,
+    'team_paused': Severity.WARNING,
+    'request_refused': Severity.WARNING,
+    'robot_lost': Severity.WARNING,
+    'squad_dissolved': Severity.WARNING,
+    'team_recovered': Severity.WARNING,
+}
+"""By kind of ledger change; all others are INFO."""
+
+
+class LeaderTerm(abc.ABC):
+    """Answers requests, publishes ledger changes, and keeps house at a fixed period.
+
+    Parameters
+    ----------
+    is_top : no group is above this one. Only there are rescues ordered, blockers decided and
+        ended tasks forgotten; other groups report upward first (hierarchy/agent.py).
+    """
+
+    HOUSEKEEPING_S: ClassVar[float]
+    """How often members and deadlines are looked through."""
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        replica: Replica,
+        outbox: Outbox,
+        time: TeamTime,
+        is_top: bool,
+    ) -> None:
+        self._config = config
+        self._replica = replica
+        self._ledger = replica.ledger
+        self._outbox = outbox
+        self._time = time
+        self._is_top = is_top
+        self._knows_time = False
+        self._reception = Reception(replica, outbox, self._reason_to_refuse)
+        self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
+        self._oblivion = Oblivion(replica.ledger)
+        self._house_kept_at = -math.inf
+
+    def requested(self, request: Request, now: Instant) -> None:
+        """Answer an operator."""
+        self._reception.requested(request, now)
+
+    def applied(self, result: Applied) -> None:
+        """A command took effect: publish its changes, and answer the operator."""
+        for change, data in result.told():
+            self._publish(change, data)
+        if result.response is not None:
+            self._outbox.reply(result.response)
+
+    def tick(self, now: Instant) -> None:
+        """See to everything that depends on time or on what has just been committed."""
+        if not self._replica.is_settled:
+            return
+        if not self._knows_time:
+            if self._replica.applied_index < self._replica.raft.commit_index:
+                return
+            self._knows_time = True
+            now = self._time.not_before(self._ledger.tasks.values())
+        self._reception.tick(now)
+        if now.steady - self._house_kept_at >= self.HOUSEKEEPING_S:
+            self._house_kept_at = now.steady
+            self._check_members(now)
+            for one in hopeless(self._ledger, now.node):
+                self._replica.propose(f'fail {one.task_id} {one.attempt}', one)
+            if self._is_top:
+                self._keep_house_for_the_team(now)
+        self._allocate(now)
+
+    def _keep_house_for_the_team(self, now: Instant) -> None:
+        if self._rescue is not None:
+            fallen = self.fallen(now)
+            standing = set(self._heard_robots(now)) - fallen.keys()
+            for key, command in self._rescue.due(fallen, standing, now):
+                self._replica.propose(key, command)
+        if (blockers := self.blockers(now)) != self._ledger.blockers:
+            self._replica.propose('blockers', SetBlockers(blockers, now.node))
+        if old := self._oblivion.due(now):
+            self._replica.propose('forget tasks', old)
+
+    @abc.abstractmethod
+    def fallen(self, now: Instant) -> Mapping[RobotId, Pose2D]:
+        """The group's robots that lie on the floor, and where."""
+
+    @abc.abstractmethod
+    def blockers(self, now: Instant) -> tuple[Blocker, ...]:
+        """Blockers that the group's robots are, or have met."""
+
+    @abc.abstractmethod
+    def _heard_robots(self, now: Instant) -> Collection[RobotId]:
+        """The group's robots that are known to live."""
+
+    @abc.abstractmethod
+    def _reason_to_refuse(self, request: Request, now: Instant) -> str:
+        """Empty for a request that the group can honour."""
+
+    @abc.abstractmethod
+    def _publish(self, change: Change, data: dict[str, Any]) -> None:
+        """Report a ledger change as an event, if it is this group's to report."""
+
+    @abc.abstractmethod
+    def _check_members(self, now: Instant) -> None:
+        """Keep the roster and the voters up to date."""
+
+    @abc.abstractmethod
+    def _allocate(self, now: Instant) -> None:
+        """Give pending work to members."""

@@ -1,0 +1,154 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Where a leader answers operators: from the ledger if it knows, else when it does."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from itertools import islice
+
+from muster.core import types
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.requests.intake import flaw_in_form
+from muster.core.ledger.commands import (
+    AmendTask,
+    CancelTask,
+    Command,
+    DismissRobot,
+    PinMembership,
+    RefuseRequest,
+    SetHome,
+    SetLane,
+    SetPause,
+    SubmitTask,
+    TakeBackTask,
+)
+from muster.core.types import (
+    Amend,
+    Cancel,
+    Instant,
+    Leave,
+    Pin,
+    Request,
+    RequestId,
+    Response,
+    Severity,
+    Submit,
+    TakeBack,
+)
+
+AT_ONCE = 64
+"""Of the requests that a new leader finds waiting, so many are taken up in one turn. Who looks at
+a thousand is not heard meanwhile; somebody else is elected, and finds the same thousand."""
+TURN_S = 0.02
+"""[s] from one turn to the next, at least."""
+
+
+class Reception:
+    """Of one leader in one term.
+
+    Parameters
+    ----------
+    reason_to_refuse : why those who would have to do it cannot; empty when they can.
+    """
+
+    def __init__(
+        self,
+        replica: Replica,
+        outbox: Outbox,
+        reason_to_refuse: Callable[[Request, Instant], str],
+    ) -> None:
+        self._replica = replica
+        self._outbox = outbox
+        self._reason_to_refuse = reason_to_refuse
+        self._backlog: dict[RequestId, Request] = {}
+        """What came before the leader could judge it, and all that has come since, in order."""
+        self._turn_due = -math.inf
+        self._waiting: dict[RequestId, Request] = {}
+        """For `_joining` to be agreed on."""
+        self._joining = ''
+        """The newest request that ties tasks to each other, by its key. The next must be judged
+        with it: together they may take too many robots, or have tasks wait in a circle."""
+
+    def requested(self, request: Request, now: Instant) -> None:
+        """Answer a request, now or when the ledger is known to hold all that was agreed on."""
+        flaw = flaw_in_form(request)
+        if flaw:
+            self._refuse_unrecorded(request.request_id, flaw)
+        elif self._backlog or not self._replica.is_settled:
+            self._backlog.setdefault(request.request_id, request)
+        else:
+            self._take_up(request, now)
+
+    def tick(self, now: Instant) -> None:
+        """Take up what has waited. Only for a leader whose replica is settled."""
+        waiting, self._waiting = self._waiting, {}
+        for request in waiting.values():
+            self._take_up(request, now)
+        if self._backlog and now.steady >= self._turn_due:
+            self._turn_due = now.steady + TURN_S
+            for request_id in list(islice(self._backlog, AT_ONCE)):
+                self._take_up(self._backlog.pop(request_id), now)
+
+    def _take_up(self, request: Request, now: Instant) -> None:
+        if (known := self._replica.ledger.requests.get(request.request_id)) is not None:
+            self._outbox.reply(known)
+        elif _ties_tasks(request) and self._replica.is_under_way(self._joining):
+            self._waiting.setdefault(request.request_id, request)
+        else:
+            self._consider(request, now)
+
+    def _consider(self, request: Request, now: Instant) -> None:
+        key = f'request {request.request_id}'
+        if self._replica.is_under_way(key):
+            return
+        reason = self._reason_to_refuse(request, now)
+        command: Command
+        if reason:
+            command = RefuseRequest(request.request_id, reason, now.node)
+        else:
+            command = _command_for(request, now)
+        if _ties_tasks(request):
+            self._joining = key
+        self._replica.propose(key, command)
+
+    def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
+        """Any leader would refuse this for its form alone, so the ledger need not remember it."""
+        self._outbox.report(
+            'request_refused',
+            severity=Severity.WARNING,
+            detail=reason,
+            data={'request_id': request_id[:64]},
+        )
+        self._outbox.reply(Response(request_id, False, reason=reason))
+
+
+def _ties_tasks(request: Request) -> bool:
+    return isinstance(request, Amend) or (
+        isinstance(request, Submit) and bool(request.spec.starts_with)
+    )
+
+
+def _command_for(request: Request, now: Instant) -> Command:
+    match request:
+        case Submit(request_id=request_id, spec=spec):
+            return SubmitTask(request_id, spec, now.node)
+        case Cancel(request_id=request_id, task_id=task_id):
+            return CancelTask(request_id, task_id, now.node)
+        case Amend(request_id=request_id, task_id=task_id, spec=spec):
+            return AmendTask(request_id, task_id, spec, now.node)
+        case TakeBack(request_id=request_id, task_id=task_id):
+            return TakeBackTask(request_id, task_id, now.node)
+        case Leave(request_id=request_id, robot=robot):
+            return DismissRobot(request_id, robot, now.node)
+        case types.SetPause(request_id=request_id, pause=pause):
+            return SetPause(request_id, pause, now.node)
+        case types.SetHome(request_id=request_id, robot=robot, is_home=is_home):
+            return SetHome(request_id, robot, is_home, now.node)
+        case Pin(request_id=request_id, name=name, squad=squad, is_pinned=is_pinned):
+            return PinMembership(request_id, name, squad, is_pinned, now.node)
+        case types.SetLane(request_id=request_id, a=a, b=b, is_closed=is_closed):
+            return SetLane(request_id, a, b, is_closed, now.node)
