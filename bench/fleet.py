@@ -30,8 +30,8 @@ from muster.core.coordinator.base.events import (
 )
 from muster.core.coordinator.base.wire import envelope_bytes
 from muster.core.coordinator.machine import Coordinator
+from muster.core.hierarchy.base.plan import UpperGroup, plan_groups, squads_of
 from muster.core.hierarchy.host import Host
-from muster.core.hierarchy.plan import UpperGroup, plan_groups, squads_of
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import WIFI

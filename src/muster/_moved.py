@@ -42,6 +42,14 @@ MOVES = {
     ('muster.core.coordinator', 'muster.core.coordinator.status'): (
         'explanation portrait resources'
     ),
+    ('muster.core.hierarchy', 'muster.core.hierarchy.base'): ('homes plan summary together unit'),
+    ('muster.core.hierarchy', 'muster.core.hierarchy.child'): (
+        'agent orphan residence squad wishes'
+    ),
+    ('muster.core.hierarchy', 'muster.core.hierarchy.parent'): (
+        'adoption attendance dealer directorate intake order_book portrait seating sizing '
+        'station turns'
+    ),
 }
 """Released modules by the package that they were in, and the one that they are in now."""
 

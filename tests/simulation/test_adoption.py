@@ -9,7 +9,7 @@ from functools import partial
 
 import pytest
 
-from muster.core.hierarchy.adoption import Adoption
+from muster.core.hierarchy.parent.adoption import Adoption
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import RobotId, Stop, Submit, TaskSpec
 from muster.simulation import run as simulated

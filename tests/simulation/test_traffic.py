@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from muster.core.coordinator.execution.right_of_way import RightOfWay
-from muster.core.hierarchy.turns import Turns
-from muster.core.hierarchy.wishes import Wishes
+from muster.core.hierarchy.child.wishes import Wishes
+from muster.core.hierarchy.parent.turns import Turns
 from muster.simulation.run import TeamRun
 
 

@@ -16,8 +16,8 @@ from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackRet
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed
+from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
-from muster.core.hierarchy.plan import UpperGroup
 from muster.core.types import Instant, RobotId, StorageError
 from muster.ros import names
 from muster.ros.authority import Authority

@@ -30,8 +30,8 @@ from muster.core.coordinator.base.events import (
 )
 from muster.core.coordinator.base.views import DiskView
 from muster.core.coordinator.peers.applicant import Applicant
+from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
-from muster.core.hierarchy.plan import UpperGroup, logs_of
 from muster.core.types import GroupId, Instant, RobotId, Severity
 from muster.ros.authority import Authority
 from muster.ros.bulletin import Bulletin

@@ -12,7 +12,7 @@ from functools import partial
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.custom import Cost
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.hierarchy.plan import UpperGroup, groups_above, plan_groups
+from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_groups
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.squads.sizes import SizeLimits

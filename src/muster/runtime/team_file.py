@@ -17,7 +17,7 @@ from typing import Annotated, Any, Literal
 import numpy as np
 from pydantic import ConfigDict, Field, model_validator
 
-from muster.core.hierarchy.plan import MOST_UNITS
+from muster.core.hierarchy.base.plan import MOST_UNITS
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile

@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.hierarchy.plan import UpperGroup
+from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.timing import Timing
 from muster.core.types import Pose2D, RobotId, RobotProfile

@@ -44,8 +44,8 @@ from muster.core.coordinator.base.wire import envelope_bytes
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.coordinator.peers.doorkeeper import Doorkeeper
+from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
-from muster.core.hierarchy.plan import UpperGroup
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.types import GroupId, Instant, Request, Response, RobotId, StrangerError
 from muster.simulation.agenda import Agenda

@@ -19,7 +19,7 @@ from muster.core.allocation.config import MotionProfile, SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Report
 from muster.core.coordinator.requests.company import is_beyond
-from muster.core.hierarchy.plan import (
+from muster.core.hierarchy.base.plan import (
     MOST_UNITS,
     groups_above,
     logs_of,

@@ -10,8 +10,9 @@ gets. A robot whose squad can decide nothing any more belongs to another one soo
 
 from __future__ import annotations
 
-from muster.core.hierarchy import agent, dealer, orphan, station
-from muster.core.hierarchy.plan import UpperGroup, origin_of
+from muster.core.hierarchy.base.plan import UpperGroup, origin_of
+from muster.core.hierarchy.child import agent, orphan
+from muster.core.hierarchy.parent import dealer, station
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, RobotId, TaskState

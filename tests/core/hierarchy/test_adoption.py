@@ -11,9 +11,9 @@ from muster.core.coordinator.base.effects import Persist, Send
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.wire import decode_message
-from muster.core.hierarchy.adoption import GAP_S, Adoption
-from muster.core.hierarchy.attendance import Attendance
-from muster.core.hierarchy.plan import plan_groups
+from muster.core.hierarchy.base.plan import plan_groups
+from muster.core.hierarchy.parent.adoption import GAP_S, Adoption
+from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.membership.config import MembershipConfig
 from muster.core.membership.units import HomeAsked, HomeGiven, Summary, UnitReport
 from muster.core.raft.config import RaftConfig

@@ -14,8 +14,8 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, Persist, Send
 from muster.core.coordinator.base.events import EnvelopeReceived, Persisted
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, encode_message
+from muster.core.hierarchy.base.plan import plan_groups, squads_of
 from muster.core.hierarchy.host import Host
-from muster.core.hierarchy.plan import plan_groups, squads_of
 from muster.core.membership.admission import Admission, JoinAnswered, JoinAsked
 from muster.core.membership.config import MembershipConfig
 from muster.core.membership.messages import Namesake

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.hierarchy.order_book import RESEND_S, OrderBook
+from muster.core.hierarchy.parent.order_book import RESEND_S, OrderBook
 from muster.core.ledger.commands import (
     Award,
     AwardTasks,

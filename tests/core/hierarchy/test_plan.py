@@ -9,7 +9,7 @@ import itertools
 
 import pytest
 
-from muster.core.hierarchy.plan import (
+from muster.core.hierarchy.base.plan import (
     UpperGroup,
     groups_above,
     name_part,

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.hierarchy.seating import choose_spares
+from muster.core.hierarchy.parent.seating import choose_spares
 
 
 @pytest.mark.parametrize(

@@ -13,8 +13,8 @@ import msgspec
 from muster.core.coordinator.base.effects import Persist
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.hierarchy.turns import Turns
-from muster.core.hierarchy.wishes import Wishes
+from muster.core.hierarchy.child.wishes import Wishes
+from muster.core.hierarchy.parent.turns import Turns
 from muster.core.ledger.commands import (
     Command,
     FreeResources,

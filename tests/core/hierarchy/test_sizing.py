@@ -13,9 +13,9 @@ from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.base.effects import Persist
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.hierarchy.attendance import Attendance
-from muster.core.hierarchy.plan import plan_groups
-from muster.core.hierarchy.sizing import BEGINS_S, Sizing
+from muster.core.hierarchy.base.plan import plan_groups
+from muster.core.hierarchy.parent.attendance import Attendance
+from muster.core.hierarchy.parent.sizing import BEGINS_S, Sizing
 from muster.core.ledger.commands import SubmitTask
 from muster.core.membership.config import MembershipConfig
 from muster.core.membership.units import Headcount, Summary, UnitReport

@@ -10,9 +10,9 @@ import pytest
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.hierarchy.homes import crews_to_be, elsewhere
-from muster.core.hierarchy.intake import reason_to_refuse_team
-from muster.core.hierarchy.together import task_that_needs
+from muster.core.hierarchy.base.homes import crews_to_be, elsewhere
+from muster.core.hierarchy.base.together import task_that_needs
+from muster.core.hierarchy.parent.intake import reason_to_refuse_team
 from muster.core.ledger.commands import JoinRobot, MergeUnit, SplitUnit, SubmitTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.config import RaftConfig

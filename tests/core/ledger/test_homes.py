@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from muster.core.hierarchy.homes import home_of
+from muster.core.hierarchy.base.homes import home_of
 from muster.core.ledger.commands import (
     DissolveUnit,
     FollowHomes,

@@ -46,12 +46,12 @@ from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
-from muster.core.hierarchy.agent import Agent
-from muster.core.hierarchy.plan import UpperGroup, groups_above, origin_of, squads_in
-from muster.core.hierarchy.residence import Residence, squad_configs
-from muster.core.hierarchy.squad import Squad
-from muster.core.hierarchy.station import Station
-from muster.core.hierarchy.unit import Unit
+from muster.core.hierarchy.base.plan import UpperGroup, groups_above, origin_of, squads_in
+from muster.core.hierarchy.base.unit import Unit
+from muster.core.hierarchy.child.agent import Agent
+from muster.core.hierarchy.child.residence import Residence, squad_configs
+from muster.core.hierarchy.child.squad import Squad
+from muster.core.hierarchy.parent.station import Station
 from muster.core.membership.admission import Admission
 from muster.core.membership.units import (
     AskThere,

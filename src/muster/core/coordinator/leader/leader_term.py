@@ -54,7 +54,7 @@ class LeaderTerm(abc.ABC):
     Parameters
     ----------
     is_top : no group is above this one. Only there are rescues ordered, blockers decided and
-        ended tasks forgotten; other groups report upward first (hierarchy/agent.py).
+        ended tasks forgotten; other groups report upward first (hierarchy/child/agent.py).
     """
 
     HOUSEKEEPING_S: ClassVar[float]

@@ -18,9 +18,9 @@ from dataclasses import dataclass
 
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.hierarchy.attendance import Attendance
-from muster.core.hierarchy.homes import choose_squad, home_of, is_to_begin
-from muster.core.hierarchy.plan import UpperGroup
+from muster.core.hierarchy.base.homes import choose_squad, home_of, is_to_begin
+from muster.core.hierarchy.base.plan import UpperGroup
+from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.ledger.commands import DissolveUnit
 from muster.core.membership.units import HomeAsked, HomeGiven
 from muster.core.types import GroupId, Instant, RobotId

@@ -23,9 +23,9 @@ from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.base.wire import PeerMessage, RequestForwarded
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.status.explanation import Explanation, explain
-from muster.core.hierarchy.directorate import Directorate
-from muster.core.hierarchy.plan import UpperGroup
-from muster.core.hierarchy.portrait import draw_units
+from muster.core.hierarchy.base.plan import UpperGroup
+from muster.core.hierarchy.parent.directorate import Directorate
+from muster.core.hierarchy.parent.portrait import draw_units
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.membership.units import AskThere, HomeAsked, UnitReport
 from muster.core.types import Instant, Request, RobotId, TaskId

@@ -21,9 +21,9 @@ from collections.abc import Iterator
 from muster.core.allocation.messages import Offer, Prices
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.leader.oblivion import Oblivion
-from muster.core.hierarchy.plan import UpperGroup
-from muster.core.hierarchy.unit import Unit
-from muster.core.hierarchy.wishes import Wishes
+from muster.core.hierarchy.base.plan import UpperGroup
+from muster.core.hierarchy.base.unit import Unit
+from muster.core.hierarchy.child.wishes import Wishes
 from muster.core.ledger.cargo import recent_notes
 from muster.core.ledger.commands import (
     FollowDuty,

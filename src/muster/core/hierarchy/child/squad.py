@@ -17,7 +17,7 @@ from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.planner import Planner, work_of
 from muster.core.coordinator.requests.rescue import fallen_among
-from muster.core.hierarchy.summary import merge
+from muster.core.hierarchy.base.summary import merge
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
 from muster.core.membership.units import Headcount, Summary

@@ -27,7 +27,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import begin_squad
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.applicant import Applicant
-from muster.core.hierarchy.plan import UpperGroup
+from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.state import Parting
 from muster.core.membership.units import AskThere, HomeAsked, HomeGiven
 from muster.core.types import GroupId, Instant, RobotId

@@ -18,7 +18,7 @@ from collections.abc import Mapping
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.peers.seats import plan_seats
-from muster.core.hierarchy.plan import MOST_SEATS, UpperGroup
+from muster.core.hierarchy.base.plan import MOST_SEATS, UpperGroup
 from muster.core.membership.admission import Admission
 from muster.core.membership.units import SeatGiven, UnitReport
 from muster.core.types import GroupId, Instant, RobotId

@@ -20,9 +20,9 @@ from muster.core.allocation.messages import Lot, Offer, Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.hierarchy.attendance import Attendance
-from muster.core.hierarchy.order_book import as_ordered
-from muster.core.hierarchy.summary import guess
+from muster.core.hierarchy.base.summary import guess
+from muster.core.hierarchy.parent.attendance import Attendance
+from muster.core.hierarchy.parent.order_book import as_ordered
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, Instant, TaskId, TaskState

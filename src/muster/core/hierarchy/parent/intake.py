@@ -17,7 +17,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.requests.amendment import reason_to_refuse_change
 from muster.core.coordinator.requests.intake import reason_to_refuse
 from muster.core.coordinator.requests.lanes import reason_to_refuse_lane
-from muster.core.hierarchy.together import Crews, task_that_needs
+from muster.core.hierarchy.base.together import Crews, task_that_needs
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.requests import no_such_robot
 from muster.core.types import (

@@ -32,8 +32,8 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import squad_of
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.machine import Coordinator
-from muster.core.hierarchy.orphan import Orphan, config_as_adopted
-from muster.core.hierarchy.plan import UpperGroup, origin_of, squads_of
+from muster.core.hierarchy.base.plan import UpperGroup, origin_of, squads_of
+from muster.core.hierarchy.child.orphan import Orphan, config_as_adopted
 from muster.core.types import GroupId, Instant, RobotId, RobotReport, StorageError
 
 LOOK_S = 0.05

@@ -20,18 +20,18 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
-from muster.core.hierarchy.adoption import Adoption
-from muster.core.hierarchy.attendance import Attendance
-from muster.core.hierarchy.dealer import Dealer
-from muster.core.hierarchy.homes import Elsewhere, crews_to_be, elsewhere
-from muster.core.hierarchy.intake import as_they_are, reason_to_refuse_team
-from muster.core.hierarchy.order_book import OrderBook
-from muster.core.hierarchy.plan import UpperGroup
-from muster.core.hierarchy.seating import Seating
-from muster.core.hierarchy.sizing import Sizing
-from muster.core.hierarchy.summary import guess, merge
-from muster.core.hierarchy.together import Crews, task_that_needs
-from muster.core.hierarchy.turns import Turns
+from muster.core.hierarchy.base.homes import Elsewhere, crews_to_be, elsewhere
+from muster.core.hierarchy.base.plan import UpperGroup
+from muster.core.hierarchy.base.summary import guess, merge
+from muster.core.hierarchy.base.together import Crews, task_that_needs
+from muster.core.hierarchy.parent.adoption import Adoption
+from muster.core.hierarchy.parent.attendance import Attendance
+from muster.core.hierarchy.parent.dealer import Dealer
+from muster.core.hierarchy.parent.intake import as_they_are, reason_to_refuse_team
+from muster.core.hierarchy.parent.order_book import OrderBook
+from muster.core.hierarchy.parent.seating import Seating
+from muster.core.hierarchy.parent.sizing import Sizing
+from muster.core.hierarchy.parent.turns import Turns
 from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import BeginTask, EndTask
 from muster.core.ledger.ledger import Applied, Change

@@ -10,7 +10,7 @@ roster, whoever leads it.
 from __future__ import annotations
 
 from muster.core.coordinator.base.replica import Replica
-from muster.core.hierarchy.plan import UpperGroup
+from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.commands import JoinRobot, LoseRobot
 from muster.core.ledger.ledger import RosterEntry
 from muster.core.membership.messages import Heartbeat

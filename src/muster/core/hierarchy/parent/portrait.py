@@ -9,8 +9,8 @@ from __future__ import annotations
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.views import RobotSummary, TeamView
-from muster.core.hierarchy.attendance import Attendance
-from muster.core.hierarchy.plan import UpperGroup
+from muster.core.hierarchy.base.plan import UpperGroup
+from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.types import GroupId, Instant, TaskState
 
 
