@@ -17,8 +17,8 @@ os.environ.update(OMP_NUM_THREADS='1', OPENBLAS_NUM_THREADS='1')
 import numpy as np
 from harness import Peer, Report, parser, publish
 
-from muster.runtime.failures import FAILURES, Failure, severity_of
-from muster.runtime.world_file import World as Floor
+from muster.runtime.faults.failures import FAILURES, Failure, severity_of
+from muster.runtime.files.world_file import World as Floor
 from muster_sim.robot_model import TICK_S
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World

@@ -35,10 +35,10 @@ from walk_quality import measure
 
 from muster.core.inference.sharing.balance import BALANCES
 from muster.core.inference.sharing.caller import Terms
+from muster.runtime.files.share import find_config
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.network import DenseNetwork, open_network
 from muster.runtime.inference.respondent import Respondent
-from muster.runtime.share import find_config
 from muster.simulation.questions import Squad, spend
 
 LADDER = 'g1_walk'

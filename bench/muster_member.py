@@ -43,8 +43,8 @@ from muster.ros.fuse import Fuse
 from muster.ros.mail import Mail
 from muster.ros.robot import SWITCH_S
 from muster.ros.steady import steady_now
-from muster.runtime.log_writer import LogWriter, Outcome
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.log_writer import LogWriter, Outcome
+from muster.runtime.storage.wal import WriteAheadLog
 
 COMMAND_BYTES = 200
 COMPACT_EVERY = 50_000

@@ -28,8 +28,8 @@ from tests.dashboard.page_stage import PageStage
 
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 from muster.sites.derivation import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 

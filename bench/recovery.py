@@ -26,7 +26,7 @@ from muster.core.ledger.commands import RefuseRequest, encode_command
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft import Entry, HardState, Membership, RaftConfig, Snapshot
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.wal import WriteAheadLog
 
 KILLS = 10
 RESTARTS = 3

@@ -27,10 +27,10 @@ from simulation_pair import real_time_factor
 from simulation_ros import run_on_ros
 from simulation_steps import share_over
 
-from muster.runtime.failures import Failure
-from muster.runtime.share import find_config
-from muster.runtime.world_file import World as Floor
-from muster.runtime.world_file import read_world
+from muster.runtime.faults.failures import Failure
+from muster.runtime.files.share import find_config
+from muster.runtime.files.world_file import World as Floor
+from muster.runtime.files.world_file import read_world
 from muster_sim.head_camera import HeadCamera
 from muster_sim.robot_model import TICK_S
 from muster_sim.simulation_setup import RobotStart, Setup

@@ -12,9 +12,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from muster.core.types import Pose2D
-from muster.runtime.floor import Floor as Solid
+from muster.runtime.files.floor import Floor as Solid
+from muster.runtime.files.world_file import World as Floor
 from muster.runtime.skills import BodyView, Twist2D
-from muster.runtime.world_file import World as Floor
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.skills.arrival import Arrival
 from muster_sim.skills.navigation import Getting, Navigator

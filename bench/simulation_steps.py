@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import numpy as np
 
-from muster.runtime.world_file import Stairs
-from muster.runtime.world_file import World as Floor
+from muster.runtime.files.world_file import Stairs
+from muster.runtime.files.world_file import World as Floor
 from muster_sim.rotations import yaw
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World

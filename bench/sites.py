@@ -34,7 +34,7 @@ AIMS = {
 LOAD = """
 import json, pathlib, sys, time
 import scipy.sparse.csgraph
-from muster.runtime.world_file import read_world
+from muster.runtime.files.world_file import read_world
 began = time.perf_counter()
 roadmap = read_world(pathlib.Path(sys.argv[1])).roadmap()
 first, *_, last = roadmap.places.values()

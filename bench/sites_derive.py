@@ -14,7 +14,7 @@ from pathlib import Path
 import numpy as np
 from PIL import Image
 
-from muster.runtime.world_file import Box, Wall, World
+from muster.runtime.files.world_file import Box, Wall, World
 from muster.sites import connected_places, load_site
 from muster.sites.derivation import derive_roadmap
 

@@ -26,10 +26,10 @@ from launch_ros.actions import Node
 from launch_ros.substitutions import ExecutableInPackage
 
 from muster.core.types import ConfigurationError
-from muster.runtime.process_specs import DISCOVERY_RANGES
-from muster.runtime.scenario_file import read_scenario
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.scenario_file import read_scenario
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import DISCOVERY_RANGES
 from muster_sim.gazebo.bridge import bridge_config
 from muster_sim.gazebo.sdf import world_sdf
 

@@ -11,9 +11,9 @@ from launch.substitutions import LaunchConfiguration
 from launch_ros.actions import Node
 
 from muster.ros.launching import starting_again
-from muster.runtime.process_specs import inference_spec, namespace_of
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import inference_spec, namespace_of
 
 ARGUMENTS = (
     DeclareLaunchArgument(

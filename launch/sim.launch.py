@@ -21,9 +21,9 @@ from launch.actions import (
 from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
 from launch_ros.actions import Node
 
-from muster.runtime.process_specs import SimulatorOptions, process_specs
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import SimulatorOptions, process_specs
 
 ARGUMENTS = (
     DeclareLaunchArgument(

@@ -4,7 +4,7 @@
 """Start the robots of a team, or one of them: `ros2 launch muster team.launch.py robot:=g1_1`.
 
 On real robots, start each on the robot itself, all with the same team file. What is
-started is decided by `muster.runtime.process_specs`, as it is for `muster up`.
+started is decided by `muster.runtime.processes.process_specs`, as it is for `muster up`.
 """
 
 import os
@@ -17,14 +17,14 @@ from launch_ros.actions import Node
 from launch_ros.substitutions import ExecutableInPackage
 
 from muster.ros.launching import starting_again
-from muster.runtime.process_specs import (
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import (
     DASHBOARD_PORT,
     ProcessSpec,
     namespace_of,
     process_specs,
 )
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
 
 ARGUMENTS = (
     DeclareLaunchArgument(

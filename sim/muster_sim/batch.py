@@ -20,7 +20,7 @@ from multiprocessing.connection import Connection
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.runtime.child_process import ChildProcess, run_child
+from muster.runtime.processes.child_process import ChildProcess, run_child
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 from muster_sim.world import World

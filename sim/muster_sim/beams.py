@@ -18,7 +18,7 @@ import numpy as np
 import pybullet
 from numpy.typing import NDArray
 
-from muster.runtime.world_file import World, end_of
+from muster.runtime.files.world_file import World, end_of
 from muster_sim import rotations
 from muster_sim.constraints import Constraints
 from muster_sim.humanoids import Humanoids

@@ -17,7 +17,7 @@ from rclpy.qos import qos_profile_sensor_data
 from sensor_msgs.msg import CameraInfo, Image
 from std_msgs.msg import Header
 
-from muster.runtime.child_process import ChildProcess
+from muster.runtime.processes.child_process import ChildProcess
 from muster_sim import conversions
 from muster_sim.detector_port import DetectorPort
 from muster_sim.pictures import FOCAL, HEIGHT, WIDTH, Picture

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 if TYPE_CHECKING:
-    from muster.runtime.world_file import World
+    from muster.runtime.files.world_file import World
 
 output_option = click.option(
     '-o',
@@ -116,7 +116,7 @@ def roadmap(file: Path, output: Path | None) -> None:
     Its places stay; waypoints are added where these do not see each other; lanes and zones that it
     has are replaced.
     """
-    from muster.runtime.world_file import read_world
+    from muster.runtime.files.world_file import read_world
 
     _give(read_world(file), output, f'roadmap derived from {file.name}')
 
@@ -137,8 +137,8 @@ def gazebo(team: str, output: Path) -> None:
 
     `ros2 launch muster gazebo.launch.py` does this by itself.
     """
-    from muster.runtime.share import find_config
-    from muster.runtime.team_file import read_team
+    from muster.runtime.files.share import find_config
+    from muster.runtime.files.team_file import read_team
     from muster_sim.gazebo.bridge import bridge_config
     from muster_sim.gazebo.sdf import world_sdf
 

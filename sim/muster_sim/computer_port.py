@@ -20,8 +20,8 @@ from rclpy.node import Node
 from std_msgs.msg import String
 
 from muster.core.types import RobotId
-from muster.runtime.computers import Computers
-from muster.runtime.failures import Failure, severity_of
+from muster.runtime.faults.computers import Computers
+from muster.runtime.faults.failures import Failure, severity_of
 from muster_sim.radio_port import LATCHED
 from muster_sim.verdict import Verdict
 
@@ -51,7 +51,7 @@ OF_COMPUTERS: Mapping[str, Fault] = {
         'clock_rate', lambda percent: 1 - percent / 100, 'clock_wrong', 'has not told of it yet'
     ),
 }
-"""By their names in `muster.runtime.failures`. A robot has one fault of a field at a time."""
+"""By their names in `muster.runtime.faults.failures`. A robot has one fault of a field at a time."""
 
 
 @dataclass(frozen=True)

@@ -20,7 +20,7 @@ import pybullet
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
-from muster.runtime.world_file import Box, World
+from muster.runtime.files.world_file import Box, World
 from muster_sim import rotations
 from muster_sim.colors import DOOR_COLOR
 from muster_sim.scenery import build_obstacle

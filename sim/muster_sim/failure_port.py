@@ -18,8 +18,8 @@ from rclpy.callback_groups import CallbackGroup
 from rclpy.node import Node
 
 from muster.core.types import RobotId
-from muster.runtime.failures import MEND, Failure, offences, read_parameters
-from muster.runtime.world_file import World
+from muster.runtime.faults.failures import MEND, Failure, offences, read_parameters
+from muster.runtime.files.world_file import World
 from muster_sim.computer_port import OF_COMPUTERS, ComputerPort
 from muster_sim.process_kill import kill_process
 from muster_sim.process_pause import Pauses
@@ -32,7 +32,7 @@ from muster_sim.verdict import Verdict, refusal
 MISSED_S = 10.0
 """[s] of wall time to wait for robots to notice what is wrong around them."""
 WITHOUT_PHYSICS = frozenset({*OF_RADIO, *OF_COMPUTERS, 'process_kill', 'process_pause'})
-"""Names in `muster.runtime.failures` of what is broken here."""
+"""Names in `muster.runtime.faults.failures` of what is broken here."""
 
 
 class FailurePort:

@@ -18,7 +18,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 from muster_sim.battery import PowerModel
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.walking_policy import GAIT_HZ

@@ -8,7 +8,7 @@ from __future__ import annotations
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 
 Array = NDArray[np.float64]
 

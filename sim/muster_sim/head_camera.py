@@ -18,8 +18,8 @@ import numpy as np
 import pybullet
 from numpy.typing import NDArray
 
-from muster.runtime.child_process import run_child
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
+from muster.runtime.processes.child_process import run_child
 from muster_sim import rotations
 from muster_sim.pictures import EYE_M, FIELD_OF_VIEW, HEIGHT, PITCH, WIDTH, Picture
 from muster_sim.props import Props

@@ -17,8 +17,8 @@ import numpy as np
 import pybullet
 from numpy.typing import NDArray
 
-from muster.runtime.floor import Floor
-from muster.runtime.world_file import Box, World
+from muster.runtime.files.floor import Floor
+from muster.runtime.files.world_file import Box, World
 from muster_sim import rotations
 from muster_sim.gait import Gait, record_gait
 from muster_sim.humanoids import Humanoids

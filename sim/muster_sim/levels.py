@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from typing import TypeVar
 
 from muster.core.types import Pose2D
-from muster.runtime.occupancy import solid_boxes
-from muster.runtime.world_file import Box, Door, Point, Stairs, World
+from muster.runtime.files.occupancy import solid_boxes
+from muster.runtime.files.world_file import Box, Door, Point, Stairs, World
 
 GAP_M = 20.0
 """[m] between two levels: more than robots sense."""

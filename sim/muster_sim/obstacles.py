@@ -18,7 +18,7 @@ import pybullet
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
-from muster.runtime.world_file import Box
+from muster.runtime.files.world_file import Box
 from muster_sim.scenery import build_obstacle
 
 Array = NDArray[np.float64]

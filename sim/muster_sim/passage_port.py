@@ -24,7 +24,7 @@ from muster.core.site.roadmap import lane
 from muster.core.types import ConfigurationError, Pose2D, RobotId, SetLane
 from muster.ros import names, qos
 from muster.ros.conversions import request_to_msg
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.obstacles import OBSTACLES
 from muster_sim.passages import Lane, Passages
 from muster_sim.requests import Obstruct

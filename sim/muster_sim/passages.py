@@ -11,9 +11,9 @@ import numpy as np
 
 from muster.core.site.roadmap import lane
 from muster.core.types import ConfigurationError, Pose2D
-from muster.runtime.failures import Failure
-from muster.runtime.floor import Floor
-from muster.runtime.world_file import World
+from muster.runtime.faults.failures import Failure
+from muster.runtime.files.floor import Floor
+from muster.runtime.files.world_file import World
 from muster_sim.doors import shut
 from muster_sim.obstacles import OBSTACLES
 from muster_sim.snapshot import Snapshot

@@ -15,7 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
-from muster.runtime.world_file import Person, World
+from muster.runtime.files.world_file import Person, World
 from muster_sim.robot_model import TICK_S
 from muster_sim.skills.routing import Router
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pybullet
 
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.ground import Ground
 from muster_sim.pedestrians import Array, Pedestrians

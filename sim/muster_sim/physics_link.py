@@ -11,7 +11,7 @@ import threading
 from concurrent.futures import Future
 
 from muster.core.types import ConfigurationError, MusterError
-from muster.runtime.child_process import ChildProcess
+from muster.runtime.processes.child_process import ChildProcess
 from muster_sim.physics_messages import Answers, Ask, Frame, Order, Ready, Refused, Start, Word
 from muster_sim.requests import Moment, Request
 from muster_sim.simulation_setup import Setup

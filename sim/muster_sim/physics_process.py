@@ -15,7 +15,7 @@ import time
 from multiprocessing.connection import Connection
 
 from muster.core.types import ConfigurationError
-from muster.runtime.child_process import run_child
+from muster.runtime.processes.child_process import run_child
 from muster_sim.pace import Pace
 from muster_sim.physics_messages import (
     Answers,

@@ -10,7 +10,7 @@ import numpy as np
 import pybullet
 from numpy.typing import NDArray
 
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.colors import DOOR_COLOR, PERSON_COLOR
 from muster_sim.doors import leaf_pose

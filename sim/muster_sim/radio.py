@@ -11,16 +11,16 @@ import math
 import numpy as np
 
 from muster.core.types import RobotId
-from muster.runtime.failures import Failure, severity_of
-from muster.runtime.floor import Floor
-from muster.runtime.links import Links
-from muster.runtime.world_file import World
+from muster.runtime.faults.failures import Failure, severity_of
+from muster.runtime.faults.links import Links
+from muster.runtime.files.floor import Floor
+from muster.runtime.files.world_file import World
 from muster_sim.snapshot import Whereabouts
 
 Pair = tuple[RobotId, RobotId]
 CUTS = frozenset({'partition', 'radio_range', 'occlusion'})
 OF_RADIO = CUTS | {'message_loss', 'message_delay', 'low_bandwidth'}
-"""Names in `muster.runtime.failures` that are the business of radios."""
+"""Names in `muster.runtime.faults.failures` that are the business of radios."""
 
 
 class Radio:

@@ -16,8 +16,8 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from std_msgs.msg import String
 
 from muster.core.types import RobotId
-from muster.runtime.failures import Failure
-from muster.runtime.links import Links
+from muster.runtime.faults.failures import Failure
+from muster.runtime.faults.links import Links
 from muster_sim.radio import Radio
 from muster_sim.snapshot import Whereabouts
 from muster_sim.verdict import Verdict, refusal

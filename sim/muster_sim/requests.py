@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import TypeAlias
 
 from muster.core.types import Pose2D
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 
 
 @dataclass(frozen=True)

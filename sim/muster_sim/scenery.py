@@ -10,7 +10,7 @@ import math
 
 import pybullet
 
-from muster.runtime.world_file import SEAT, Parcel, Place, World
+from muster.runtime.files.world_file import SEAT, Parcel, Place, World
 from muster_sim.colors import (
     BOX_COLOR,
     DOCK_COLOR,

@@ -16,7 +16,7 @@ import math
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.runtime.world_file import SEAT, World
+from muster.runtime.files.world_file import SEAT, World
 from muster_sim import rotations
 from muster_sim.guides import Guides
 from muster_sim.humanoids import Humanoids

@@ -14,7 +14,7 @@ from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.node import Node
 from std_srvs.srv import SetBool, Trigger
 
-from muster.runtime.failures import MEND, Failure
+from muster.runtime.faults.failures import MEND, Failure
 from muster_sim.failure_port import MISSED_S, FailurePort, with_mended
 from muster_sim.obstacles import OBSTACLES
 from muster_sim.passage_port import PassagePort

@@ -8,10 +8,10 @@ from __future__ import annotations
 from itertools import combinations
 
 from muster.core.types import ConfigurationError, separation
-from muster.runtime.floor import floor_of
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
-from muster.runtime.world_file import read_world
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.files.world_file import read_world
 from muster_sim.simulation_setup import RobotStart, Setup
 
 ROOM_M = 0.4

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import Literal
 
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 from muster_sim.battery import PowerModel
 from muster_sim.levels import LevelLayout
 

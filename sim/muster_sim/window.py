@@ -12,7 +12,7 @@ from collections.abc import Iterator
 import pybullet
 
 from muster.core.types import ConfigurationError
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 
 PITCH_DEG = -55.0
 

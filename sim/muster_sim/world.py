@@ -27,7 +27,7 @@ from numpy.typing import ArrayLike, NDArray
 
 from muster.core.inference.governor import Change
 from muster.core.types import Pose2D
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim import checkpoint, rotations
 from muster_sim.battery import Batteries
 from muster_sim.beams import Beams

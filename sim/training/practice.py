@@ -10,7 +10,7 @@ from collections.abc import Callable
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.runtime.world_file import World as Floor
+from muster.runtime.files.world_file import World as Floor
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.walking_policy import Network
 from muster_sim.world import World

@@ -50,6 +50,18 @@ MOVES = {
         'adoption attendance dealer directorate intake order_book portrait seating sizing '
         'station turns'
     ),
+    ('muster.runtime', 'muster.runtime.access'): ('house_key key_delivery key_file operators'),
+    ('muster.runtime', 'muster.runtime.faults'): ('computers failures links'),
+    ('muster.runtime', 'muster.runtime.files'): (
+        'floor health_file scenario_file share team_file world_file yaml_file'
+    ),
+    ('muster.runtime', 'muster.runtime.processes'): (
+        'child_process process_specs stop_signals supervisor'
+    ),
+    ('muster.runtime', 'muster.runtime.storage'): (
+        'afresh latency log_writer system_calls wal wal_files wal_format wal_recover wal_repair '
+        'wal_report wal_survey'
+    ),
 }
 """Released modules by the package that they were in, and the one that they are in now."""
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from muster.cli.play.director import Ask, Break, Director, Restart, Scene, random_kill
-from muster.runtime.scenario_file import Arrival, Fault, Scenario
+from muster.runtime.files.scenario_file import Arrival, Fault, Scenario
 
 ROBOTS = ('a', 'b', 'c')
 

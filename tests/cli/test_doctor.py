@@ -214,7 +214,8 @@ def test_a_simulator_that_dies_is_told_with_its_last_word(monkeypatch, tmp_path)
     broken.write_text('#!/bin/sh\necho it hurts\nexit 3\n')
     broken.chmod(0o755)
     monkeypatch.setattr(
-        'muster.runtime.supervisor.find_executable', lambda package, executable: str(broken)
+        'muster.runtime.processes.supervisor.find_executable',
+        lambda package, executable: str(broken),
     )
     finding = check_world()
     assert not finding.is_well

@@ -14,7 +14,7 @@ from click.testing import CliRunner, Result
 
 from muster.cli.exits import ExitCode
 from muster.cli.main import cli
-from muster.runtime.key_file import read_keys
+from muster.runtime.access.key_file import read_keys
 
 SSH = """#!/bin/sh
 # Stands in for ssh: `HOST` is a folder beside it, and `gone` does not answer.

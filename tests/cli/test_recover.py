@@ -17,7 +17,7 @@ from runtime.disked_team import DiskedTeam
 from muster.cli.exits import ExitCode
 from muster.cli.main import cli
 from muster.core.coordinator.base.effects import Warn
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.wal import WriteAheadLog
 
 SURVIVORS = ('--survivors', 'r1,r2')
 

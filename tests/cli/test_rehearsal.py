@@ -16,10 +16,10 @@ from pydantic import BaseModel
 
 from muster.cli.play.rehearsal import Rehearsal
 from muster.cli.play.rehearsal_fields import HONOURED, IGNORED, ignored_in
-from muster.runtime.failures import FAILURES, Lasts
-from muster.runtime.scenario_file import Scenario, Stage, read_scenario
-from muster.runtime.team_file import Team
-from muster.runtime.world_file import World
+from muster.runtime.faults.failures import FAILURES, Lasts
+from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
+from muster.runtime.files.team_file import Team
+from muster.runtime.files.world_file import World
 from muster.simulation.run import RunResult
 
 PLACES = {'a': (0, 0), 'b': (4, 0), 'c': (4, 3), 'd': (0, 3)}

@@ -13,7 +13,7 @@ from click.testing import CliRunner, Result
 
 from muster.cli.exits import ExitCode
 from muster.cli.main import cli
-from muster.runtime.share import share_folder
+from muster.runtime.files.share import share_folder
 
 SHIPPED = sorted(path.stem for path in (share_folder() / 'config' / 'scenarios').glob('*.yaml'))
 WISH = """

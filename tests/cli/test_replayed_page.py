@@ -16,7 +16,7 @@ from rclpy.serialization import serialize_message
 from muster.dashboard.recording.channel import Channel
 from muster.dashboard.recording.floor_plan import keep_plan
 from muster.dashboard.recording.folder import Limits, Recording
-from muster.runtime.share import find_config
+from muster.runtime.files.share import find_config
 
 aiohttp = pytest.importorskip('aiohttp')
 pytestmark = [pytest.mark.ros, pytest.mark.slow]

@@ -27,7 +27,7 @@ from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.dashboard.ros_session import RosSession
 from muster.ros import qos
 from muster.ros.names import TEAM_EVENTS
-from muster.runtime.key_file import write_keys
+from muster.runtime.access.key_file import write_keys
 
 from .conftest import Shell
 

@@ -6,8 +6,8 @@ import textwrap
 import pytest
 
 from muster.core.types import ConfigurationError, Pose2D, Role, Stop, TaskSpec
-from muster.runtime.scenario_file import read_scenario
-from muster.runtime.share import find_config, share_folder
+from muster.runtime.files.scenario_file import read_scenario
+from muster.runtime.files.share import find_config, share_folder
 
 SCENARIOS = share_folder() / 'config' / 'scenarios'
 GOOD = """

@@ -10,8 +10,8 @@ from click.testing import CliRunner
 
 from muster.cli.demo import demo
 from muster.core.types import ConfigurationError
-from muster.runtime.scenario_file import read_scenario
-from muster.runtime.world_file import read_world
+from muster.runtime.files.scenario_file import read_scenario
+from muster.runtime.files.world_file import read_world
 from muster.sites.trial import write_trial
 
 SITE = Path(__file__).with_name('two_floors.yaml')

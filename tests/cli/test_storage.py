@@ -17,7 +17,7 @@ from muster.cli.main import cli
 from muster.core.coordinator.base.replica import Boot, encode_records
 from muster.core.raft import Entry, HardState
 from muster.core.types import StorageError
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.wal import WriteAheadLog
 
 Run = Callable[..., Result]
 

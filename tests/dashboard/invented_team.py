@@ -26,7 +26,7 @@ from muster.core.coordinator.base.views import (
 from muster.core.ledger.task import Task
 from muster.core.types import Pause, Pose2D, RobotId, Severity, Stop, TaskSpec, TaskState
 from muster.invariants import Record
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 
 SPEED = 0.5
 WORK_S = 4.0

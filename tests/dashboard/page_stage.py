@@ -30,9 +30,9 @@ from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.server import application
-from muster.runtime.failures import Failure
-from muster.runtime.house_key import HouseKey
-from muster.runtime.operators import OperatorsFile
+from muster.runtime.access.house_key import HouseKey
+from muster.runtime.access.operators import OperatorsFile
+from muster.runtime.faults.failures import Failure
 
 KEY = HouseKey(b'of the account that serves')
 NOBODY = Path('there/is/no/such/file')

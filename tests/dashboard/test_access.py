@@ -25,7 +25,7 @@ from muster.dashboard.web.blame import LOGGER
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.patience import Patience
 from muster.dashboard.web.server import application
-from muster.runtime.operators import OperatorsFile, Right
+from muster.runtime.access.operators import OperatorsFile, Right
 
 from .certificates import certificate_for
 from .page_stage import KEY, MadeUpContact

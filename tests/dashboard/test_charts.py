@@ -7,8 +7,8 @@ from matplotlib.image import imread
 
 from muster.dashboard.paths import draw_paths
 from muster.dashboard.timeline import draw_timeline
-from muster.runtime.share import find_config
-from muster.runtime.world_file import read_world
+from muster.runtime.files.share import find_config
+from muster.runtime.files.world_file import read_world
 
 
 @pytest.fixture(scope='module')

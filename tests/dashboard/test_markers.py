@@ -17,7 +17,7 @@ from muster.core.types import TaskState
 from muster.dashboard.markers import markers_of
 from muster.ros import qos
 from muster.ros.names import TEAM_MARKERS
-from muster.runtime.share import find_config
+from muster.runtime.files.share import find_config
 
 from .test_team_document import Story
 

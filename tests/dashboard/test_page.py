@@ -25,10 +25,10 @@ from muster.core.types import (
 )
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
+from muster.runtime.access.operators import OperatorsFile, Right
 from muster.runtime.brake import STOPPED
-from muster.runtime.operators import OperatorsFile, Right
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 
 from .invented_team import InventedTeam
 from .page_hands import click_map, open_browser, playwright

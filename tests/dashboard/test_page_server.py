@@ -19,8 +19,8 @@ from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import BACKLOG, Audience
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.server import PAGE, application
-from muster.runtime.failures import Failure
-from muster.runtime.operators import OperatorsFile
+from muster.runtime.access.operators import OperatorsFile
+from muster.runtime.faults.failures import Failure
 
 from .page_stage import KEY, NOBODY, MadeUpContact
 

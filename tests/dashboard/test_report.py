@@ -20,8 +20,8 @@ from muster.dashboard.recording.history import Historian
 from muster.dashboard.recording.mcap_file import Said
 from muster.dashboard.report.figures import reigns, robot_figures
 from muster.dashboard.report.page import page
-from muster.runtime.share import find_config
-from muster.runtime.world_file import read_world
+from muster.runtime.files.share import find_config
+from muster.runtime.files.world_file import read_world
 
 
 class Reader(HTMLParser):

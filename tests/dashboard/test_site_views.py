@@ -11,10 +11,10 @@ from muster.dashboard.markers import markers_of
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.invariants.record import Record
-from muster.runtime.occupancy import encode_map
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
-from muster.runtime.world_file import World
+from muster.runtime.files.occupancy import encode_map
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.files.world_file import World
 
 from .invented_team import InventedTeam
 from .page_hands import click_map, playwright

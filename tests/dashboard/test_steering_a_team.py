@@ -18,7 +18,7 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from muster.runtime.team_file import read_team
+from muster.runtime.files.team_file import read_team
 
 from .page_hands import click_map, open_browser, playwright
 

@@ -16,8 +16,8 @@ from muster.dashboard.web.document import CHARGE_S, STEP_M, TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.invariants import Record
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 
 from .invented_team import InventedTeam
 

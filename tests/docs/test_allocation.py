@@ -11,7 +11,7 @@ import pytest
 
 from muster.core.allocation.config import AuctionConfig, MotionProfile
 from muster.core.allocation.costs import Term
-from muster.runtime.team_file import Allocation, Coordination, Motion
+from muster.runtime.files.team_file import Allocation, Coordination, Motion
 
 from .pages import DOCS, REFERENCE, table, unquoted
 

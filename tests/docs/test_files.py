@@ -5,17 +5,16 @@
 
 from __future__ import annotations
 
-from muster.runtime import site_entries
 from typing import Any
 
 import pytest
 from pydantic import BaseModel
 
-from muster.runtime import health_file, scenario_file, team_file, world_file
 from muster.runtime.configure import coordinator_config
+from muster.runtime.files import health_file, scenario_file, site_entries, team_file, world_file
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 from muster.runtime.inference import ladder_file
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
 
 from .pages import DOCS, REFERENCE, table, unquoted
 

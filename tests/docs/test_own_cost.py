@@ -12,7 +12,7 @@ from pathlib import Path
 
 import yaml
 
-from muster.runtime.team_file import Team
+from muster.runtime.files.team_file import Team
 
 from .pages import DOCS, ROOT, blocks
 
@@ -20,8 +20,8 @@ PAGE = DOCS / 'extending.md'
 FIND = """
 import sys
 from muster.runtime.configure import coordinator_config
-from muster.runtime.team_file import read_team
-from muster.runtime.world_file import World
+from muster.runtime.files.team_file import read_team
+from muster.runtime.files.world_file import World
 from pathlib import Path
 config = coordinator_config(*read_team(Path(sys.argv[1])), 'g1_1')
 print(*config.costs, config.profile.capabilities)

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from muster.runtime.team_file import Team
+from muster.runtime.files.team_file import Team
 
 from .pages import DOCS, ROOT, blocks
 

@@ -13,7 +13,7 @@ import sys
 from contextlib import contextmanager
 from types import ModuleType, SimpleNamespace
 
-from muster.runtime.share import share_folder
+from muster.runtime.files.share import share_folder
 
 FOLDER = share_folder() / 'launch'
 

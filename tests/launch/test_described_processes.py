@@ -17,10 +17,10 @@ from stand_ins import FOLDER, LaunchContext, Node, Shutdown, processes
 
 from muster.cli.main import cli
 from muster.core.types import ConfigurationError
-from muster.runtime.process_specs import process_specs
-from muster.runtime.share import find_config
-from muster.runtime.supervisor import CANNOT_START
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import process_specs
+from muster.runtime.processes.supervisor import CANNOT_START
 
 EVERYTHING = {
     'gazebo': {'scenario': 'partition'},

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.runtime.share import share_folder
+from muster.runtime.files.share import share_folder
 
 launch_ros = pytest.importorskip('launch_ros')
 launch = pytest.importorskip('launch')

@@ -26,9 +26,9 @@ from muster.core.types import Pose2D, Stop, Submit, TaskSpec, TaskState
 from muster.dashboard.recorder import Recorder
 from muster.invariants import ProgressBounds, Record, check_all
 from muster.invariants.record import ALERT_RAISED, PROCESS_EXITED, PROCESS_STARTED
-from muster.runtime.process_specs import ProcessSpec, RestartPolicy
-from muster.runtime.supervisor import Exited, Started, Supervisor, find_executable
-from muster.runtime.team_file import read_team
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import ProcessSpec, RestartPolicy
+from muster.runtime.processes.supervisor import Exited, Started, Supervisor, find_executable
 
 from .hosts import DIES_WITH_US, Host, Switch
 

@@ -10,7 +10,7 @@ import time
 import pytest
 
 from muster.core.types import TaskState
-from muster.runtime.team_file import read_team
+from muster.runtime.files.team_file import read_team
 
 from .team import HostedTeam
 

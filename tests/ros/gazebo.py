@@ -23,7 +23,7 @@ from rclpy.node import Node
 from rclpy.qos import qos_profile_sensor_data
 from rosgraph_msgs.msg import Clock
 
-from muster.runtime.team_file import read_team
+from muster.runtime.files.team_file import read_team
 from muster_sim.gazebo.bridge import bridge_config
 from muster_sim.gazebo.sdf import world_sdf
 

@@ -17,7 +17,7 @@ from rclpy.executors import SingleThreadedExecutor
 from rclpy.node import Node
 from rclpy.qos import qos_profile_sensor_data
 
-from muster.runtime.team_file import read_team
+from muster.runtime.files.team_file import read_team
 from muster_sim.gazebo.bodies import GazeboBodies
 from muster_sim.gazebo.crowd import Crowd
 

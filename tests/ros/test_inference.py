@@ -23,8 +23,8 @@ from muster_msgs.srv import Infer
 from wire import PATIENCE_S, Wire
 
 from muster.ros import names, qos
+from muster.runtime.files.share import find_config
 from muster.runtime.inference.ladder_file import read_ladder, read_trainings
-from muster.runtime.share import find_config
 
 pytestmark = [pytest.mark.ros]
 

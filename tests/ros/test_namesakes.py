@@ -10,7 +10,7 @@ from conftest import ROBOTS
 from wire import Body, RobotProcesses, Wire
 
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
-from muster.runtime.key_file import write_keys
+from muster.runtime.access.key_file import write_keys
 
 pytestmark = [pytest.mark.ros, pytest.mark.team]
 

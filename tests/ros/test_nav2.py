@@ -40,8 +40,8 @@ from muster.ros.nav2 import Nav2, nav2_interfaces
 from muster.ros.skill_client import SkillClient
 from muster.ros.skills_node import SkillsNode
 from muster.ros.steady import steady_now
+from muster.runtime.files.world_file import World
 from muster.runtime.piloted import piloted_skills
-from muster.runtime.world_file import World
 
 PATIENCE_S = 90.0
 WORLD = World(name='hall', bounds=(-9, -9, 9, 9), places={})

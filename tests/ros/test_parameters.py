@@ -10,7 +10,7 @@ import yaml
 
 from muster.ros import coordinator_node, skills_node
 from muster.ros.parameters import Number, Switch
-from muster.runtime.share import find_config
+from muster.runtime.files.share import find_config
 
 
 @pytest.mark.parametrize(

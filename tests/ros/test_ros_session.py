@@ -14,7 +14,7 @@ from std_msgs.msg import String
 
 from muster.dashboard.ros_session import RosSession
 from muster.ros import qos
-from muster.runtime.stop_signals import StopSignals
+from muster.runtime.processes.stop_signals import StopSignals
 
 pytestmark = [pytest.mark.ros]
 PATIENCE_S = 60.0

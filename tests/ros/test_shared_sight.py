@@ -17,7 +17,7 @@ from wire import RobotProcesses, Wire
 
 from muster.cli.requester import Bite, Injector
 from muster.ros import qos
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.physics, pytest.mark.slow]
 

@@ -27,10 +27,10 @@ from muster.ros.event_log import EventLog
 from muster.ros.fuse import Fuse
 from muster.ros.simulated_computer import SimulatedComputer
 from muster.ros.steady import steady_now
-from muster.runtime.computers import Computers
-from muster.runtime.failures import Failure
-from muster.runtime.log_writer import LogWriter
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.faults.computers import Computers
+from muster.runtime.faults.failures import Failure
+from muster.runtime.storage.log_writer import LogWriter
+from muster.runtime.storage.wal import WriteAheadLog
 from muster_sim.computer_port import ComputerPort
 
 PATIENCE_S = 30.0

@@ -16,7 +16,7 @@ from std_msgs.msg import String
 from muster.core.coordinator.base.effects import Report
 from muster.ros import simulated_radio
 from muster.ros.simulated_radio import SimulatedRadio
-from muster.runtime.links import Links
+from muster.runtime.faults.links import Links
 
 
 class Robot:

@@ -41,8 +41,8 @@ from muster.ros.skills_node import SkillsNode
 from muster.ros.steady import steady_now
 from muster.ros.workplace import Workplace
 from muster.runtime.brake import STOPPED, Brake
+from muster.runtime.files.world_file import Place, World
 from muster.runtime.skills import BodyView, Sight, SkillStep, Trouble, Twist2D
-from muster.runtime.world_file import Place, World
 
 pytestmark = [pytest.mark.ros]
 

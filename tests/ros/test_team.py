@@ -13,7 +13,7 @@ import pytest
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
 from wire import Body, RobotProcesses, Wire
 
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.wal import WriteAheadLog
 
 pytestmark = [pytest.mark.ros, pytest.mark.team]
 ALL = ('r1', 'r2', 'r3')

@@ -13,9 +13,9 @@ from core.coordinator.team import Team
 
 from muster.core.coordinator.base.effects import Effect
 from muster.core.coordinator.base.events import StorageFailed
-from muster.runtime.log_writer import LogWriter, Outcome
-from muster.runtime.system_calls import SystemCalls
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.log_writer import LogWriter, Outcome
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal import WriteAheadLog
 
 PATIENCE_S = 20.0
 """[s] of real time for a disk that works."""

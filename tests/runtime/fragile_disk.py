@@ -19,7 +19,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from muster.runtime.system_calls import SystemCalls
+from muster.runtime.storage.system_calls import SystemCalls
 
 
 class PowerCut(BaseException):

@@ -19,9 +19,9 @@ from muster.core.coordinator.requests.intake import reason_to_refuse
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config
-from muster.runtime.share import find_config
-from muster.runtime.team_file import Allocation, Coordination, SkillEntry, Team, read_team
-from muster.runtime.world_file import World
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import Allocation, Coordination, SkillEntry, Team, read_team
+from muster.runtime.files.world_file import World
 
 TIMES = Coordination(
     heartbeat_s=0.11,

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from muster.core.coordinator.base.effects import Reply, Send, Warn
-from muster.runtime.system_calls import SystemCalls
+from muster.runtime.storage.system_calls import SystemCalls
 
 from .disked_team import DiskedTeam
 

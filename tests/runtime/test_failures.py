@@ -5,7 +5,7 @@
 
 import pytest
 
-from muster.runtime.failures import (
+from muster.runtime.faults.failures import (
     FAILURES,
     Failure,
     offences,

@@ -9,10 +9,17 @@ import numpy as np
 import pytest
 
 from muster.core.types import ConfigurationError, Pose2D
-from muster.runtime.floor import MAP_OBSTACLE, Floor, floor_of
-from muster.runtime.occupancy import FREE, OCCUPIED, UNKNOWN, decode_map, encode_map, solid_boxes
-from muster.runtime.site_entries import Level, OccupancyMap
-from muster.runtime.world_file import Wall, World
+from muster.runtime.files.floor import MAP_OBSTACLE, Floor, floor_of
+from muster.runtime.files.occupancy import (
+    FREE,
+    OCCUPIED,
+    UNKNOWN,
+    decode_map,
+    encode_map,
+    solid_boxes,
+)
+from muster.runtime.files.site_entries import Level, OccupancyMap
+from muster.runtime.files.world_file import Wall, World
 
 BOUNDS = (-20.0, -20.0, 20.0, 20.0)
 

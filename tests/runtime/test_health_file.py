@@ -12,8 +12,8 @@ import pytest
 from muster.core.health.fault_tree import Mode, Provision
 from muster.core.health.faults import Gate, Limit, Silence
 from muster.core.types import ConfigurationError
-from muster.runtime.health_file import misspelt, read_health
-from muster.runtime.share import share_folder
+from muster.runtime.files.health_file import misspelt, read_health
+from muster.runtime.files.share import share_folder
 
 SHIPPED = sorted((share_folder() / 'config' / 'health').glob('*.yaml'))
 

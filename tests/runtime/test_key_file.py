@@ -13,7 +13,7 @@ import pytest
 
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import ConfigurationError
-from muster.runtime.key_file import KeyFile, read_keys, write_keys
+from muster.runtime.access.key_file import KeyFile, read_keys, write_keys
 
 KEYS = TeamKeys('trio', (Key(b'0' * SECRET_BYTES, 7.5, ('r3',)),))
 

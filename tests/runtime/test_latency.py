@@ -9,7 +9,7 @@ import math
 
 import pytest
 
-from muster.runtime.latency import LatencySummary, LatencyWindow
+from muster.runtime.storage.latency import LatencySummary, LatencyWindow
 
 
 class Watch:

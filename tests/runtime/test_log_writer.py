@@ -15,8 +15,8 @@ import pytest
 from muster.core.coordinator.base.effects import Persist
 from muster.core.coordinator.base.events import Persisted, StorageFailed
 from muster.core.types import StorageError
-from muster.runtime.log_writer import LogWriter
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.log_writer import LogWriter
+from muster.runtime.storage.wal import WriteAheadLog
 
 PATIENCE_S = 10.0
 

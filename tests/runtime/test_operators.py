@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.runtime.house_key import house_key
-from muster.runtime.operators import OperatorsFile, Right
+from muster.runtime.access.house_key import house_key
+from muster.runtime.access.operators import OperatorsFile, Right
 
 
 def test_the_file_knows_tokens_but_does_not_have_them(tmp_path: Path) -> None:

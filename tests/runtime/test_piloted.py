@@ -11,9 +11,9 @@ import pytest
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
 from muster.runtime import piloted
+from muster.runtime.files.world_file import Place, World
 from muster.runtime.piloted import Getting, Leg, PilotedGoTo, piloted_skills
 from muster.runtime.skills import BodyView, SkillStep, Twist2D
-from muster.runtime.world_file import Place, World
 
 WORLD = World(
     name='hall',

@@ -11,15 +11,15 @@ from pathlib import Path
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.runtime.process_specs import (
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import Team, read_team
+from muster.runtime.processes.process_specs import (
     DASHBOARD,
     SIMULATOR,
     SimulatorOptions,
     inference_spec,
     process_specs,
 )
-from muster.runtime.share import find_config
-from muster.runtime.team_file import Team, read_team
 
 FILE = find_config('warehouse', 'teams')
 DATA = Path('data')

@@ -18,8 +18,8 @@ import psutil
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.runtime.process_specs import ProcessSpec, RestartPolicy
-from muster.runtime.supervisor import Change, Exited, GivenUp, Started, Supervisor
+from muster.runtime.processes.process_specs import ProcessSpec, RestartPolicy
+from muster.runtime.processes.supervisor import Change, Exited, GivenUp, Started, Supervisor
 
 PATIENCE_S = 20.0
 NEVER = RestartPolicy(limit=0)
@@ -106,7 +106,7 @@ def test_stopping_escalates_from_interrupt_to_kill(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     sequence = ((signal.SIGINT, 0.3), (signal.SIGTERM, 0.3), (signal.SIGKILL, 5.0))
-    monkeypatch.setattr('muster.runtime.supervisor.STOP_SEQUENCE', sequence)
+    monkeypatch.setattr('muster.runtime.processes.supervisor.STOP_SEQUENCE', sequence)
     ready = 'echo ready; while :; do sleep 0.05; done'
     specs = [
         shell('polite', f'trap "exit 7" INT; {ready}'),
@@ -138,8 +138,8 @@ def test_nothing_outlives_a_killed_owner(tmp_path: Path) -> None:
     owner_script = textwrap.dedent("""
         import sys, time
         from pathlib import Path
-        from muster.runtime.process_specs import ProcessSpec
-        from muster.runtime.supervisor import Supervisor
+        from muster.runtime.processes.process_specs import ProcessSpec
+        from muster.runtime.processes.supervisor import Supervisor
         script = 'trap "" INT TERM; while :; do sleep 0.1; done'
         spec = ProcessSpec('child', 'test', 'sh', ('-c', script))
         supervisor = Supervisor([spec], Path(sys.argv[1]))

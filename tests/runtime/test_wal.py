@@ -21,7 +21,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from muster.core.types import StorageError
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.wal import WriteAheadLog
 
 OWNER = 'warehouse/g1_1'
 GROUPS = ((b'vote 1',), (b'entry 1', b'entry 2'), (b'', b'x' * 300), (b'entry 3',))
@@ -146,7 +146,7 @@ def test_a_second_process_is_refused_by_the_pid_of_the_first(tmp_path: Path) -> 
     script = textwrap.dedent(f"""
         import sys
         from pathlib import Path
-        from muster.runtime.wal import WriteAheadLog
+        from muster.runtime.storage.wal import WriteAheadLog
         log = WriteAheadLog(Path(sys.argv[1]), {OWNER!r})
         print('open', flush=True)
         sys.stdin.read()
@@ -165,7 +165,7 @@ def test_kill_9_loses_nothing_that_was_acknowledged(tmp_path: Path) -> None:
     script = textwrap.dedent(f"""
         import sys
         from pathlib import Path
-        from muster.runtime.wal import WriteAheadLog
+        from muster.runtime.storage.wal import WriteAheadLog
         log = WriteAheadLog(Path(sys.argv[1]), {OWNER!r}, segment_bytes=20_000)
         number = len(log.read())
         while True:

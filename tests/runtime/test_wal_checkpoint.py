@@ -12,7 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from muster.core.types import StorageError
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.wal import WriteAheadLog
 
 OWNER = 'warehouse/g1_1'
 OLD = (b'entry 1', b'entry 2')

@@ -19,7 +19,7 @@ from pathlib import Path
 import pytest
 
 from muster.core.types import StorageError
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.wal import WriteAheadLog
 
 from .fragile_disk import Chance, FragileDisk, Nothing, PowerCut, Survival
 

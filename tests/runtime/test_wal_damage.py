@@ -11,9 +11,9 @@ from collections.abc import Iterator
 import pytest
 
 from muster.core.types import StorageError
-from muster.runtime.wal import WriteAheadLog
-from muster.runtime.wal_format import FRAME_BYTES
-from muster.runtime.wal_survey import survey
+from muster.runtime.storage.wal import WriteAheadLog
+from muster.runtime.storage.wal_format import FRAME_BYTES
+from muster.runtime.storage.wal_survey import survey
 
 from .fragile_disk import FragileDisk, Survival
 from .test_wal_crashes import FOLDER, OWNER, Witness, live, opened

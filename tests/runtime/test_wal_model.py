@@ -29,9 +29,9 @@ from hypothesis.stateful import (
 )
 
 from muster.core.types import StorageError
-from muster.runtime.wal import WriteAheadLog
-from muster.runtime.wal_format import FRAME_BYTES
-from muster.runtime.wal_survey import survey
+from muster.runtime.storage.wal import WriteAheadLog
+from muster.runtime.storage.wal_format import FRAME_BYTES
+from muster.runtime.storage.wal_survey import survey
 
 from .fragile_disk import Chance, FragileDisk, Nothing, PowerCut, Survival
 from .test_wal_crashes import Witness

@@ -22,11 +22,11 @@ from muster.core.coordinator.base.replica import (
 )
 from muster.core.raft import Entry, HardState, Membership, Record, Snapshot
 from muster.core.types import ConfigurationError, StorageError
-from muster.runtime.system_calls import SystemCalls
-from muster.runtime.wal import WriteAheadLog
-from muster.runtime.wal_recover import recover
-from muster.runtime.wal_repair import repair
-from muster.runtime.wal_report import LogState, log_folder, log_folders, verify
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal import WriteAheadLog
+from muster.runtime.storage.wal_recover import recover
+from muster.runtime.storage.wal_repair import repair
+from muster.runtime.storage.wal_report import LogState, log_folder, log_folders, verify
 
 from .disked_team import DiskedTeam
 from .fragile_disk import Chance, FragileDisk, Nothing, PowerCut, Survival

@@ -11,7 +11,7 @@ import pytest
 from pydantic import Field
 
 from muster.core.types import ConfigurationError
-from muster.runtime.yaml_file import Strict, read_yaml
+from muster.runtime.files.yaml_file import Strict, read_yaml
 
 
 class Wheel(Strict):

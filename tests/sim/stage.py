@@ -14,9 +14,9 @@ from typing import Literal
 import numpy as np
 
 from muster.core.types import Pose2D
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
+from muster.runtime.files.world_file import World, read_world
 from muster.runtime.skills import FALLEN, SHUT, BodyView, Sight, Skill, SkillStep, Twist2D
-from muster.runtime.world_file import World, read_world
 from muster_sim import rotations
 from muster_sim.doors import shut
 from muster_sim.head_camera import HeadCamera

@@ -9,7 +9,7 @@ import math
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 from muster_sim.skills.carry_parcel import CarryParcel
 
 from .puppets import Puppet, Puppets

@@ -13,8 +13,8 @@ import numpy as np
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome
-from muster.runtime.failures import Failure
-from muster.runtime.world_file import end_of, read_world
+from muster.runtime.faults.failures import Failure
+from muster.runtime.files.world_file import end_of, read_world
 from muster_sim.skills.carry_together import CarryTogether
 
 from .stage import Stage

@@ -17,7 +17,7 @@ from PIL import Image
 from muster.cli.main import cli
 from muster.core.types import ConfigurationError
 from muster.invariants.record import RUN_READY, Record, encode_line
-from muster.runtime.world_file import Parcel, Place, World
+from muster.runtime.files.world_file import Parcel, Place, World
 from muster_sim.film.meshes import simplify
 from muster_sim.film.reel import ReelWriter, read_reel
 from muster_sim.models import MODELS

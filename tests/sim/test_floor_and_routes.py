@@ -11,8 +11,8 @@ import numpy as np
 import pytest
 
 from muster.core.types import Pose2D
-from muster.runtime.floor import BODY_M, Floor
-from muster.runtime.world_file import World
+from muster.runtime.files.floor import BODY_M, Floor
+from muster.runtime.files.world_file import World
 from muster_sim.skills.routing import Router, distance_to_line, gap
 
 from .stage import open_floor, warehouse

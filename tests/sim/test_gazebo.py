@@ -16,8 +16,8 @@ from click.testing import CliRunner
 from ros.gazebo import HOME
 
 from muster.cli.main import cli
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 
 GZ = HOME / 'bin' / 'gz'
 

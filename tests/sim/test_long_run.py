@@ -12,7 +12,7 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.requests import Grip
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World

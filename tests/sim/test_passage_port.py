@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from muster_msgs.msg import TaskRequest, TaskResponse
 
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.passage_port import PassagePort
 from muster_sim.passages import Passages
 from muster_sim.simulation_setup import RobotStart, Setup

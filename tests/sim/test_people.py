@@ -12,8 +12,8 @@ import numpy as np
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome
-from muster.runtime.share import find_config
-from muster.runtime.world_file import Person, Place, World, read_world
+from muster.runtime.files.share import find_config
+from muster.runtime.files.world_file import Person, Place, World, read_world
 from muster.sites.derivation import derive_roadmap
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.skills.go_to import GoTo

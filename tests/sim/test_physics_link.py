@@ -14,7 +14,7 @@ import psutil
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.pace import Pace
 from muster_sim.physics_link import PhysicsEndedError, PhysicsLink
 from muster_sim.physics_messages import Command, Frame, Pause, Step

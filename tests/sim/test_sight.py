@@ -13,12 +13,12 @@ import sys
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
+from muster.runtime.files.share import find_config
+from muster.runtime.files.world_file import Parcel, Person, Place, World
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.network import open_network
-from muster.runtime.share import find_config
 from muster.runtime.skills import SkillStep, Trouble
-from muster.runtime.world_file import Parcel, Person, Place, World
 from muster_sim.head_camera import HeadCamera
 from muster_sim.sight.sightings import question, sightings
 from muster_sim.simulation_setup import RobotStart, Setup

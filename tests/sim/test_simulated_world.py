@@ -13,7 +13,7 @@ from dataclasses import fields
 import numpy as np
 import pytest
 
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.battery import PowerModel
 from muster_sim.requests import Grip, Request
 from muster_sim.simulation_setup import RobotStart, Setup

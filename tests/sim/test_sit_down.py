@@ -10,7 +10,7 @@ from typing import Literal
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome
-from muster.runtime.world_file import Place, World
+from muster.runtime.files.world_file import Place, World
 from muster_sim.skills.go_to import GoTo
 from muster_sim.skills.sit_down import SitDown
 

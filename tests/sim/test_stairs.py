@@ -11,9 +11,9 @@ import pytest
 from pydantic import ValidationError
 
 from muster.core.types import Outcome, Pose2D
-from muster.runtime.failures import Failure
-from muster.runtime.floor import Floor
-from muster.runtime.world_file import Parcel, Place, Stairs, World
+from muster.runtime.faults.failures import Failure
+from muster.runtime.files.floor import Floor
+from muster.runtime.files.world_file import Parcel, Place, Stairs, World
 from muster_sim.skills.carry_parcel import CarryParcel
 from muster_sim.skills.go_to import GoTo
 

@@ -13,9 +13,9 @@ from numpy.typing import NDArray
 
 from muster.core.inference.training import Strangeness, Training
 from muster.core.inference.verdict import Values
+from muster.runtime.files.share import find_config
 from muster.runtime.inference.ladder_file import read_ladder, read_trainings
 from muster.runtime.inference.network import Network, open_network
-from muster.runtime.share import find_config
 
 from .stage import Stage, open_floor
 

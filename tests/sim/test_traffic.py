@@ -11,8 +11,8 @@ import numpy as np
 import pytest
 
 from muster.core.types import Outcome, Pose2D
-from muster.runtime.floor import Floor
-from muster.runtime.world_file import World
+from muster.runtime.files.floor import Floor
+from muster.runtime.files.world_file import World
 from muster_sim.skills.carry_parcel import CarryParcel
 from muster_sim.skills.go_to import GoTo
 

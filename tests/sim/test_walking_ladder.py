@@ -9,7 +9,7 @@ import pytest
 
 from muster.core.health.handicaps import Handicap
 from muster.core.inference.governor import SAFE
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World
 

@@ -9,8 +9,8 @@ import random
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome
+from muster.runtime.files.world_file import World
 from muster.runtime.skills import Twist2D, installed_skills
-from muster.runtime.world_file import World
 from muster_sim.skills.go_to import GoTo
 from muster_sim.skills.hold import Hold
 from muster_sim.skills.inspect import Inspect

@@ -11,7 +11,7 @@ from dataclasses import fields
 import numpy as np
 import pytest
 
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.batch import Batch, Exercise
 from muster_sim.requests import Grip
 from muster_sim.sensors.suite import SensorSuite

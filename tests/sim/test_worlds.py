@@ -15,8 +15,8 @@ from click.testing import CliRunner
 
 from muster.cli.main import cli
 from muster.core.types import ConfigurationError, Pose2D
-from muster.runtime.floor import BODY_M, Floor
-from muster.runtime.world_file import Box, Place, Wall, World, read_world
+from muster.runtime.files.floor import BODY_M, Floor
+from muster.runtime.files.world_file import Box, Place, Wall, World, read_world
 from muster.sites.derivation import derive_roadmap
 from muster_sim.skills.routing import gap
 from muster_sim.worlds.disaster import disaster

@@ -14,9 +14,9 @@ import yaml
 from click.testing import CliRunner
 
 from muster.cli.main import cli
-from muster.runtime.share import share_folder
-from muster.runtime.team_file import read_team
-from muster.runtime.world_file import World
+from muster.runtime.files.share import share_folder
+from muster.runtime.files.team_file import read_team
+from muster.runtime.files.world_file import World
 from muster.sites.checking import check_file
 from muster.sites.world_checks import check_world
 

@@ -10,9 +10,9 @@ import math
 import numpy as np
 import pytest
 
-from muster.runtime.floor import floor_of
-from muster.runtime.site_entries import Level
-from muster.runtime.world_file import Box, Door, Place, Wall, World
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.site_entries import Level
+from muster.runtime.files.world_file import Box, Door, Place, Wall, World
 from muster.sites import connected_places
 from muster.sites.derivation import derive_roadmap
 from muster.sites.world_checks import check_world

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from PIL import Image
 
 from muster.cli.main import cli
-from muster.runtime.world_file import Place, World, read_world
+from muster.runtime.files.world_file import Place, World, read_world
 from muster.sites import load_site
 from muster.sites.world_checks import check_world
 from muster.sites.writing import world_text

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from muster.core.types import Pose2D
-from muster.runtime.site_entries import SpeedLimit
+from muster.runtime.files.site_entries import SpeedLimit
 from muster.sites import connected_places, load_site
 
 from .sample_files import LIF, PLANT_MODEL, edited

@@ -13,9 +13,9 @@ import pytest
 from PIL import Image
 
 from muster.core.types import Pose2D
-from muster.runtime.floor import floor_of
-from muster.runtime.occupancy import FREE, OCCUPIED, UNKNOWN, decode_map
-from muster.runtime.site_entries import SpeedLimit
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.occupancy import FREE, OCCUPIED, UNKNOWN, decode_map
+from muster.runtime.files.site_entries import SpeedLimit
 from muster.sites import connected_places, load_site
 
 from .sample_files import MAP, ROUTE_GRAPH, SAMPLES, edited

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from muster.core.types import ConfigurationError, Pose2D
-from muster.runtime.floor import floor_of
-from muster.runtime.site_entries import SpeedLimit
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.site_entries import SpeedLimit
 from muster.sites import connected_places, load_site
 
 from .sample_files import BUILDING, NAV_GRAPH, edited

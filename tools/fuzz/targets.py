@@ -57,16 +57,21 @@ from muster.invariants.record import Record, encode_line, read_history
 from muster.open_rmf.errors import RequestError
 from muster.open_rmf.requests import Fleet, request_of
 from muster.ros.diagnostics import closed_lanes_in, keys_in, resources_in, squad_view_of
-from muster.runtime.failures import Failure, offences
-from muster.runtime.health_file import read_health
+from muster.runtime.access.key_file import read_keys
+from muster.runtime.access.operators import Operator, OperatorsFile
+from muster.runtime.faults.failures import Failure, offences
+from muster.runtime.files.health_file import read_health
+from muster.runtime.files.scenario_file import read_scenario
+from muster.runtime.files.share import share_folder
+from muster.runtime.files.team_file import read_team
+from muster.runtime.files.world_file import read_world
 from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.key_file import read_keys
-from muster.runtime.operators import Operator, OperatorsFile
-from muster.runtime.scenario_file import read_scenario
-from muster.runtime.share import share_folder
-from muster.runtime.team_file import read_team
-from muster.runtime.wal_format import SegmentHeader, encode_frame, frames_behind, read_header
-from muster.runtime.world_file import read_world
+from muster.runtime.storage.wal_format import (
+    SegmentHeader,
+    encode_frame,
+    frames_behind,
+    read_header,
+)
 from muster.simulation.consensus.key_values import KeyValues
 from muster.sites import load_site
 from muster.sites.checking import check_file

@@ -385,35 +385,35 @@ MUTANTS = (
     # Storage
     Mutant(
         'appends to the log without a sync',
-        'runtime/wal.py',
+        'runtime/storage/wal.py',
         '            self._write(records)\n            self._sync()\n',
         '            self._write(records)\n',
         STORAGE,
     ),
     Mutant(
         'gives a segment its name before it is on the disk',
-        'runtime/wal_files.py',
+        'runtime/storage/wal_files.py',
         '        calls.fdatasync(descriptor)\n',
         '',
         STORAGE,
     ),
     Mutant(
         'takes a new segment for kept without syncing the folder',
-        'runtime/wal_files.py',
+        'runtime/storage/wal_files.py',
         '        calls.sync_folder(folder)\n',
         '',
         STORAGE,
     ),
     Mutant(
         'drops damage that something vouches for',
-        'runtime/wal_survey.py',
+        'runtime/storage/wal_survey.py',
         'if vouched >= found.next_frame or (is_last and unreadable is not None):',
         'if False:',
         STORAGE,
     ),
     Mutant(
         'says that records are durable before it writes them',
-        'runtime/log_writer.py',
+        'runtime/storage/log_writer.py',
         """                self._write(batch)
                 self._on_outcome(Persisted(batch[-1].sequence))
 """,

@@ -19,8 +19,8 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from numpy.typing import NDArray
 
-from muster.runtime.failures import Failure
-from muster.runtime.world_file import World as Floor
+from muster.runtime.faults.failures import Failure
+from muster.runtime.files.world_file import World as Floor
 from muster_sim.models import UNITREE_G1
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from muster.cli.inject import option_of
-from muster.runtime.failures import KINDS, FailureKind, Lasts
+from muster.runtime.faults.failures import KINDS, FailureKind, Lasts
 
 LASTS = {
     Lasts.AN_INSTANT: 'instant',

@@ -19,8 +19,8 @@ from tests.dashboard.page_stage import PageStage
 from muster.core.types import Severity
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 
 
 def main() -> None:

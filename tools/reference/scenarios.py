@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from muster.runtime.scenario_file import read_scenario
-from muster.runtime.share import share_folder
+from muster.runtime.files.scenario_file import read_scenario
+from muster.runtime.files.share import share_folder
 
 
 def describe_scenarios() -> str:

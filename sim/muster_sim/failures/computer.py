@@ -11,7 +11,7 @@ from collections.abc import Mapping
 import numpy as np
 
 from muster.core.health.handicaps import Handicap
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import Bodies, Injury, Motion
 from muster_sim.robot_model import TICK_S

@@ -19,7 +19,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
-from muster.runtime.failures import Failure, severity_of
+from muster.runtime.faults.failures import Failure, severity_of
 from muster_sim.battery import Batteries
 from muster_sim.computers import Computers
 from muster_sim.failures.injuries import Injuries

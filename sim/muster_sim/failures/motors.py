@@ -12,7 +12,7 @@ from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
 from muster.core.types import ConfigurationError
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import Bodies, Injury, Motion
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
 from muster.core.inference.ladder import Ladder
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import Bodies, Injury, Motion
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from muster.core.health.handicaps import Handicap
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import Bodies, Injury, Motion
 from muster_sim.failures.motors import Shortage

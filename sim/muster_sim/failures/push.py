@@ -10,7 +10,7 @@ from collections.abc import Mapping
 
 import numpy as np
 
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 from muster_sim.failures.injury import Bodies, Injury, Motion
 from muster_sim.robot_model import PHYSICS_STEP_S
 

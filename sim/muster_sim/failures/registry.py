@@ -14,7 +14,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
-from muster.runtime.failures import FAILURES, MEND, Failure, Lasts, offences
+from muster.runtime.faults.failures import FAILURES, MEND, Failure, Lasts, offences
 from muster_sim.battery import Batteries
 from muster_sim.computers import Computers
 from muster_sim.failures.bodywork import Bodywork

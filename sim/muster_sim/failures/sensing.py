@@ -15,7 +15,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
-from muster.runtime.failures import SENSORS, Failure
+from muster.runtime.faults.failures import SENSORS, Failure
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import Bodies, Injury, Motion
 from muster_sim.sensors.fault import CAMERA, SensorFault, Shows

@@ -13,7 +13,7 @@ import numpy as np
 import pybullet
 from numpy.typing import NDArray
 
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.film.reel import PERIOD_S
 

@@ -15,7 +15,7 @@ import pybullet
 from numpy.typing import NDArray
 from PIL import Image, ImageDraw, ImageFont
 
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.description import prepare_description
 from muster_sim.film.cameras import Shot

@@ -9,8 +9,8 @@ from collections.abc import Iterable
 
 import yaml
 
-from muster.runtime.team_file import RobotEntry
-from muster.runtime.world_file import World
+from muster.runtime.files.team_file import RobotEntry
+from muster.runtime.files.world_file import World
 from muster_sim.gazebo.crowd import people_of
 
 GAZEBO_COMMAND = 'gazebo/cmd_vel'

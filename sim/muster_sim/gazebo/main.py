@@ -24,10 +24,10 @@ from rclpy.utilities import remove_ros_args
 
 from muster.core.types import ConfigurationError, RobotId
 from muster.ros.spinning import executor_for
-from muster.runtime.failures import MEND, Failure
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
-from muster.runtime.world_file import World
+from muster.runtime.faults.failures import MEND, Failure
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.files.world_file import World
 from muster_sim.failure_port import WITHOUT_PHYSICS, FailurePort
 from muster_sim.gazebo.bodies import GazeboBodies
 from muster_sim.gazebo.crowd import Crowd

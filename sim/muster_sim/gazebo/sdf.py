@@ -10,8 +10,8 @@ import xml.etree.ElementTree as Xml
 from collections.abc import Iterable, Sequence
 
 from muster.core.types import ConfigurationError, Pose2D
-from muster.runtime.team_file import RobotEntry
-from muster.runtime.world_file import World
+from muster.runtime.files.team_file import RobotEntry
+from muster.runtime.files.world_file import World
 from muster_sim.gazebo.crowd import Crowd
 from muster_sim.levels import LevelLayout
 

@@ -6,8 +6,8 @@ too."""
 
 from __future__ import annotations
 
+from muster.runtime.files.share import find_config
 from muster.runtime.inference.respondent import Respondent
-from muster.runtime.share import find_config
 from muster_sim.pictures import Picture
 from muster_sim.sight.sightings import Sighting, question, sightings
 

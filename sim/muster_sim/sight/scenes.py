@@ -19,7 +19,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.runtime.world_file import DOCK, Door, Parcel, Person, World
+from muster.runtime.files.world_file import DOCK, Door, Parcel, Person, World
 from muster_sim import rotations
 from muster_sim.head_camera import HeadCamera
 from muster_sim.pictures import Picture

@@ -20,7 +20,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
-from muster.runtime.floor import Floor
+from muster.runtime.files.floor import Floor
 
 Array = NDArray[np.float64]
 

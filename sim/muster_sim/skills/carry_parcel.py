@@ -17,8 +17,8 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.runtime.files.world_file import World
 from muster.runtime.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble, Twist2D
-from muster.runtime.world_file import World
 from muster_sim.skills.approach import Approach
 from muster_sim.skills.fitness import failed, unfit_step
 from muster_sim.skills.navigation import Getting, Leg, Navigator, facing

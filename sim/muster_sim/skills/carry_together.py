@@ -18,8 +18,8 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.runtime.files.world_file import Parcel, World, end_of
 from muster.runtime.skills import BodyView, SkillStep, Trouble, Twist2D
-from muster.runtime.world_file import Parcel, World, end_of
 from muster_sim.skills.approach import Approach
 from muster_sim.skills.fitness import failed, unfit_step
 from muster_sim.skills.navigation import Getting, Leg, Navigator

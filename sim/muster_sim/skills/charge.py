@@ -9,8 +9,8 @@ Contact is a matter of standing at the right spot; whether there is any shows in
 from __future__ import annotations
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.runtime.files.world_file import DOCK, World
 from muster.runtime.skills import BodyView, SkillStep, Trouble
-from muster.runtime.world_file import DOCK, World
 from muster_sim.skills.approach import Approach
 from muster_sim.skills.fitness import failed, unfit_step
 from muster_sim.skills.navigation import Getting, Navigator

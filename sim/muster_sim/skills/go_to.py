@@ -8,8 +8,8 @@ from __future__ import annotations
 import itertools
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.runtime.files.world_file import WAYPOINT, World
 from muster.runtime.skills import BodyView, SkillStep
-from muster.runtime.world_file import WAYPOINT, World
 from muster_sim.skills.arrival import Arrival
 from muster_sim.skills.fitness import failed, unfit_step
 from muster_sim.skills.navigation import OCCUPIED_M, Getting, Navigator

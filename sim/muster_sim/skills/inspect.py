@@ -13,8 +13,8 @@ from dataclasses import replace
 import numpy as np
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, SkillStep, Trouble
-from muster.runtime.world_file import World
 from muster_sim.pictures import FIELD_OF_VIEW, HEIGHT, WIDTH
 from muster_sim.sight.sightings import KINDS, SIGHT_M
 from muster_sim.skills.fitness import failed

@@ -16,7 +16,7 @@ from numpy.typing import NDArray
 
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Blocker, Pose2D
-from muster.runtime.floor import BODY_M
+from muster.runtime.files.floor import BODY_M
 from muster.runtime.skills import SHUT, BodyView, Trouble, Twist2D
 from muster_sim.skills.avoidance import (
     COMFORT_M,

@@ -11,9 +11,9 @@ from collections.abc import Mapping, Sequence
 
 from muster.core.site.rules import Penalty, RouteConditions, lane
 from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
-from muster.runtime.floor import BODY_M, Floor, floor_of
+from muster.runtime.files.floor import BODY_M, Floor, floor_of
+from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of
-from muster.runtime.world_file import World
 
 NEAR_M = 3.0
 """[m] from the start within which others count."""

@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.runtime.files.world_file import SEAT, World
 from muster.runtime.skills import BodyView, SkillStep, Trouble
-from muster.runtime.world_file import SEAT, World
 from muster_sim.skills.approach import Approach
 from muster_sim.skills.arrival import Arrival
 from muster_sim.skills.fitness import failed, unfit_step

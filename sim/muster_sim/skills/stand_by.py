@@ -12,9 +12,9 @@ from __future__ import annotations
 import math
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
-from muster.runtime.floor import BODY_M
+from muster.runtime.files.floor import BODY_M
+from muster.runtime.files.world_file import World
 from muster.runtime.skills import FALLEN, BodyView, SkillStep, Trouble
-from muster.runtime.world_file import World
 from muster_sim.skills.approach import Approach
 from muster_sim.skills.fitness import failed, unfit_step
 from muster_sim.skills.navigation import Getting, Navigator, facing

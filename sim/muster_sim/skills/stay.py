@@ -7,8 +7,8 @@ have in common."""
 from __future__ import annotations
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, SkillStep
-from muster.runtime.world_file import World
 from muster_sim.skills.approach import Approach
 from muster_sim.skills.fitness import failed, unfit_step
 from muster_sim.skills.navigation import Getting, Navigator, facing

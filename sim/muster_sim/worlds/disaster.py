@@ -9,8 +9,8 @@ from __future__ import annotations
 import math
 import random
 
-from muster.runtime.floor import BODY_M
-from muster.runtime.world_file import Box, Place, Point, Stairs, Wall, World
+from muster.runtime.files.floor import BODY_M
+from muster.runtime.files.world_file import Box, Place, Point, Stairs, Wall, World
 from muster_sim.worlds.outline import hall, wall_with_openings
 
 HOLE_M = 1.6

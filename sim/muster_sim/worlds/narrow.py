@@ -15,8 +15,8 @@ import networkx as nx
 import numpy as np
 
 from muster.core.types import ConfigurationError, Pose2D
-from muster.runtime.floor import BODY_M, Floor
-from muster.runtime.world_file import World, ZoneEntry
+from muster.runtime.files.floor import BODY_M, Floor
+from muster.runtime.files.world_file import World, ZoneEntry
 from muster_sim.skills.avoidance import PERSONAL_M
 
 PASSING_M = PERSONAL_M + 2 * BODY_M

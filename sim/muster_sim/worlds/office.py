@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import random
 
-from muster.runtime.world_file import Box, Parcel, Person, Place, World
+from muster.runtime.files.world_file import Box, Parcel, Person, Place, World
 from muster_sim.worlds.outline import hall, wall_with_openings
 
 ROOM_M = (4.0, 4.0)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from muster.runtime.world_file import Point, Wall
+from muster.runtime.files.world_file import Point, Wall
 
 Bounds = tuple[float, float, float, float]
 

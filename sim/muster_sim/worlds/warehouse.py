@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import random
 
-from muster.runtime.world_file import Box, Parcel, Place, World
+from muster.runtime.files.world_file import Box, Parcel, Place, World
 from muster_sim.worlds.outline import hall
 
 SHELF_M = (3.2, 0.6, 1.6)

@@ -16,8 +16,8 @@ from muster.cli.import_options import import_options
 from muster.cli.output import json_option, print_json
 
 if TYPE_CHECKING:
-    from muster.runtime.team_file import Team
-    from muster.runtime.world_file import World
+    from muster.runtime.files.team_file import Team
+    from muster.runtime.files.world_file import World
 
 
 @click.command()

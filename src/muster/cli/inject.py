@@ -14,7 +14,15 @@ from muster.cli.exits import FailedError, OutcomeUnknownError, RefusedError
 from muster.cli.options import timeout_option
 from muster.cli.output import json_option, print_json
 from muster.core.types import ConfigurationError
-from muster.runtime.failures import FAILURES, KINDS, SENSORS, Failure, FailureKind, Lasts, offences
+from muster.runtime.faults.failures import (
+    FAILURES,
+    KINDS,
+    SENSORS,
+    Failure,
+    FailureKind,
+    Lasts,
+    offences,
+)
 
 OPTIONS = {'duration_s': '--duration', 'joints': '--joint', 'companions': '--with'}
 """Fields of a failure whose option has another name."""

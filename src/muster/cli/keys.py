@@ -46,7 +46,7 @@ def keys() -> None:
 def create(file: Path, team: str, as_json: bool) -> None:
     """Make the first key of a team, in a new FILE."""
     from muster.core.trust.keys import Key, TeamKeys
-    from muster.runtime.key_file import write_keys
+    from muster.runtime.access.key_file import write_keys
 
     if file.exists():
         raise RefusedError(f'{file} exists; `muster keys rotate {file}` adds a key to it')
@@ -67,7 +67,7 @@ def show(file: Path, as_json: bool) -> None:
     """Tell which keys there are, and for whom they no longer count; no secrets."""
     from rich.table import Table
 
-    from muster.runtime.key_file import read_keys
+    from muster.runtime.access.key_file import read_keys
 
     team = read_keys(file)
     if as_json:
@@ -111,7 +111,7 @@ def check(file: Path, as_json: bool) -> None:
     from muster.cli.team_link import TeamLink, team_environment
     from muster.ros import names, qos
     from muster.ros.diagnostics import keys_in
-    from muster.runtime.key_file import read_keys
+    from muster.runtime.access.key_file import read_keys
 
     wanted = read_keys(file)
     told: dict[RobotId, tuple[str, ...]] = {}
@@ -181,7 +181,7 @@ def distribute(file: Path, places: tuple[str, ...], as_json: bool) -> None:
 
     Only the user who owns it there can read it: let that be the one who runs the robot.
     """
-    from muster.runtime.key_delivery import deliver
+    from muster.runtime.access.key_delivery import deliver
 
     troubles = {}
     for place in places:
@@ -205,7 +205,7 @@ def _secret() -> bytes:
 
 
 def _change(file: Path, change: Any) -> TeamKeys:
-    from muster.runtime.key_file import read_keys, write_keys
+    from muster.runtime.access.key_file import read_keys, write_keys
 
     changed: TeamKeys = change(read_keys(file))
     write_keys(file, changed)

@@ -17,7 +17,7 @@ import click
 from muster.cli.output import json_option, print_json, print_rich
 
 if TYPE_CHECKING:
-    from muster.runtime.operators import OperatorsFile
+    from muster.runtime.access.operators import OperatorsFile
 
 
 @click.group()
@@ -37,7 +37,7 @@ def add(name: str, observer: bool, as_json: bool) -> None:
 
     It is shown this once: only what it takes to recognise it is kept.
     """
-    from muster.runtime.operators import Right
+    from muster.runtime.access.operators import Right
 
     token = _file().add(name, Right.OBSERVER if observer else Right.OPERATOR, time.time())
     if as_json:
@@ -116,7 +116,7 @@ def log(last: int, as_json: bool) -> None:
 def link(port: int | None, as_json: bool) -> None:
     """Print the address of a page that you serve here, for a browser that is to steer."""
     from muster.cli.lookout.address import plain_address, signed_in
-    from muster.runtime.process_specs import DASHBOARD_PORT
+    from muster.runtime.processes.process_specs import DASHBOARD_PORT
 
     address = signed_in(plain_address(port or DASHBOARD_PORT))
     if as_json:
@@ -136,6 +136,6 @@ def _newest(log: Path, count: int) -> deque[str]:
 
 def _file() -> OperatorsFile:
     from muster.cli.lookout.own_folder import OPERATORS, own_folder
-    from muster.runtime.operators import OperatorsFile
+    from muster.runtime.access.operators import OperatorsFile
 
     return OperatorsFile(own_folder() / OPERATORS)

@@ -27,10 +27,10 @@ from muster.dashboard.recording.folder import said_in
 from muster.dashboard.recording.player import Player
 from muster.dashboard.ros_session import RosSession
 from muster.ros.names import TEAM_STATUS
-from muster.runtime.process_specs import dashboard_spec
-from muster.runtime.stop_signals import StopSignals
-from muster.runtime.supervisor import GivenUp, Supervisor
-from muster.runtime.team_file import read_team
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import dashboard_spec
+from muster.runtime.processes.stop_signals import StopSignals
+from muster.runtime.processes.supervisor import GivenUp, Supervisor
 
 TURN_S = 0.02
 """[s] by which a message may be late."""

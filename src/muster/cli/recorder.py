@@ -21,8 +21,8 @@ from muster.dashboard.recording.floor_plan import keep_plan
 from muster.dashboard.recording.folder import Limits, Recording, files_in
 from muster.dashboard.recording.listener import TOLD, Listener
 from muster.dashboard.ros_session import RosSession
-from muster.runtime.share import find_config
-from muster.runtime.stop_signals import StopSignals
+from muster.runtime.files.share import find_config
+from muster.runtime.processes.stop_signals import StopSignals
 
 LOOK_S = 1.0
 """[s] between two looks for new topics, and the most that is lost with this process."""

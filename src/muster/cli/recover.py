@@ -49,9 +49,9 @@ def recover(folder: Path, survivors: str, because: str, is_accepted: bool, as_js
     why stays in the ledger, and the next leader tells it (`team_recovered`).
     """
     from muster.cli.recovery_report import done_text, loss_text
-    from muster.runtime import wal_recover
-    from muster.runtime.system_calls import SystemCalls
-    from muster.runtime.wal_report import log_folder
+    from muster.runtime.storage import wal_recover
+    from muster.runtime.storage.system_calls import SystemCalls
+    from muster.runtime.storage.wal_report import log_folder
 
     names = tuple(name.strip() for name in survivors.split(','))
     calls, folder = SystemCalls(), log_folder(folder)

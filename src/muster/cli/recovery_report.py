@@ -10,7 +10,7 @@ from datetime import datetime, timezone
 
 from muster.core.ledger.commands import RecoverTeam
 from muster.core.types import RobotId
-from muster.runtime.wal_recover import Survivor
+from muster.runtime.storage.wal_recover import Survivor
 
 
 def loss_text(survivor: Survivor, names: tuple[RobotId, ...]) -> str:

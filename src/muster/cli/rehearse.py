@@ -54,8 +54,8 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     from muster.cli.play.rehearsal import rehearse_one
     from muster.cli.play.rehearsal_faults import FAULT_MARK
     from muster.cli.play.rehearsal_fields import ignored_in
-    from muster.runtime.scenario_file import read_scenario
-    from muster.runtime.share import find_config
+    from muster.runtime.files.scenario_file import read_scenario
+    from muster.runtime.files.share import find_config
     from muster.simulation.campaign import sum_up
     from muster.simulation.crew import results_of
 

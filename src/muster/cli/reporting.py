@@ -21,9 +21,9 @@ from muster.dashboard.report.figures import reigns, robot_figures
 from muster.dashboard.report.page import page, robots_in
 from muster.invariants import History, read_history
 from muster.invariants.record import RUN_STARTED
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
-from muster.runtime.world_file import World
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.files.world_file import World
 
 EVENTS = 'events.jsonl'
 

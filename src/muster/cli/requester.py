@@ -19,7 +19,7 @@ from muster.core.types import Request
 from muster.ros import qos
 from muster.ros.conversions import request_to_msg
 from muster.ros.names import TASK_REQUESTS, of_team
-from muster.runtime.failures import Failure, parameters_of
+from muster.runtime.faults.failures import Failure, parameters_of
 
 
 class Requester:

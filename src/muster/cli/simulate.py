@@ -22,7 +22,7 @@ from muster.cli.output import json_option
 from muster.cli.run_progress import RunProgress
 from muster.cli.seeds import Seeds
 from muster.cli.simulation_report import failure_text, group_summary, headline, team_summary
-from muster.runtime.stop_signals import StopSignals
+from muster.runtime.processes.stop_signals import StopSignals
 
 if TYPE_CHECKING:
     from muster.simulation.campaign import CampaignResult

@@ -20,11 +20,11 @@ from muster.cli.play.director import Director
 from muster.cli.play.player import Player
 from muster.cli.team_run import RunPlan, TeamRun, new_folder
 from muster.dashboard.views import Board, view_of
-from muster.runtime.process_specs import RestartPolicy, SimulatorOptions
-from muster.runtime.scenario_file import read_scenario
-from muster.runtime.share import find_config
-from muster.runtime.stop_signals import StopSignals
-from muster.runtime.team_file import read_team
+from muster.runtime.files.scenario_file import read_scenario
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import RestartPolicy, SimulatorOptions
+from muster.runtime.processes.stop_signals import StopSignals
 
 
 def run_until_stopped(

@@ -45,8 +45,8 @@ def verify(folders: tuple[Path, ...], as_json: bool) -> None:
     The exit status is 1 if there is a log that no robot can be started with.
     """
     from muster.cli.storage_report import logs_table, notes
-    from muster.runtime import wal_report
-    from muster.runtime.system_calls import SystemCalls
+    from muster.runtime.storage import wal_report
+    from muster.runtime.storage.system_calls import SystemCalls
 
     logs = [folder for place in folders for folder in wal_report.log_folders(place)]
     reports = [wal_report.verify(SystemCalls(), folder) for folder in logs]
@@ -80,8 +80,8 @@ def repair(folder: Path, is_accepted: bool, owner: str, only_robot: bool, as_jso
     election that it took no part in is over and it has received again what it lost.
     """
     from muster.cli.storage_report import loss_text, repaired_text
-    from muster.runtime import wal_repair, wal_report
-    from muster.runtime.system_calls import SystemCalls
+    from muster.runtime.storage import wal_repair, wal_report
+    from muster.runtime.storage.system_calls import SystemCalls
 
     calls = SystemCalls()
     folder = wal_report.log_folder(folder)

@@ -12,7 +12,7 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.runtime.wal_report import LogReport, LogState
+from muster.runtime.storage.wal_report import LogReport, LogState
 
 STYLES = {
     LogState.INTACT: 'green',

@@ -48,8 +48,8 @@ def submit_all(scenario: str, faults: bool, wait_for_robots: float | None, as_js
     from muster.cli.play.director import Director
     from muster.cli.play.guest import Guest
     from muster.cli.team_link import TeamLink, team_environment
-    from muster.runtime.scenario_file import read_scenario
-    from muster.runtime.share import find_config
+    from muster.runtime.files.scenario_file import read_scenario
+    from muster.runtime.files.share import find_config
 
     stage = read_scenario(find_config(scenario, 'scenarios'))
     work = stage.scenario if faults else stage.scenario.model_copy(update={'faults': ()})

@@ -24,16 +24,16 @@ from muster.dashboard.recorder import Recorder
 from muster.dashboard.ros_session import RosSession
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
 from muster.runtime.configure import skill_profile, team_capabilities
-from muster.runtime.process_specs import (
+from muster.runtime.files.team_file import Team
+from muster.runtime.processes.process_specs import (
     DISCOVERY_RANGES,
     SIMULATOR,
     RestartPolicy,
     SimulatorOptions,
     process_specs,
 )
-from muster.runtime.stop_signals import StopSignals
-from muster.runtime.supervisor import Change, Exited, GivenUp, Started, Supervisor
-from muster.runtime.team_file import Team
+from muster.runtime.processes.stop_signals import StopSignals
+from muster.runtime.processes.supervisor import Change, Exited, GivenUp, Started, Supervisor
 
 READY_S = 180.0
 """[s] that a team is given to start: on a busy machine loading the models takes longest."""

@@ -23,8 +23,8 @@ from visualization_msgs.msg import Marker, MarkerArray
 
 from muster.dashboard.palette import ROBOT_COLOURS
 from muster.dashboard.web.merge_patch import Document
-from muster.runtime.occupancy import solid_boxes
-from muster.runtime.site_entries import OccupancyMap
+from muster.runtime.files.occupancy import solid_boxes
+from muster.runtime.files.site_entries import OccupancyMap
 
 LIFETIME_S = 2
 """[s] Longer than two arrays are apart."""

@@ -21,8 +21,8 @@ from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.timeline import FAULT_MARKS
 from muster.invariants import History
 from muster.invariants.record import FAULT_INJECTED, RUN_READY
-from muster.runtime.occupancy import solid_boxes
-from muster.runtime.world_file import Box, World
+from muster.runtime.files.occupancy import solid_boxes
+from muster.runtime.files.world_file import Box, World
 
 MARGIN_M = 0.4
 LEAP_M = 2.0

@@ -27,7 +27,7 @@ from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 
 from muster.core.types import ConfigurationError
-from muster.runtime.stop_signals import ctrl_c_deferred
+from muster.runtime.processes.stop_signals import ctrl_c_deferred
 
 SLICE_S = 0.05
 """[s] within which a condition is looked at again, and a signal is noticed."""

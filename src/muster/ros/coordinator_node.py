@@ -28,7 +28,7 @@ from muster.ros.parameters import AUTOSTART, Number, declare, number
 from muster.ros.steady import steady_now
 from muster.ros.steady_timer import steady_timer
 from muster.ros.transitions import guarded_transition, wind_down
-from muster.runtime.key_file import KeyFile
+from muster.runtime.access.key_file import KeyFile
 
 TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass.')
 SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often the body is looked at.')

@@ -32,7 +32,7 @@ from muster.core.site.roadmap import Lane
 from muster.core.trust.keyring import Refusal
 from muster.core.types import UNREADABLE, Blocker, RobotId
 from muster.ros.conversions import group_view_to_msg, text_to_msg
-from muster.runtime.log_writer import LogWriter
+from muster.runtime.storage.log_writer import LogWriter
 
 SLOW_DISK_S = 0.1
 """[s] A disk is slow when 1 % of its recent syncs take longer, or one is not over by then. An

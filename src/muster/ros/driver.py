@@ -45,11 +45,11 @@ from muster.ros.request_desk import RequestDesk
 from muster.ros.simulated_computer import SimulatedComputer
 from muster.ros.skill_client import SkillClient
 from muster.ros.steady import steady_now
-from muster.runtime.afresh import open_afresh
-from muster.runtime.key_file import KeyFile
-from muster.runtime.log_writer import LogWriter, Outcome
+from muster.runtime.access.key_file import KeyFile
 from muster.runtime.searcher import Searcher
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.afresh import open_afresh
+from muster.runtime.storage.log_writer import LogWriter, Outcome
+from muster.runtime.storage.wal import WriteAheadLog
 
 PEERS_PERIOD_S = 1.0
 """Between looks at who belongs to the team."""

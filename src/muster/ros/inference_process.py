@@ -31,7 +31,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     from muster.ros.inference_node import InferenceNode
     from muster.ros.names import require_own_namespace
     from muster.ros.spinning import autostart, executor_for
-    from muster.runtime.share import find_config
+    from muster.runtime.files.share import find_config
 
     command_line = list(sys.argv if arguments is None else ['muster_inference', *arguments])
     options = _parser().parse_args(remove_ros_args(command_line)[1:])

@@ -14,7 +14,7 @@ from muster.core.types import ConfigurationError
 from muster.ros.event_log import EventLog
 from muster.ros.fuse import Fuse
 from muster.ros.steady_timer import steady_timer
-from muster.runtime.key_file import KeyFile
+from muster.runtime.access.key_file import KeyFile
 
 PERIOD_S = 1.0
 """[s] between looks at the file."""

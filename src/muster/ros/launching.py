@@ -16,7 +16,7 @@ from launch import LaunchContext
 from launch.actions import TimerAction
 from launch.events.process import ProcessExited
 
-from muster.runtime.supervisor import CANNOT_START
+from muster.runtime.processes.supervisor import CANNOT_START
 
 
 def starting_again(make: Callable[[], Any], delay_s: float) -> Callable[..., list[TimerAction]]:

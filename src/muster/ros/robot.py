@@ -28,14 +28,14 @@ from muster.ros.localisation import Localisation
 from muster.ros.nav2 import Nav2, nav2_interfaces
 from muster.ros.skills_node import SkillsNode
 from muster.ros.spinning import autostart, executor_for
+from muster.runtime.access.key_file import KeyFile
 from muster.runtime.brake import Brake
 from muster.runtime.configure import coordinator_config, upper_groups
-from muster.runtime.health_file import misspelt, read_health
-from muster.runtime.key_file import KeyFile
+from muster.runtime.files.health_file import misspelt, read_health
+from muster.runtime.files.share import find_config, share_folder
+from muster.runtime.files.team_file import read_team
 from muster.runtime.piloted import piloted_skills
-from muster.runtime.share import find_config, share_folder
 from muster.runtime.skills import installed_skills
-from muster.runtime.team_file import read_team
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""

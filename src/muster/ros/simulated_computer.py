@@ -6,7 +6,7 @@
 The thread of the log waits before each sync. Whatever a robot may say or do only once it is on
 disk comes later by as much, as with a worn disk or a busy one. The clock is that of the whole
 process: leases, elections and skills go by it. A robot listens to the simulator's word
-(`muster.runtime.computers`) only while it follows simulated time.
+(`muster.runtime.faults.computers`) only while it follows simulated time.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from muster.ros import names, qos
 from muster.ros.event_log import EventLog
 from muster.ros.fuse import Fuse
 from muster.ros.steady import clock_error, run_clock_at
-from muster.runtime.computers import Computers
+from muster.runtime.faults.computers import Computers
 
 WRONG_S = 0.01
 """[s] by which a clock must be wrong before its robot says so."""

@@ -6,7 +6,7 @@
 Everything that robots say to each other goes through it, envelopes as well as questions to each
 other's models, so for their processes this is a real network that is split, lossy or slow; what
 people see of the robots is not affected. A robot listens to the simulator's word
-(`muster.runtime.links`) only while it follows simulated time: a real one cannot be cut off so.
+(`muster.runtime.faults.links`) only while it follows simulated time: a real one cannot be cut off so.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from muster.core.types import RobotId, Severity
 from muster.ros import names, qos
 from muster.ros.steady import steady_now
 from muster.ros.steady_timer import steady_timer
-from muster.runtime.links import Links
+from muster.runtime.faults.links import Links
 
 PERIOD_S = 0.005
 """[s] between looks at what is due, while anything is delayed."""

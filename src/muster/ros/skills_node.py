@@ -31,8 +31,8 @@ from muster.ros.steady_timer import steady_timer
 from muster.ros.transitions import guarded_transition, wind_down
 from muster.ros.workplace import Workplace
 from muster.runtime.brake import STOPPED, Brake
+from muster.runtime.files.world_file import World
 from muster.runtime.skills import SkillFactory
-from muster.runtime.world_file import World
 
 RATE = Number('rate_hz', 20.0, 5.0, 200.0, '[Hz] how often skills are stepped.')
 SENSING_TIMEOUT = Number(

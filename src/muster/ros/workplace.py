@@ -33,8 +33,8 @@ from muster.ros.speed_limit import within_speed_limit
 from muster.ros.steady import steady_now
 from muster.ros.switch import Switch
 from muster.runtime.building_access import BuildingAccess
+from muster.runtime.files.world_file import World
 from muster.runtime.skills import Skill, SkillFactory, SkillStep, Trouble, Twist2D
-from muster.runtime.world_file import World
 
 
 class Workplace:

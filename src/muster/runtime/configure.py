@@ -18,9 +18,9 @@ from muster.core.raft.config import RaftConfig
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
 from muster.runtime.costs import load_costs, with_granted
-from muster.runtime.floor import floor_of
-from muster.runtime.team_file import Allocation, Coordination, Motion, SkillEntry, Team
-from muster.runtime.world_file import World
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.team_file import Allocation, Coordination, Motion, SkillEntry, Team
+from muster.runtime.files.world_file import World
 
 
 def coordinator_config(

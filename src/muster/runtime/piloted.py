@@ -18,6 +18,7 @@ from typing import Any, Protocol
 
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec, separation
+from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of
 from muster.runtime.skills import (
     BodyView,
@@ -27,7 +28,6 @@ from muster.runtime.skills import (
     Twist2D,
     load_skills,
 )
-from muster.runtime.world_file import World
 
 STANDING = Twist2D()
 PASSED_M = 0.7

@@ -8,7 +8,7 @@ from __future__ import annotations
 import threading
 
 from muster.core.site.roadmap import Roadmap
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 
 _newest = threading.local()
 

@@ -20,7 +20,7 @@ from typing import Any, Protocol
 
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 
 ENTRY_POINT_GROUP = 'muster.skills'
 FALLEN = 'fallen '

@@ -13,10 +13,10 @@ import numpy as np
 from pydantic import ValidationError
 
 from muster.core.types import ConfigurationError
-from muster.runtime.floor import Floor
-from muster.runtime.occupancy import decode_map, to_world
-from muster.runtime.site_entries import SpeedLimit
-from muster.runtime.world_file import Door, Point, World, ZoneEntry
+from muster.runtime.files.floor import Floor
+from muster.runtime.files.occupancy import decode_map, to_world
+from muster.runtime.files.site_entries import SpeedLimit
+from muster.runtime.files.world_file import Door, Point, World, ZoneEntry
 from muster.sites.connectivity import graph_of, largest_component, travel_graph
 from muster.sites.draft import STATION, Arc, Draft, distinct_lanes, unused
 from muster.sites.site import Site, listed

@@ -15,12 +15,12 @@ from typing import Any
 
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
-from muster.runtime.health_file import read_health
-from muster.runtime.scenario_file import Scenario, read_scenario
-from muster.runtime.share import find_config
-from muster.runtime.team_file import Team, read_team
-from muster.runtime.world_file import World, read_world
-from muster.runtime.yaml_file import read_yaml
+from muster.runtime.files.health_file import read_health
+from muster.runtime.files.scenario_file import Scenario, read_scenario
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import Team, read_team
+from muster.runtime.files.world_file import World, read_world
+from muster.runtime.files.yaml_file import read_yaml
 from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site
 from muster.sites.team_checks import check_tasks, check_team

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 import numpy as np
 
 from muster.core.types import Pose2D
-from muster.runtime.floor import BODY_M, Floor
-from muster.runtime.world_file import Point
+from muster.runtime.files.floor import BODY_M, Floor
+from muster.runtime.files.world_file import Point
 
 FINE_M = 0.005
 """[m] between the points at which a tight lane is probed again, so that no thin wall is missed."""

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 import networkx as nx
 
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 
 
 def travel_graph(world: World) -> nx.DiGraph:

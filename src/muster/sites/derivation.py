@@ -28,8 +28,8 @@ from scipy.sparse import csgraph
 from scipy.spatial import KDTree
 
 from muster.core.types import ConfigurationError
-from muster.runtime.floor import BODY_M, Array, Floor
-from muster.runtime.world_file import Door, Place, World
+from muster.runtime.files.floor import BODY_M, Array, Floor
+from muster.runtime.files.world_file import Door, Place, World
 from muster.sites.free_space import BLOCK, FINE_M, LEAST_M, FreeSpace, Indices
 from muster.sites.site import listed
 

@@ -10,8 +10,8 @@ import math
 from collections.abc import Container, Iterable
 from dataclasses import dataclass, field
 
-from muster.runtime.site_entries import Level, Lift, OccupancyMap
-from muster.runtime.world_file import Door, Place, Point, Wall
+from muster.runtime.files.site_entries import Level, Lift, OccupancyMap
+from muster.runtime.files.world_file import Door, Place, Point, Wall
 
 STATION = 'station'
 """The kind of named destinations."""

@@ -13,7 +13,7 @@ from scipy import ndimage, sparse
 from scipy.spatial import KDTree
 
 from muster.core.types import ConfigurationError
-from muster.runtime.floor import BODY_M, Array, Floor
+from muster.runtime.files.floor import BODY_M, Array, Floor
 
 Indices = NDArray[np.intp]
 

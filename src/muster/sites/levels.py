@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 import networkx as nx
 
-from muster.runtime.site_entries import Level, Lift
+from muster.runtime.files.site_entries import Level, Lift
 from muster.sites.draft import Draft, unused
 from muster.sites.site import listed
 

@@ -15,8 +15,8 @@ from pathlib import Path
 import numpy as np
 
 from muster.core.types import ConfigurationError
-from muster.runtime.floor import Array
-from muster.runtime.world_file import DOCK, WAYPOINT, Place, Point
+from muster.runtime.files.floor import Array
+from muster.runtime.files.world_file import DOCK, WAYPOINT, Place, Point
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
 from muster.sites.draft import STATION, Draft

@@ -13,8 +13,16 @@ from numpy.typing import NDArray
 from PIL import Image
 
 from muster.core.types import ConfigurationError
-from muster.runtime.occupancy import FREE, MAX_CELLS, OCCUPIED, UNKNOWN, Cells, Mask, encode_map
-from muster.runtime.site_entries import OccupancyMap
+from muster.runtime.files.occupancy import (
+    FREE,
+    MAX_CELLS,
+    OCCUPIED,
+    UNKNOWN,
+    Cells,
+    Mask,
+    encode_map,
+)
+from muster.runtime.files.site_entries import OccupancyMap
 from muster.sites.assembly import empty_world
 from muster.sites.derivation import derive_roadmap
 from muster.sites.document import Element

@@ -14,8 +14,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.site_entries import OccupancyMap
-from muster.runtime.world_file import WAYPOINT, Place, World
+from muster.runtime.files.site_entries import OccupancyMap
+from muster.runtime.files.world_file import WAYPOINT, Place, World
 from muster.sites.assembly import assemble
 from muster.sites.document import Element, read_document
 from muster.sites.draft import STATION, Draft

@@ -14,8 +14,8 @@ import re
 from pathlib import Path
 from xml.etree.ElementTree import Element as XmlElement
 
-from muster.runtime.site_entries import Level
-from muster.runtime.world_file import DOCK, PARKING, WAYPOINT, Place
+from muster.runtime.files.site_entries import Level
+from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Place
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
 from muster.sites.draft import STATION, Arc, Draft

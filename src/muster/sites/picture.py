@@ -17,8 +17,8 @@ from matplotlib.figure import Figure
 from matplotlib.patches import Rectangle
 from matplotlib.transforms import Affine2D
 
-from muster.runtime.occupancy import decode_map
-from muster.runtime.world_file import DOCK, PARKING, WAYPOINT, Point, World
+from muster.runtime.files.occupancy import decode_map
+from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Point, World
 
 PANEL_INCHES = 11.0
 MAX_LABELS = 150

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import networkx as nx
 
-from muster.runtime.site_entries import Level
-from muster.runtime.world_file import DOCK, PARKING, WAYPOINT, Door, Place, Point, Wall
+from muster.runtime.files.site_entries import Level
+from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Door, Place, Point, Wall
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
 from muster.sites.draft import DIGITS, STATION, Draft, unused

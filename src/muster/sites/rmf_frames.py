@@ -17,7 +17,7 @@ import statistics
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.runtime.world_file import Point
+from muster.runtime.files.world_file import Point
 from muster.sites.document import Element
 from muster.sites.draft import DIGITS, Draft
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 import math
 from pathlib import Path
 
-from muster.runtime.world_file import Place
+from muster.runtime.files.world_file import Place
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
 from muster.sites.draft import Arc, Draft

@@ -10,8 +10,8 @@ import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from muster.runtime.site_entries import Lift
-from muster.runtime.world_file import WAYPOINT, Point, Wall
+from muster.runtime.files.site_entries import Lift
+from muster.runtime.files.world_file import WAYPOINT, Point, Wall
 from muster.sites.document import Element
 from muster.sites.draft import DIGITS, Draft
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-from muster.runtime.world_file import PARKING, World
+from muster.runtime.files.world_file import PARKING, World
 
 
 @dataclass(frozen=True)

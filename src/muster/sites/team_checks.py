@@ -14,10 +14,10 @@ import networkx as nx
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, Stop
 from muster.runtime.configure import team_capabilities
-from muster.runtime.floor import BODY_M, floor_of
-from muster.runtime.scenario_file import Arrival, Stage
-from muster.runtime.team_file import RobotEntry, Team
-from muster.runtime.world_file import World
+from muster.runtime.files.floor import BODY_M, floor_of
+from muster.runtime.files.scenario_file import Arrival, Stage
+from muster.runtime.files.team_file import RobotEntry, Team
+from muster.runtime.files.world_file import World
 from muster.sites.site import listed
 from muster.sites.world_checks import Finding, Severity
 

@@ -22,8 +22,8 @@ import numpy as np
 import yaml
 
 from muster.core.types import ConfigurationError, Pose2D, separation
-from muster.runtime.floor import BODY_M, floor_of
-from muster.runtime.world_file import DOCK, PARKING, WAYPOINT, Parcel, World
+from muster.runtime.files.floor import BODY_M, floor_of
+from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Parcel, World
 from muster.sites.connectivity import connected_places
 from muster.sites.writing import world_text, write_files
 

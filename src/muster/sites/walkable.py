@@ -17,8 +17,8 @@ import numpy as np
 from scipy.spatial import KDTree
 
 from muster.core.types import Pose2D
-from muster.runtime.floor import BODY_M, Array, Floor
-from muster.runtime.world_file import DOCK, PARKING, WAYPOINT, Place, Point
+from muster.runtime.files.floor import BODY_M, Array, Floor
+from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Place, Point
 from muster.sites.clearance import ROUNDING_M, bottlenecks
 from muster.sites.draft import Arc, Draft
 from muster.sites.site import listed

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 import networkx as nx
 import numpy as np
 
-from muster.runtime.floor import BODY_M, Floor, floor_of
-from muster.runtime.world_file import WAYPOINT, Point, World
+from muster.runtime.files.floor import BODY_M, Floor, floor_of
+from muster.runtime.files.world_file import WAYPOINT, Point, World
 from muster.sites.clearance import MAX_PROBES, ROUNDING_M, bottlenecks
 from muster.sites.connectivity import largest_component, travel_graph
 from muster.sites.site import listed

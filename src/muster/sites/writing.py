@@ -16,7 +16,7 @@ from typing import Any
 import yaml
 
 from muster.core.types import ConfigurationError
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 
 PLAIN = re.compile(r'[A-Za-z_][A-Za-z0-9_./-]*')
 KEYWORDS = frozenset(('y', 'n', 'yes', 'no', 'on', 'off', 'true', 'false', 'null'))

@@ -13,10 +13,10 @@ from pathlib import Path
 from muster.cli.checkup.discovery import private_environment
 from muster.cli.checkup.findings import Finding
 from muster.core.types import MusterError
-from muster.runtime.process_specs import SimulatorOptions, process_specs
-from muster.runtime.share import find_config
-from muster.runtime.supervisor import GivenUp, Supervisor
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import SimulatorOptions, process_specs
+from muster.runtime.processes.supervisor import GivenUp, Supervisor
 
 NAME = 'simulator'
 START_S = 30.0

@@ -16,7 +16,7 @@ from muster.cli.fleet.server_link import ServerLink
 from muster.cli.fleet.topics import RmfTopics, open_node
 from muster.cli.team_link import TeamLink
 from muster.open_rmf.desk import ApiDesk
-from muster.runtime.stop_signals import StopSignals
+from muster.runtime.processes.stop_signals import StopSignals
 
 TURN_S = 0.05
 """[s] within which news is passed on."""

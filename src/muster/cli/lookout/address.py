@@ -9,7 +9,7 @@ import socket
 from typing import TextIO
 
 from muster.cli.lookout.own_folder import own_folder
-from muster.runtime.house_key import house_key
+from muster.runtime.access.house_key import house_key
 
 _NAMES = {'127.0.0.1': 'localhost', '0.0.0.0': '', '::': ''}
 """By what is listened on; empty: the name of this computer."""

@@ -23,7 +23,7 @@ from muster.cli.requester import Bite, Injector
 from muster.cli.team_link import TeamLink
 from muster.core.types import MusterError, Request, RobotId
 from muster.ros.conversions import explanation_from_msg
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 
 BRAKE_S = 2.0
 """[s] after which a robot that has not answered is said to move still."""

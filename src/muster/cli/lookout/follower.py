@@ -35,7 +35,7 @@ from muster.dashboard.web.merge_patch import Document
 from muster.invariants.record import Record
 from muster.ros import qos
 from muster.ros.names import TEAM_MARKERS, of_team
-from muster.runtime.failures import KINDS, Failure, Lasts
+from muster.runtime.faults.failures import KINDS, Failure, Lasts
 
 TURN_S = 0.2
 """[s] between two pictures of the team."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import socket
 
-from muster.runtime.process_specs import DASHBOARD_PORT
+from muster.runtime.processes.process_specs import DASHBOARD_PORT
 
 
 def free_port(host: str = '127.0.0.1', wanted: int = DASHBOARD_PORT) -> int:

@@ -30,10 +30,10 @@ from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.floor import Floor, shipped_floor
 from muster.dashboard.web.patience import IDLE_S, Patience, make_room
 from muster.dashboard.web.server import application
-from muster.runtime.house_key import house_key
-from muster.runtime.operators import OperatorsFile
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.access.house_key import house_key
+from muster.runtime.access.operators import OperatorsFile
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 
 
 async def serve(

@@ -18,7 +18,7 @@ from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from muster.core.types import RobotId, Submit, TaskId
-from muster.runtime.scenario_file import FOLLOWER, LEADER, RANDOM, Arrival, Fault, Scenario
+from muster.runtime.files.scenario_file import FOLLOWER, LEADER, RANDOM, Arrival, Fault, Scenario
 
 EARLY = 0.5
 """[0..1] of a task, before which a fault still interrupts it."""

@@ -16,7 +16,7 @@ from muster.dashboard.paths import draw_paths
 from muster.dashboard.timeline import draw_timeline
 from muster.invariants import read_history
 from muster.invariants.record import RUN_READY
-from muster.runtime.team_file import read_team
+from muster.runtime.files.team_file import read_team
 
 
 def judge_folder(folder: Path) -> RunSummary:

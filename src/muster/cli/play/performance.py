@@ -30,10 +30,10 @@ from muster.cli.play.summary import RunFacts, RunSummary, progress_bounds
 from muster.cli.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
 from muster.dashboard.views import Board, View, view_of
 from muster.invariants.record import RUN_ENDED, RUN_READY, RUN_STARTED
-from muster.runtime.process_specs import SimulatorOptions
-from muster.runtime.scenario_file import Scenario, Stage, read_scenario
-from muster.runtime.share import find_config
-from muster.runtime.stop_signals import StopSignals
+from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
+from muster.runtime.files.share import find_config
+from muster.runtime.processes.process_specs import SimulatorOptions
+from muster.runtime.processes.stop_signals import StopSignals
 
 
 @dataclass(frozen=True)

@@ -21,8 +21,8 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import lane
 from muster.core.types import TEAM, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
-from muster.runtime.scenario_file import Stage, read_scenario
-from muster.runtime.world_file import World
+from muster.runtime.files.scenario_file import Stage, read_scenario
+from muster.runtime.files.world_file import World
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import RunResult
 from muster.simulation.terrain import Doorway

@@ -18,8 +18,8 @@ from typing import TypeAlias, TypeVar
 from muster.core.coordinator.leader.blockers import OBSTACLE
 from muster.core.site.rules import Lane, lane
 from muster.core.types import Blocker, RobotId, separation
-from muster.runtime.failures import MEND, Failure, severity_of
-from muster.runtime.scenario_file import Stage
+from muster.runtime.faults.failures import MEND, Failure, severity_of
+from muster.runtime.files.scenario_file import Stage
 from muster.simulation.faults import BadWeather, Partition, ThinNetwork
 from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.terrain import between

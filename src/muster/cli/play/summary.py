@@ -27,7 +27,7 @@ from muster.invariants.record import (
     LedgerTask,
     ledger_of,
 )
-from muster.runtime.team_file import Coordination
+from muster.runtime.files.team_file import Coordination
 
 NEWS_S = 1.0
 """[s] for commits, messages and the recorder's own turn on a busy machine."""

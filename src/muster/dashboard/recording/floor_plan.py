@@ -10,8 +10,8 @@ from pathlib import Path
 
 import yaml
 
-from muster.runtime.share import find_config
-from muster.runtime.team_file import read_team
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
 
 TEAM_FILE = 'team.yaml'
 WORLD_FILE = 'recorded_world.yaml'

@@ -22,7 +22,7 @@ from muster.dashboard.timeline import draw_timeline
 from muster.invariants import History, Record
 from muster.invariants.record import ALERT_RAISED, LEDGER_TASK, ledger_of
 from muster.invariants.retelling import Retelling
-from muster.runtime.world_file import World
+from muster.runtime.files.world_file import World
 
 STYLE = Path(__file__).with_name('style.css')
 UNTOLD = {ROBOT_POSE, LEDGER_TASK, MODEL_CHANGED}

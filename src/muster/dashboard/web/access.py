@@ -28,8 +28,8 @@ from aiohttp import web
 
 from muster.core.types import ConfigurationError
 from muster.dashboard.web.visitor import Visitor
-from muster.runtime.house_key import HouseKey
-from muster.runtime.operators import Operator, OperatorsFile, Right
+from muster.runtime.access.house_key import HouseKey
+from muster.runtime.access.operators import Operator, OperatorsFile, Right
 
 COOKIE = 'muster_operator'
 _BROUGHT = re.compile(r'([a-z0-9_-]*)\.([0-9]{1,12})\.([\w-]+)', re.ASCII)

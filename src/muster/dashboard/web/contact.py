@@ -10,7 +10,7 @@ from typing import Protocol
 
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.types import Request, Response, RobotId, TaskId, TaskSpec
-from muster.runtime.failures import Failure
+from muster.runtime.faults.failures import Failure
 
 
 class Contact(Protocol):

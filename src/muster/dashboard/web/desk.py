@@ -29,7 +29,7 @@ from muster.dashboard.web.contact import Contact
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.pace import Pace
 from muster.dashboard.web.visitor import VISITOR, Visitor
-from muster.runtime.failures import Failure, offences
+from muster.runtime.faults.failures import Failure, offences
 
 BODY_BYTES = 64 * 1024
 """No request is longer."""

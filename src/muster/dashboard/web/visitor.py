@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from aiohttp import web
 
-from muster.runtime.operators import Right
+from muster.runtime.access.operators import Right
 
 
 @dataclass(frozen=True)

@@ -14,9 +14,9 @@ from pydantic import Field
 from muster.core.inference.ladder import Ladder, Rung
 from muster.core.inference.training import Training
 from muster.core.types import ConfigurationError
+from muster.runtime.files.share import is_file
+from muster.runtime.files.yaml_file import Strict, read_yaml
 from muster.runtime.inference.training_file import read_training
-from muster.runtime.share import is_file
-from muster.runtime.yaml_file import Strict, read_yaml
 
 
 class RungEntry(Strict):

@@ -10,9 +10,9 @@ import select
 import socket
 
 from muster.core.inference.verdict import Values
-from muster.runtime.child_process import ChildProcess
 from muster.runtime.inference.messages import PACKET_BYTES, Answered, Load, Loaded, Reply
 from muster.runtime.inference.shared_arrays import SharedArrays
+from muster.runtime.processes.child_process import ChildProcess
 
 WORKER = 'muster.runtime.inference.worker'
 

@@ -13,11 +13,11 @@ from multiprocessing.connection import Connection
 import psutil
 
 from muster.core.types import ConfigurationError
-from muster.runtime.child_process import run_child
 from muster.runtime.inference.messages import PACKET_BYTES, Answered, Load, Loaded
 from muster.runtime.inference.model import Model
 from muster.runtime.inference.priority import take_priority
 from muster.runtime.inference.shared_arrays import SharedArrays
+from muster.runtime.processes.child_process import run_child
 
 
 def serve(connection: Connection) -> None:

@@ -61,7 +61,7 @@ export class Steering {
   /**
    * Have the simulator break something.
    *
-   * @param {{robot: string, failure: string, duration_s: number}} failure as `muster.runtime.failures`
+   * @param {{robot: string, failure: string, duration_s: number}} failure as `muster.runtime.faults.failures`
    */
   async inject(failure) {
     const { error, detail = 'no answer from the simulator' } = await post('failures', failure);

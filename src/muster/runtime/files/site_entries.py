@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from pydantic import ConfigDict, Field
 
-from muster.runtime.yaml_file import Strict
+from muster.runtime.files.yaml_file import Strict
 
 
 class Level(Strict):

@@ -14,8 +14,8 @@ import os
 from pathlib import Path
 
 from muster.core.types import StorageError
-from muster.runtime.system_calls import SystemCalls
-from muster.runtime.wal_format import SegmentHeader
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal_format import SegmentHeader
 
 SUFFIX = '.wal'
 UNFINISHED = '.new'

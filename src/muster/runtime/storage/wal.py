@@ -27,8 +27,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from muster.core.types import StorageError
-from muster.runtime.system_calls import SystemCalls
-from muster.runtime.wal_files import (
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal_files import (
     AHEAD_BYTES,
     SMALL_FRAME_BYTES,
     hold,
@@ -38,8 +38,8 @@ from muster.runtime.wal_files import (
     write_all,
     write_segment,
 )
-from muster.runtime.wal_format import SegmentHeader, encode_frame
-from muster.runtime.wal_survey import Survey, TornTail, survey
+from muster.runtime.storage.wal_format import SegmentHeader, encode_frame
+from muster.runtime.storage.wal_survey import Survey, TornTail, survey
 
 SEGMENT_BYTES = 8 << 20
 """A segment that has grown beyond this is closed, and the next begun."""

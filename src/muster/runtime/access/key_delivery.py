@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.key_file import read_keys, write_keys
+from muster.runtime.access.key_file import read_keys, write_keys
 
 PATIENCE_S = 30.0
 """For one computer."""

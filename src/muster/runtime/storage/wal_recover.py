@@ -26,11 +26,11 @@ from muster.core.raft import Entry, EntryKind, HardState, Membership, RaftConfig
 from muster.core.raft.log import Log, encode_membership
 from muster.core.raft.restore import restore
 from muster.core.types import ConfigurationError, ProtocolError, RobotId, StorageError
-from muster.runtime.system_calls import SystemCalls
-from muster.runtime.wal import WriteAheadLog
-from muster.runtime.wal_repair import unused_number
-from muster.runtime.wal_report import LogReport, verify
-from muster.runtime.wal_survey import survey
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal import WriteAheadLog
+from muster.runtime.storage.wal_repair import unused_number
+from muster.runtime.storage.wal_report import LogReport, verify
+from muster.runtime.storage.wal_survey import survey
 
 
 class Survivor(msgspec.Struct, frozen=True, kw_only=True):

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from muster.core.coordinator.base.replica import belongs
 from muster.core.types import StorageError
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.wal import WriteAheadLog
 
 
 def open_afresh(folder: Path, owner: str) -> WriteAheadLog:

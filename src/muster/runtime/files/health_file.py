@@ -15,7 +15,7 @@ from pydantic import Field, model_validator
 from muster.core.health.fault_tree import FaultTree, Mode, Provision
 from muster.core.health.faults import Fault, Gate, Limit, Silence
 from muster.core.types import ConfigurationError
-from muster.runtime.yaml_file import Strict, read_yaml
+from muster.runtime.files.yaml_file import Strict, read_yaml
 
 
 class FaultEntry(Strict):

@@ -19,8 +19,8 @@ from typing import TypeAlias
 from muster.core.coordinator.base.effects import Persist
 from muster.core.coordinator.base.events import Persisted, StorageFailed
 from muster.core.types import StorageError
-from muster.runtime.latency import LatencyWindow
-from muster.runtime.wal import WriteAheadLog
+from muster.runtime.storage.latency import LatencyWindow
+from muster.runtime.storage.wal import WriteAheadLog
 
 PAUSE_S = 0.01
 """After so long without records the log is sealed."""

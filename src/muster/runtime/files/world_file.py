@@ -19,9 +19,9 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import LiftShaft, SiteRules
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Pose2D
-from muster.runtime.site_entries import Level, Lift, OccupancyMap, SpeedLimit
-from muster.runtime.site_validation import site_mistakes
-from muster.runtime.yaml_file import Strict, read_yaml
+from muster.runtime.files.site_entries import Level, Lift, OccupancyMap, SpeedLimit
+from muster.runtime.files.site_validation import site_mistakes
+from muster.runtime.files.yaml_file import Strict, read_yaml
 
 Point = tuple[float, float]
 MOST_KG = 4.0
@@ -317,7 +317,7 @@ class World(Strict):
 
     def is_clear(self, a: Pose2D, b: Pose2D, margin: float) -> bool:
         """Whether the straight line between two poses keeps a margin [m] from all solids."""
-        from muster.runtime.floor import floor_of  # it imports this module
+        from muster.runtime.files.floor import floor_of  # it imports this module
 
         return floor_of(self, self.level_of(a.level)).is_clear(a, b, margin)
 

@@ -20,8 +20,8 @@ from pathlib import Path
 from muster.core.coordinator.base.replica import Boot, StoredRecord, encode_records
 from muster.core.raft import HardState
 from muster.core.types import StorageError
-from muster.runtime.system_calls import SystemCalls
-from muster.runtime.wal_files import (
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal_files import (
     ASIDE,
     hold,
     refused,
@@ -29,9 +29,9 @@ from muster.runtime.wal_files import (
     segment_path,
     write_segment,
 )
-from muster.runtime.wal_format import SegmentHeader, encode_frame
-from muster.runtime.wal_report import describe
-from muster.runtime.wal_survey import Survey, survey
+from muster.runtime.storage.wal_format import SegmentHeader, encode_frame
+from muster.runtime.storage.wal_report import describe
+from muster.runtime.storage.wal_survey import Survey, survey
 
 
 def repair(

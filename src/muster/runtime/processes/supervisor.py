@@ -36,7 +36,7 @@ from types import TracebackType
 from typing import IO, TypeAlias
 
 from muster.core.types import ConfigurationError
-from muster.runtime.process_specs import ProcessSpec
+from muster.runtime.processes.process_specs import ProcessSpec
 
 STOP_SEQUENCE = ((signal.SIGINT, 4.0), (signal.SIGTERM, 2.0), (signal.SIGKILL, 2.0))
 """Signals that end a process, each with the seconds it is given before the next is sent."""

@@ -21,15 +21,15 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.types import StorageError
-from muster.runtime.system_calls import SystemCalls
-from muster.runtime.wal_files import (
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal_files import (
     read_image,
     read_start,
     segment_numbers,
     segment_path,
     unfinished,
 )
-from muster.runtime.wal_format import (
+from muster.runtime.storage.wal_format import (
     FORMAT_VERSION,
     FRAME_BYTES,
     RECORD_BYTES,

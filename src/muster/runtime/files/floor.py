@@ -14,8 +14,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
-from muster.runtime.occupancy import DistanceField, distance_field
-from muster.runtime.world_file import World
+from muster.runtime.files.occupancy import DistanceField, distance_field
+from muster.runtime.files.world_file import World
 
 Array = NDArray[np.float64]
 

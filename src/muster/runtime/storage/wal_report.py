@@ -18,9 +18,9 @@ from muster.core.coordinator.base.replica import Boot, decode_records
 from muster.core.raft import Entry, HardState, RaftConfig, Snapshot
 from muster.core.raft.restore import restore
 from muster.core.types import ConfigurationError, StorageError
-from muster.runtime.system_calls import SystemCalls
-from muster.runtime.wal_files import ASIDE, SUFFIX, hold_to_read, refused
-from muster.runtime.wal_survey import Survey, records_behind, survey
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal_files import ASIDE, SUFFIX, hold_to_read, refused
+from muster.runtime.storage.wal_survey import Survey, records_behind, survey
 
 
 class LogState(enum.Enum):

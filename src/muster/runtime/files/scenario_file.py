@@ -19,11 +19,11 @@ from typing import Annotated, Any
 from pydantic import BeforeValidator, Field, model_validator
 
 from muster.core.types import ConfigurationError, Pose2D, RobotId, Role, Stop, TaskSpec
-from muster.runtime.failures import Failure, offences
-from muster.runtime.share import find_config
-from muster.runtime.team_file import Amounts, Team, read_team
-from muster.runtime.world_file import World
-from muster.runtime.yaml_file import Strict, read_yaml
+from muster.runtime.faults.failures import Failure, offences
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import Amounts, Team, read_team
+from muster.runtime.files.world_file import World
+from muster.runtime.files.yaml_file import Strict, read_yaml
 
 LEADER = 'leader'
 """Whoever leads when the fault is due."""
@@ -119,7 +119,7 @@ class Fault(Strict):
     target: str
     """A robot's name, or one of `leader`, `follower`, `random`."""
     failure: str
-    """A name in `muster.runtime.failures`, where the next fields are explained."""
+    """A name in `muster.runtime.faults.failures`, where the next fields are explained."""
     severity: float = 0.0
     """0 = as usual."""
     direction: float = 0.0

@@ -15,7 +15,7 @@ from pydantic import BaseModel, ConfigDict, ValidationError
 from pydantic_core import ErrorDetails
 
 from muster.core.types import ConfigurationError
-from muster.runtime.yaml_document import load_document
+from muster.runtime.files.yaml_document import load_document
 
 NOT_YAML = (yaml.YAMLError, ValueError, LookupError, AttributeError, RecursionError)
 """PyYAML lets others than its own through where a value does not fit its tag: `!!bool maybe`."""

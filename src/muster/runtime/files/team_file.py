@@ -21,10 +21,10 @@ from muster.core.hierarchy.base.plan import MOST_UNITS
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
-from muster.runtime.floor import floor_of
-from muster.runtime.share import find_config
-from muster.runtime.world_file import World, read_world
-from muster.runtime.yaml_file import Strict, read_yaml
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.share import find_config
+from muster.runtime.files.world_file import World, read_world
+from muster.runtime.files.yaml_file import Strict, read_yaml
 
 RobotName = Field(pattern=r'^[a-z][a-z0-9_]{0,30}$')
 Amounts = dict[str, Annotated[float, Field(gt=0, allow_inf_nan=False)]]

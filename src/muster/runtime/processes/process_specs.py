@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.team_file import Team
+from muster.runtime.files.team_file import Team
 
 SIMULATOR = 'simulator'
 """Name of the simulator's process; robots' processes have the names of the robots."""
