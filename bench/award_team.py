@@ -27,7 +27,7 @@ from rclpy.qos import QoSProfile
 from rclpy.signals import SignalHandlerOptions
 
 from muster.core.trust.keys import TeamKeys
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 from muster.runtime.access.key_file import write_keys
 
 ROBOTS = ('r1', 'r2', 'r3', 'r4', 'r5')

@@ -26,8 +26,8 @@ from tests.dashboard.invented_team import InventedTeam
 from muster.cli.live_runs import LiveRuns
 from muster.core.coordinator.base.effects import Report
 from muster.dashboard.ros_session import RosSession
-from muster.ros import names, qos
-from muster.ros.conversions import report_to_msg, robot_view_to_msg, team_view_to_msg
+from muster.ros.base import names, qos
+from muster.ros.base.conversions import report_to_msg, robot_view_to_msg, team_view_to_msg
 from muster.sites.derivation import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 

@@ -38,11 +38,11 @@ from muster.core.coordinator.base.wire import decode_message, encode_message
 from muster.core.raft import Entry, Message, NotLeaderError, RaftConfig, RaftNode
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import RobotProfile
-from muster.ros.event_log import EventLog
-from muster.ros.fuse import Fuse
-from muster.ros.mail import Mail
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.ros.coordinator.mail import Mail
 from muster.ros.robot import SWITCH_S
-from muster.ros.steady import steady_now
 from muster.runtime.storage.log_writer import LogWriter, Outcome
 from muster.runtime.storage.wal import WriteAheadLog
 

@@ -13,9 +13,9 @@ from rclpy.serialization import serialize_message
 from tests.dashboard.invented_team import InventedTeam
 
 from muster.core.coordinator.base.effects import Report
-from muster.ros.bulletin import CHANGE_PERIOD_S, TEAM_PERIOD_S
-from muster.ros.conversions import report_to_msg, task_to_msg, team_view_to_msg
-from muster.ros.task_news import TaskNews
+from muster.ros.base.conversions import report_to_msg, task_to_msg, team_view_to_msg
+from muster.ros.coordinator.bulletin import CHANGE_PERIOD_S, TEAM_PERIOD_S
+from muster.ros.coordinator.task_news import TaskNews
 
 
 def bytes_per_second(team: InventedTeam, seconds: float) -> float:

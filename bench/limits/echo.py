@@ -15,7 +15,7 @@ from muster_msgs.msg import Envelope
 from rclpy.experimental import EventsExecutor
 from rclpy.signals import SignalHandlerOptions
 
-from muster.ros import qos
+from muster.ros.base import qos
 
 
 def main(topic_in: str, topic_out: str) -> None:

@@ -26,7 +26,7 @@ from rclpy.executors import Executor
 from rclpy.experimental import EventsExecutor
 from rclpy.signals import SignalHandlerOptions
 
-from muster.ros import qos
+from muster.ros.base import qos
 
 ECHO = Path(__file__).with_name('echo.py')
 THERE, BACK = '/bench/there', '/bench/back'

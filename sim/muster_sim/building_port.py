@@ -11,7 +11,7 @@ from collections.abc import Callable
 from muster_msgs.msg import BuildingRequest, BuildingState
 from rclpy.node import Node
 
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 from muster_sim.conversions import stamp
 from muster_sim.doors import PASSABLE
 from muster_sim.physics_messages import UseBuilding

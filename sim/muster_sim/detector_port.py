@@ -19,8 +19,8 @@ from rclpy.node import Node
 from rclpy.task import Future
 
 from muster.core.types import RobotId
-from muster.ros import names, qos
-from muster.ros.model_parts import as_array, as_tensor
+from muster.ros.base import names, qos
+from muster.ros.inference.model_parts import as_array, as_tensor
 from muster_sim.pictures import Picture
 from muster_sim.sight.detectors import LADDER
 from muster_sim.sight.sightings import Sighting, question, sightings

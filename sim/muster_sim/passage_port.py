@@ -22,8 +22,8 @@ from rclpy.node import Node
 
 from muster.core.site.roadmap import lane
 from muster.core.types import ConfigurationError, Pose2D, RobotId, SetLane
-from muster.ros import names, qos
-from muster.ros.conversions import request_to_msg
+from muster.ros.base import names, qos
+from muster.ros.base.conversions import request_to_msg
 from muster.runtime.faults.failures import Failure
 from muster_sim.obstacles import OBSTACLES
 from muster_sim.passages import Lane, Passages

@@ -11,8 +11,8 @@ from rclpy.parameter import Parameter
 from rclpy.qos import QoSProfile, ReliabilityPolicy
 from rosgraph_msgs.msg import Clock
 
-from muster.ros.model_news import ModelNews
-from muster.ros.parameters import Switch, declare, switch
+from muster.ros.base.parameters import Switch, declare, switch
+from muster.ros.inference.model_news import ModelNews
 from muster_sim.building_port import BuildingPort
 from muster_sim.camera_port import CameraPort
 from muster_sim.conversions import stamp

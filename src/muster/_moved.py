@@ -62,6 +62,22 @@ MOVES = {
         'afresh latency log_writer system_calls wal wal_files wal_format wal_recover wal_repair '
         'wal_report wal_survey'
     ),
+    ('muster.ros', 'muster.ros.base'): (
+        'authority conversions diagnostics event_log fuse launching names notice_board '
+        'parameters qos spinning steady steady_timer transitions'
+    ),
+    ('muster.ros', 'muster.ros.coordinator'): (
+        'bulletin coordinator_node driver explainer key_watch mail request_desk skill_client '
+        'task_news'
+    ),
+    ('muster.ros', 'muster.ros.faults'): ('simulated_computer simulated_radio'),
+    ('muster.ros', 'muster.ros.inference'): (
+        'inference_node model_desk model_exchange model_news model_parts'
+    ),
+    ('muster.ros', 'muster.ros.skills'): (
+        'body execution fencing gate health_watch localisation nav2 skill_server skills_node '
+        'switch workplace'
+    ),
 }
 """Released modules by the package that they were in, and the one that they are in now."""
 

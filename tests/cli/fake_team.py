@@ -54,8 +54,8 @@ from muster.core.types import (
     TaskState,
 )
 from muster.dashboard.ros_session import RosSession
-from muster.ros import names, qos
-from muster.ros.conversions import (
+from muster.ros.base import names, qos
+from muster.ros.base.conversions import (
     explanation_to_msg,
     report_to_msg,
     request_from_msg,
@@ -66,7 +66,7 @@ from muster.ros.conversions import (
     time_to_msg,
     warning_to_msg,
 )
-from muster.ros.diagnostics import resource_statuses, squad_status, trust_status
+from muster.ros.base.diagnostics import resource_statuses, squad_status, trust_status
 
 ROBOTS = ('g1_1', 'g1_2')
 TERM = 3

@@ -25,8 +25,8 @@ from muster.cli.live_runs import team_environment
 from muster.cli.options import account
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.dashboard.ros_session import RosSession
-from muster.ros import qos
-from muster.ros.names import TEAM_EVENTS
+from muster.ros.base import qos
+from muster.ros.base.names import TEAM_EVENTS
 from muster.runtime.access.key_file import write_keys
 
 from .conftest import Shell

@@ -15,8 +15,8 @@ from visualization_msgs.msg import Marker
 
 from muster.core.types import TaskState
 from muster.dashboard.markers import markers_of
-from muster.ros import qos
-from muster.ros.names import TEAM_MARKERS
+from muster.ros.base import qos
+from muster.ros.base.names import TEAM_MARKERS
 from muster.runtime.files.share import find_config
 
 from .test_team_document import Story

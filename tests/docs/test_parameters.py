@@ -11,8 +11,9 @@ import inspect
 import pytest
 import yaml
 
-from muster.ros import coordinator_node, skills_node
-from muster.ros.parameters import Number, Switch
+from muster.ros.base.parameters import Number, Switch
+from muster.ros.coordinator import coordinator_node
+from muster.ros.skills import skills_node
 from muster_sim import simulation_setup, simulator_node
 
 from .pages import REFERENCE, ROOT, table, unquoted

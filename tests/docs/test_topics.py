@@ -10,7 +10,7 @@ from typing import Any
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 
 from muster.core.coordinator.base.wire import KINDS
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 from muster_sim.robot_port import TOPICS
 
 from .pages import REFERENCE, table, unquoted

@@ -130,7 +130,7 @@ def installed(monkeypatch):
         for name, module in modules.items():
             patch.setitem(sys.modules, name, module)
         # A private copy, so that no later import gets a module that is bound to the stand-ins.
-        spec = importlib.util.find_spec('muster.ros.launching')
+        spec = importlib.util.find_spec('muster.ros.base.launching')
         launching = importlib.util.module_from_spec(spec)
         spec.loader.exec_module(launching)
         patch.setitem(sys.modules, spec.name, launching)

@@ -46,7 +46,7 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
-from muster.ros.conversions import (
+from muster.ros.base.conversions import (
     amounts_from_msg,
     explanation_from_msg,
     explanation_to_msg,

@@ -19,7 +19,7 @@ from rclpy.serialization import deserialize_message, serialize_message
 
 from muster.core.coordinator.base.effects import Persist
 from muster.core.coordinator.base.views import DiskView, GroupView, Role
-from muster.ros.diagnostics import SLOW_DISK_S, Level, consensus_status, disk_view, judge
+from muster.ros.base.diagnostics import SLOW_DISK_S, Level, consensus_status, disk_view, judge
 from muster.runtime.storage.log_writer import LogWriter
 from muster.runtime.storage.wal import WriteAheadLog
 

@@ -12,9 +12,9 @@ from typing import Any
 import pytest
 
 from muster.core.types import Outcome, Pose2D, TaskSpec
-from muster.ros.authority import Authority
-from muster.ros.execution import Execution, Limits
-from muster.ros.fencing import CAPACITY, Fence
+from muster.ros.base.authority import Authority
+from muster.ros.skills.execution import Execution, Limits
+from muster.ros.skills.fencing import CAPACITY, Fence
 from muster.runtime.skills import BodyView, SkillStep, Twist2D
 
 FORWARD = SkillStep(command=Twist2D(0.5), progress=0.3, activity='walking')

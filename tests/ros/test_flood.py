@@ -15,7 +15,7 @@ from muster_msgs.msg import Envelope, TaskRequest
 from rclpy.serialization import serialize_message
 from wire import RobotProcesses, Wire
 
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 
 pytestmark = [pytest.mark.ros]
 FLOOD = """

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from rclpy.impl.rcutils_logger import RcutilsLogger
 
-from muster.ros.fuse import Fuse
+from muster.ros.base.fuse import Fuse
 
 
 class Listener(RcutilsLogger):

@@ -11,8 +11,8 @@ from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import Pose2D
-from muster.ros.authority import Authority
-from muster.ros.gate import Gate
+from muster.ros.base.authority import Authority
+from muster.ros.skills.gate import Gate
 from muster.runtime.skills import SkillStep, Twist2D
 
 PLACES = {'hall': Pose2D(0, 0), 'door': Pose2D(10, 0), 'yard': Pose2D(20, 0), 'end': Pose2D(30, 0)}

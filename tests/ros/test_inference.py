@@ -22,7 +22,7 @@ from muster_msgs.msg import BodyLimits, Event, Tensor
 from muster_msgs.srv import Infer
 from wire import PATIENCE_S, Wire
 
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 from muster.runtime.files.share import find_config
 from muster.runtime.inference.ladder_file import read_ladder, read_trainings
 

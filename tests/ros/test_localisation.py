@@ -16,7 +16,7 @@ import pytest
 from geometry_msgs.msg import TransformStamped
 
 from muster.core.types import Pose2D
-from muster.ros.localisation import Localisation
+from muster.ros.skills.localisation import Localisation
 
 
 def transform(parent: str, child: str, x: float, y: float, yaw: float) -> TransformStamped:

@@ -32,14 +32,15 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.health.fault_tree import FaultTree
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
-from muster.ros import names, nav2, qos
-from muster.ros.authority import Authority
-from muster.ros.event_log import EventLog
-from muster.ros.fuse import Fuse
-from muster.ros.nav2 import Nav2, nav2_interfaces
-from muster.ros.skill_client import SkillClient
-from muster.ros.skills_node import SkillsNode
-from muster.ros.steady import steady_now
+from muster.ros.base import names, qos
+from muster.ros.base.authority import Authority
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.ros.coordinator.skill_client import SkillClient
+from muster.ros.skills import nav2
+from muster.ros.skills.nav2 import Nav2, nav2_interfaces
+from muster.ros.skills.skills_node import SkillsNode
 from muster.runtime.files.world_file import World
 from muster.runtime.piloted import piloted_skills
 

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from muster.ros import notice_board
-from muster.ros.notice_board import QUIET_S, NoticeBoard
+from muster.ros.base import notice_board
+from muster.ros.base.notice_board import QUIET_S, NoticeBoard
 
 
 def test_listeners_who_are_found_late_are_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:

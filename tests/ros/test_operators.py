@@ -15,7 +15,7 @@ from test_team import ALL, agreed_leader, request, start_all, submit, tasks
 from wire import Body, RobotProcesses, Wire
 
 from muster.dashboard.resources import ResourceObserver
-from muster.ros import names
+from muster.ros.base import names
 
 pytestmark = [pytest.mark.ros, pytest.mark.team]
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from muster.ros import coordinator_node, skills_node
-from muster.ros.parameters import Number, Switch
+from muster.ros.base.parameters import Number, Switch
+from muster.ros.coordinator import coordinator_node
+from muster.ros.skills import skills_node
 from muster.runtime.files.share import find_config
 
 

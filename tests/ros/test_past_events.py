@@ -11,8 +11,8 @@ from wire import Wire
 from muster.core.coordinator.base.effects import Report
 from muster.dashboard.observer import TeamObserver
 from muster.dashboard.recording.listener import Listener
-from muster.ros import names
-from muster.ros.event_log import EventLog
+from muster.ros.base import names
+from muster.ros.base.event_log import EventLog
 
 pytestmark = [pytest.mark.ros]
 

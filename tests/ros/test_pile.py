@@ -13,8 +13,8 @@ from muster_msgs.msg import TaskRequest
 from rclpy.serialization import serialize_message
 
 from muster.core.types import Request
-from muster.ros import request_desk
-from muster.ros.fuse import Fuse
+from muster.ros.base.fuse import Fuse
+from muster.ros.coordinator import request_desk
 
 LOOK_S = 0.005
 """[s] that this robot takes for a request."""

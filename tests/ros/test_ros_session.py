@@ -13,7 +13,7 @@ import pytest
 from std_msgs.msg import String
 
 from muster.dashboard.ros_session import RosSession
-from muster.ros import qos
+from muster.ros.base import qos
 from muster.runtime.processes.stop_signals import StopSignals
 
 pytestmark = [pytest.mark.ros]

@@ -14,7 +14,7 @@ from rosgraph_msgs.msg import Clock
 from wire import RobotProcesses, Wire
 
 from muster.dashboard.readings import seconds
-from muster.ros import qos
+from muster.ros.base import qos
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.physics, pytest.mark.slow]
 

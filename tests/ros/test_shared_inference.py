@@ -20,7 +20,7 @@ from muster_msgs.srv import Infer
 from rclpy.task import Future
 from wire import PATIENCE_S, Wire
 
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 
 pytestmark = [pytest.mark.ros]
 

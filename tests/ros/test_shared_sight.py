@@ -16,7 +16,7 @@ from std_msgs.msg import Bool
 from wire import RobotProcesses, Wire
 
 from muster.cli.requester import Bite, Injector
-from muster.ros import qos
+from muster.ros.base import qos
 from muster.runtime.faults.failures import Failure
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.physics, pytest.mark.slow]

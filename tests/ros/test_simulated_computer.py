@@ -22,11 +22,11 @@ from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Persist, Report
 from muster.core.coordinator.base.events import Persisted
-from muster.ros import steady
-from muster.ros.event_log import EventLog
-from muster.ros.fuse import Fuse
-from muster.ros.simulated_computer import SimulatedComputer
-from muster.ros.steady import steady_now
+from muster.ros.base import steady
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.ros.faults.simulated_computer import SimulatedComputer
 from muster.runtime.faults.computers import Computers
 from muster.runtime.faults.failures import Failure
 from muster.runtime.storage.log_writer import LogWriter

@@ -32,14 +32,14 @@ from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.health.fault_tree import FaultTree, Mode, Provision
 from muster.core.health.faults import Limit
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
-from muster.ros import names, qos
-from muster.ros.authority import Authority
-from muster.ros.event_log import EventLog
-from muster.ros.fuse import Fuse
-from muster.ros.skill_client import SkillClient
-from muster.ros.skills_node import SkillsNode
-from muster.ros.steady import steady_now
-from muster.ros.workplace import Workplace
+from muster.ros.base import names, qos
+from muster.ros.base.authority import Authority
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.ros.coordinator.skill_client import SkillClient
+from muster.ros.skills.skills_node import SkillsNode
+from muster.ros.skills.workplace import Workplace
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import Place, World
 from muster.runtime.skills import BodyView, Sight, SkillStep, Trouble, Twist2D

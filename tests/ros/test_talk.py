@@ -14,7 +14,7 @@ from rclpy.serialization import serialize_message
 from muster.core.coordinator.base.views import TalkView
 from muster.core.coordinator.base.wire import envelope_bytes
 from muster.core.membership.accrual import LinkView
-from muster.ros.diagnostics import link_status, talk_status
+from muster.ros.base.diagnostics import link_status, talk_status
 
 
 @pytest.mark.parametrize('payload_bytes', range(5))

@@ -14,8 +14,8 @@ from muster_msgs.msg import TaskArray
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec
 from muster.dashboard.told_tasks import ToldTasks
-from muster.ros.conversions import task_to_msg
-from muster.ros.task_news import PER_TASK_S, SHORT, TaskNews
+from muster.ros.base.conversions import task_to_msg
+from muster.ros.coordinator.task_news import PER_TASK_S, SHORT, TaskNews
 
 STEP_S = 0.1
 

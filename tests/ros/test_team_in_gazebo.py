@@ -17,7 +17,7 @@ from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
 from playing import play
 from wire import RobotProcesses, Wire
 
-from muster.ros import qos
+from muster.ros.base import qos
 
 pytestmark = [
     pytest.mark.ros,

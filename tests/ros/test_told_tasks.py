@@ -12,7 +12,7 @@ from wire import Body, RobotProcesses, Wire
 
 from muster.core.types import TaskState
 from muster.dashboard.observer import TeamObserver
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 
 pytestmark = [pytest.mark.ros, pytest.mark.team]
 TASKS = 300

@@ -19,7 +19,7 @@ from muster.core.coordinator.base.wire import decode_message, encode_message
 from muster.core.membership.admission import JoinAnswered, JoinAsked, RollCall
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 from muster.runtime.access.key_file import write_keys
 
 pytestmark = [pytest.mark.ros]

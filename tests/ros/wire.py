@@ -37,7 +37,7 @@ from rclpy.qos import QoSProfile
 from rclpy.signals import SignalHandlerOptions
 
 from muster.core.types import Pose2D
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 
 PATIENCE_S = 60.0
 BODY_PERIOD_S = 0.05

@@ -34,7 +34,7 @@ from std_msgs.msg import Bool, Float32MultiArray, UInt8MultiArray
 from std_srvs.srv import SetBool, Trigger
 
 from muster.dashboard.readings import seconds
-from muster.ros import names
+from muster.ros.base import names
 
 PROGRAM = str(Path(sys.executable).with_name('muster_sim'))
 pytestmark = [pytest.mark.ros, pytest.mark.physics]

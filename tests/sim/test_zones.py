@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.types import Outcome, Pose2D
-from muster.ros.gate import Gate
+from muster.ros.skills.gate import Gate
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, Skill, SkillStep
 from muster_sim.skills.go_to import GoTo

@@ -56,7 +56,7 @@ from muster.dashboard.web.desk import Estop, SignIn
 from muster.invariants.record import Record, encode_line, read_history
 from muster.open_rmf.errors import RequestError
 from muster.open_rmf.requests import Fleet, request_of
-from muster.ros.diagnostics import closed_lanes_in, keys_in, resources_in, squad_view_of
+from muster.ros.base.diagnostics import closed_lanes_in, keys_in, resources_in, squad_view_of
 from muster.runtime.access.key_file import read_keys
 from muster.runtime.access.operators import Operator, OperatorsFile
 from muster.runtime.faults.failures import Failure, offences

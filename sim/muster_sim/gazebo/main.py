@@ -23,7 +23,7 @@ from rclpy.signals import SignalHandlerOptions
 from rclpy.utilities import remove_ros_args
 
 from muster.core.types import ConfigurationError, RobotId
-from muster.ros.spinning import executor_for
+from muster.ros.base.spinning import executor_for
 from muster.runtime.faults.failures import MEND, Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team

@@ -22,9 +22,9 @@ from std_srvs.srv import SetBool
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.types import RobotId, Severity
-from muster.ros.conversions import time_to_msg
-from muster.ros.names import ESTOP, STATUS, owner_of
-from muster.ros.notice_board import NoticeBoard
+from muster.ros.base.conversions import time_to_msg
+from muster.ros.base.names import ESTOP, STATUS, owner_of
+from muster.ros.base.notice_board import NoticeBoard
 
 RETRY_S = 0.5
 _KIND = 'std_srvs/srv/SetBool'

@@ -104,7 +104,7 @@ def _show_robot(robot: str, health: DiagnosticStatus, as_json: bool) -> None:
 def _show_task(answer: ExplainTask.Response, as_json: bool) -> None:
     from muster.cli.listing import explanation_fields
     from muster.dashboard.explanation_tables import explanation_tables
-    from muster.ros.conversions import explanation_from_msg
+    from muster.ros.base.conversions import explanation_from_msg
 
     explanation = explanation_from_msg(answer.explanation)
     if as_json:

@@ -16,7 +16,7 @@ from muster_msgs.srv import ExplainTask
 from rclpy.node import Node
 
 from muster.core.types import TaskId
-from muster.ros.names import EXPLAIN_TASK, owner_of
+from muster.ros.base.names import EXPLAIN_TASK, owner_of
 
 _KIND = 'muster_msgs/srv/ExplainTask'
 LEADER_S = 2.0

@@ -109,8 +109,8 @@ def check(file: Path, as_json: bool) -> None:
 
     from muster.cli.key_census import census, census_table
     from muster.cli.team_link import TeamLink, team_environment
-    from muster.ros import names, qos
-    from muster.ros.diagnostics import keys_in
+    from muster.ros.base import names, qos
+    from muster.ros.base.diagnostics import keys_in
     from muster.runtime.access.key_file import read_keys
 
     wanted = read_keys(file)

@@ -26,7 +26,7 @@ from muster.dashboard.recording.floor_plan import kept_plan
 from muster.dashboard.recording.folder import said_in
 from muster.dashboard.recording.player import Player
 from muster.dashboard.ros_session import RosSession
-from muster.ros.names import TEAM_STATUS
+from muster.ros.base.names import TEAM_STATUS
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import dashboard_spec
 from muster.runtime.processes.stop_signals import StopSignals

@@ -16,9 +16,9 @@ from rclpy.node import Node
 
 from muster.cli.request_desk import RequestDesk
 from muster.core.types import Request
-from muster.ros import qos
-from muster.ros.conversions import request_to_msg
-from muster.ros.names import TASK_REQUESTS, of_team
+from muster.ros.base import qos
+from muster.ros.base.conversions import request_to_msg
+from muster.ros.base.names import TASK_REQUESTS, of_team
 from muster.runtime.faults.failures import Failure, parameters_of
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus
 from rclpy.node import Node
 
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 
 
 class SelfReport:

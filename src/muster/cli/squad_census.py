@@ -10,8 +10,8 @@ from rclpy.node import Node
 
 from muster.core.coordinator.base.views import SquadView
 from muster.core.types import GroupId, RobotId
-from muster.ros import names, qos
-from muster.ros.diagnostics import squad_view_of
+from muster.ros.base import names, qos
+from muster.ros.base.diagnostics import squad_view_of
 
 LISTEN_S = 2.5
 """Robots tell of their squads once a second; those that are gone never do."""

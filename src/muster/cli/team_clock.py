@@ -10,8 +10,8 @@ import time
 from muster_msgs.msg import TeamStatus
 from rclpy.node import Node
 
-from muster.ros import qos
-from muster.ros.names import TEAM_STATUS, of_team
+from muster.ros.base import qos
+from muster.ros.base.names import TEAM_STATUS, of_team
 
 
 class TeamClock:

@@ -19,7 +19,7 @@ from muster.core.coordinator.base.views import TeamView
 from muster.core.types import Request, Response, RobotId
 from muster.dashboard.observer import TeamObserver
 from muster.dashboard.ros_session import RosSession
-from muster.ros.names import TEAM_STATUS, team_namespace
+from muster.ros.base.names import TEAM_STATUS, team_namespace
 
 FIND_S = 6.0
 """[s] in which a team that is there is heard: DDS discovery, one election, one status."""

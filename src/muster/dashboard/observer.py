@@ -33,8 +33,8 @@ from muster.dashboard.readings import (
 from muster.dashboard.squads import squads_in, with_crews, with_robots
 from muster.dashboard.told_tasks import ToldTasks
 from muster.invariants.record import Record
-from muster.ros import names, qos
-from muster.ros.conversions import response_from_msg
+from muster.ros.base import names, qos
+from muster.ros.base.conversions import response_from_msg
 
 
 class TeamObserver:

@@ -24,7 +24,7 @@ from muster.core.coordinator.base.views import (
 from muster.core.ledger.task import Task
 from muster.core.types import Pause, Pose2D, TaskState
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
-from muster.ros.conversions import amounts_from_msg, spec_from_msg
+from muster.ros.base.conversions import amounts_from_msg, spec_from_msg
 
 
 def team_of(message: ros.TeamStatus) -> TeamView:

@@ -15,8 +15,8 @@ from rich.text import Text
 
 from muster.core.coordinator.base.views import ResourceView
 from muster.core.types import Blocker
-from muster.ros import names, qos
-from muster.ros.diagnostics import blockers_in, closed_lanes_in, resources_in
+from muster.ros.base import names, qos
+from muster.ros.base.diagnostics import blockers_in, closed_lanes_in, resources_in
 
 
 class ResourceObserver:

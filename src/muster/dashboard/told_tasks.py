@@ -14,7 +14,7 @@ from muster_msgs import msg as ros
 from muster.core.ledger.task import Task
 from muster.core.types import TaskId
 from muster.dashboard.readings import tasks_of
-from muster.ros.task_news import SHORT
+from muster.ros.coordinator.task_news import SHORT
 
 
 class ToldTasks:

@@ -28,9 +28,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     from rclpy.utilities import remove_ros_args
 
     from muster.core.types import ConfigurationError
-    from muster.ros.inference_node import InferenceNode
-    from muster.ros.names import require_own_namespace
-    from muster.ros.spinning import autostart, executor_for
+    from muster.ros.base.names import require_own_namespace
+    from muster.ros.base.spinning import autostart, executor_for
+    from muster.ros.inference.inference_node import InferenceNode
     from muster.runtime.files.share import find_config
 
     command_line = list(sys.argv if arguments is None else ['muster_inference', *arguments])

@@ -20,14 +20,14 @@ from rclpy.signals import SignalHandlerOptions
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.types import StorageError
-from muster.ros import names
-from muster.ros.authority import Authority
-from muster.ros.coordinator_node import CoordinatorNode
-from muster.ros.fuse import Fuse
-from muster.ros.localisation import Localisation
-from muster.ros.nav2 import Nav2, nav2_interfaces
-from muster.ros.skills_node import SkillsNode
-from muster.ros.spinning import autostart, executor_for
+from muster.ros.base import names
+from muster.ros.base.authority import Authority
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.spinning import autostart, executor_for
+from muster.ros.coordinator.coordinator_node import CoordinatorNode
+from muster.ros.skills.localisation import Localisation
+from muster.ros.skills.nav2 import Nav2, nav2_interfaces
+from muster.ros.skills.skills_node import SkillsNode
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.brake import Brake
 from muster.runtime.configure import coordinator_config, upper_groups

@@ -22,7 +22,7 @@ from muster.cli.options import ANSWER_S
 from muster.cli.requester import Bite, Injector
 from muster.cli.team_link import TeamLink
 from muster.core.types import MusterError, Request, RobotId
-from muster.ros.conversions import explanation_from_msg
+from muster.ros.base.conversions import explanation_from_msg
 from muster.runtime.faults.failures import Failure
 
 BRAKE_S = 2.0

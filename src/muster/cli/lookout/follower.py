@@ -33,8 +33,8 @@ from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.dashboard.web.merge_patch import Document
 from muster.invariants.record import Record
-from muster.ros import qos
-from muster.ros.names import TEAM_MARKERS, of_team
+from muster.ros.base import qos
+from muster.ros.base.names import TEAM_MARKERS, of_team
 from muster.runtime.faults.failures import KINDS, Failure, Lasts
 
 TURN_S = 0.2

@@ -13,7 +13,7 @@ from rosgraph_msgs.msg import Clock
 from muster.cli.exits import RefusedError
 from muster.dashboard.readings import seconds
 from muster.dashboard.ros_session import RosSession
-from muster.ros import qos
+from muster.ros.base import qos
 
 
 class SimulatedTime:

@@ -24,7 +24,7 @@ from rclpy.qos import (
 )
 
 from muster.core.types import ConfigurationError
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 
 VOLATILE_DEPTH = 1000
 LATCHED_DEPTHS = {names.TEAM_ALERTS: qos.ALERTS.depth}

@@ -25,7 +25,7 @@ from muster.dashboard.recording.channel import message_class
 from muster.dashboard.recording.mcap_file import Said
 from muster.dashboard.told_tasks import ToldTasks
 from muster.invariants.record import LEDGER_TASK, RUN_READY, Record
-from muster.ros.names import CURRENT_LEVEL, DIAGNOSTICS, TEAM_TASK_CHANGES, TEAM_TASKS
+from muster.ros.base.names import CURRENT_LEVEL, DIAGNOSTICS, TEAM_TASK_CHANGES, TEAM_TASKS
 
 MODEL_CHANGED = 'model_changed'
 """Another rung of a ladder of models answers; subject = robot; data: ladder, rung."""

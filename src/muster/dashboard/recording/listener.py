@@ -21,7 +21,7 @@ from rclpy.topic_endpoint_info import TopicEndpointInfo
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.channel import VOLATILE_DEPTH, Channel, message_class
 from muster.dashboard.recording.definitions import definition
-from muster.ros.names import TEAM_EVENTS, in_team, of_team
+from muster.ros.base.names import TEAM_EVENTS, in_team, of_team
 
 TOLD = (
     r'/team/(status|tasks|task_changes|events|alerts|task_requests|task_responses)',

@@ -14,7 +14,7 @@ from rclpy.publisher import Publisher
 
 from muster.dashboard.recording.channel import Channel, message_class
 from muster.dashboard.recording.mcap_file import Said
-from muster.ros import names, qos
+from muster.ros.base import names, qos
 
 AHEAD_S = 2.0
 """[s] from the making of a publisher to its first message: listeners need a moment to find it."""

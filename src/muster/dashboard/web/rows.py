@@ -18,7 +18,7 @@ from muster.dashboard.condition import condition
 from muster.dashboard.tables import TOLD_BY_LEADER, said_of, why
 from muster.dashboard.web.merge_patch import Document
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
-from muster.ros.diagnostics import judge
+from muster.ros.base.diagnostics import judge
 from muster.runtime.brake import STOPPED
 
 UNHEARD_S = 4.0

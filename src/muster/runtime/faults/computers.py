@@ -5,7 +5,7 @@
 
 Their processes really run on this one, with its disk and its clock. So the simulator says, on a
 latched topic, how slow a robot's disk is and how wrong its clock goes, and every robot that
-follows simulated time behaves like that (`muster.ros.simulated_computer`).
+follows simulated time behaves like that (`muster.ros.faults.simulated_computer`).
 """
 
 from __future__ import annotations

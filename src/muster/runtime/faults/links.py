@@ -5,7 +5,7 @@
 
 Their processes really talk over DDS, where nothing is lost on one machine. So the simulator says
 what a radio would lose, on a latched topic, and every robot that follows simulated time loses it
-(`muster.ros.simulated_radio`).
+(`muster.ros.faults.simulated_radio`).
 """
 
 from __future__ import annotations

@@ -1,0 +1,78 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tells the world what happened to this robot, numbered without gaps. Alerts are written into the
+log of its process, too: who looks there may hear no topic.
+
+Both nodes of a robot tell events, on two threads, and a reader must be able to see that it has
+missed one: so there is one publisher, and number and publication are one step.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable
+
+from muster_msgs.msg import Alert, Event
+from rclpy.node import Node
+
+from muster.core.coordinator.base.effects import Report, Warn
+from muster.core.types import RobotId
+from muster.ros.base import names, qos
+from muster.ros.base.conversions import report_to_msg, time_to_msg, warning_to_msg
+
+
+class EventLog:
+    """Events and alerts of one robot. Any thread.
+
+    Parameters
+    ----------
+    node : owns the publishers and lends its clock.
+    """
+
+    team_now: Callable[[], float]
+    """[s] the team's time, so that what robots tell can be put in order; that of the node's clock
+    until it is known. Any thread."""
+
+    def __init__(self, node: Node, robot: RobotId) -> None:
+        self._node = node
+        clock = node.get_clock()
+        self.team_now = lambda: clock.now().nanoseconds * 1e-9
+        self._robot = robot
+        self._events = node.create_publisher(
+            Event, names.of_team(node, names.TEAM_EVENTS), qos.EVENTS
+        )
+        self._alerts = node.create_publisher(
+            Alert, names.of_team(node, names.TEAM_ALERTS), qos.ALERTS
+        )
+        self._lock = threading.Lock()
+        self._sequence = 0
+        self._incarnation = 0
+
+    def begin(self, incarnation: int) -> None:
+        """A life of the robot begins, and with it the numbers; call it before the first event."""
+        with self._lock:
+            self._incarnation = incarnation
+            self._sequence = 0
+
+    def tell(self, report: Report) -> None:
+        message = report_to_msg(report)
+        message.robot = self._robot
+        with self._lock:
+            message.incarnation = self._incarnation
+            self._sequence += 1
+            message.sequence = self._sequence
+            message.stamp = time_to_msg(self.team_now())
+            qos.try_publish(self._events, message)
+
+    def warn(self, warning: Warn) -> None:
+        """Raise or clear an alert."""
+        logger = self._node.get_logger()
+        if not warning.is_active:
+            logger.info(f'{warning.code} is over: {warning.text}')
+        elif warning.is_critical:
+            logger.error(f'{warning.code}: {warning.text}')
+        else:
+            logger.warning(f'{warning.code}: {warning.text}')
+        stamp = time_to_msg(self.team_now())
+        qos.try_publish(self._alerts, warning_to_msg(warning, self._robot, stamp))

@@ -1,0 +1,39 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What every process with lifecycle nodes needs: an executor for each, and a start by itself."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from rclpy.executors import Executor
+from rclpy.experimental import EventsExecutor
+from rclpy.lifecycle import LifecycleNode, TransitionCallbackReturn
+from rclpy.node import Node
+
+from muster.ros.base.parameters import AUTOSTART, switch
+
+
+@contextmanager
+def executor_for(node: Node) -> Iterator[Executor]:
+    """An executor for one node; at the end both are gone."""
+    executor = EventsExecutor()
+    executor.add_node(node)
+    try:
+        yield executor
+    finally:
+        executor.remove_node(node)
+        executor.shutdown()
+        node.destroy_node()
+
+
+def autostart(node: LifecycleNode) -> bool:
+    """Configure and activate a node that wants it; False when it could not be."""
+    if not switch(node, AUTOSTART):
+        return True
+    return all(
+        trigger() is TransitionCallbackReturn.SUCCESS
+        for trigger in (node.trigger_configure, node.trigger_activate)
+    )

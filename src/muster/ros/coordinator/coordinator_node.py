@@ -1,0 +1,170 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The robot's coordinator on ROS 2: the lifecycle and the clockwork around a `Driver`.
+
+All decisions are made by `muster.core.coordinator`, which the driver steps.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import BodySensed
+from muster.core.hierarchy.base.plan import UpperGroup
+from muster.core.hierarchy.host import Host
+from muster.core.types import Instant, RobotId, StorageError
+from muster.ros.base import names
+from muster.ros.base.authority import Authority
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.parameters import AUTOSTART, Number, declare, number
+from muster.ros.base.steady import steady_now
+from muster.ros.base.steady_timer import steady_timer
+from muster.ros.base.transitions import guarded_transition, wind_down
+from muster.ros.coordinator.driver import Driver
+from muster.runtime.access.key_file import KeyFile
+
+TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass.')
+SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often the body is looked at.')
+STATUS_RATE = Number('status_rate_hz', 2.0, 0.1, 10.0, '[Hz] of the status topic.')
+PARAMETERS = (AUTOSTART, TICK_RATE, SENSE_RATE, STATUS_RATE)
+CLOCK_PATIENCE_S = 5.0
+"""[s] between complaints that simulated time has not been heard."""
+
+
+class CoordinatorNode(LifecycleNode):
+    """Lifecycle node `coordinator` of one robot.
+
+    Parameters
+    ----------
+    groups : above the squads of the team.
+    log_folder : of the robot's write-ahead log.
+    authority : renewed at every tick, for the robot's skill server.
+    sense : tells the present state of the body.
+    contacts : robots of a team that this one is to join, if it belongs to none.
+    key_file : of the team, if it has keys.
+    """
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        groups: tuple[UpperGroup, ...],
+        log_folder: Path,
+        authority: Authority,
+        sense: Callable[[], BodySensed],
+        fuse: Fuse,
+        contacts: Sequence[RobotId] = (),
+        key_file: KeyFile | None = None,
+    ) -> None:
+        self.fuse = fuse
+        self._contacts = contacts
+        self._key_file = key_file
+        super().__init__(names.COORDINATOR_NODE, namespace=f'/{config.me}')
+        declare(self, *PARAMETERS)
+        self.event_log = EventLog(self, config.me)
+        self.refusal = ''
+        """Why the log could not be used."""
+        self._config = config
+        self._groups = groups
+        self._log_folder = log_folder
+        self._authority = authority
+        self._sense = sense
+        self._sense_due = 0.0
+        self._clock_missed_at = 0.0
+        self._tick_late_at = math.inf
+
+    @guarded_transition
+    def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
+        try:
+            self._open()
+        except StorageError as error:
+            self.refusal = str(error)
+            return TransitionCallbackReturn.FAILURE
+        return TransitionCallbackReturn.SUCCESS
+
+    @guarded_transition
+    def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
+        self._period_s = 1.0 / number(self, TICK_RATE)
+        self._timer = steady_timer(self, self._period_s, self.fuse.guard(self._tick))
+        self._clock_missed_at = steady_now()
+        self._tick_late_at = self._clock_missed_at + 2.0 * self._period_s
+        self._driver.is_listening = True
+        return super().on_activate(state)
+
+    @guarded_transition
+    def on_deactivate(self, state: LifecycleState) -> TransitionCallbackReturn:
+        self._driver.is_listening = False
+        self._tick_late_at = math.inf
+        self.destroy_timer(self._timer)
+        return super().on_deactivate(state)
+
+    @guarded_transition
+    def on_cleanup(self, state: LifecycleState) -> TransitionCallbackReturn:
+        self._driver.destroy()
+        return TransitionCallbackReturn.SUCCESS
+
+    @guarded_transition
+    def on_shutdown(self, state: LifecycleState) -> TransitionCallbackReturn:
+        return wind_down(self, state)
+
+    def _open(self) -> None:
+        self._is_started = False
+        self._driver = Driver(
+            self,
+            self._config,
+            self._groups,
+            self._log_folder,
+            self.event_log,
+            self.fuse,
+            1.0 / number(self, STATUS_RATE),
+            self._authority,
+            self._contacts,
+            self._key_file,
+        )
+
+    def keep_time(self) -> None:
+        """Call it between callbacks. The timer waits for its turn behind everything that has been
+        heard: whoever sends more than the robot can read would stop its time."""
+        if steady_now() > self._tick_late_at:
+            self._tick()
+
+    def _tick(self) -> None:
+        now = self._driver.now()
+        self._tick_late_at = now.steady + 2.0 * self._period_s
+        machine = self._driver.machine or self._start(now)
+        if machine is None:
+            return
+        if now.steady >= self._sense_due:
+            self._sense_due = now.steady + 1.0 / number(self, SENSE_RATE)
+            self._driver.step(self._sense())
+            now = self._driver.now()  # the machine has seen a later time than the one above
+        self._driver.tick(machine, now)
+        self._authority.renew(now.steady, machine.robot_view(now).lease_remaining_s)
+        if self._contacts and machine.coordinator.is_outdated:
+            self._driver.destroy()
+            self._open()
+            self._driver.is_listening = True
+
+    def _start(self, now: Instant) -> Host | None:
+        """The machines, once there is a time to start at (simulated time must be heard first) and
+        a team that the robot belongs to."""
+        if now.node == 0.0:
+            if now.steady - self._clock_missed_at > CLOCK_PATIENCE_S:
+                self._clock_missed_at = now.steady
+                self.get_logger().warning('waiting for /clock: is the simulator running?')
+            return None
+        if self._is_started:
+            self._driver.apply(now)
+            return None
+        self._is_started = True
+        try:
+            return self._driver.start(now)
+        except StorageError as error:
+            self.refusal = f'{self._log_folder}: {error}'
+            raise

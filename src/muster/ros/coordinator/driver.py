@@ -1,0 +1,282 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What turns the machines of one robot into a robot that talks: its logs, its mail, its hands.
+
+A driver lives from the configuration of the node to its cleanup. It converts what arrives into
+events, steps the machine, and performs the effects in the order given. The log is synced on a
+thread of its own, whose outcome comes back through the executor.
+"""
+
+from __future__ import annotations
+
+import math
+import random
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import msgspec
+from rclpy.lifecycle import LifecycleNode
+
+from muster.core.coordinator.base import effects
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import (
+    EnvelopeReceived,
+    Event,
+    RequestReceived,
+    StorageFailed,
+)
+from muster.core.coordinator.base.views import DiskView
+from muster.core.coordinator.peers.applicant import Applicant
+from muster.core.hierarchy.base.plan import UpperGroup, logs_of
+from muster.core.hierarchy.host import Host
+from muster.core.types import GroupId, Instant, RobotId, Severity
+from muster.ros.base.authority import Authority
+from muster.ros.base.diagnostics import disk_view
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.ros.coordinator.bulletin import Bulletin
+from muster.ros.coordinator.explainer import Explainer
+from muster.ros.coordinator.key_watch import KeyWatch
+from muster.ros.coordinator.mail import Mail
+from muster.ros.coordinator.request_desk import RequestDesk
+from muster.ros.coordinator.skill_client import SkillClient
+from muster.ros.faults.simulated_computer import SimulatedComputer
+from muster.runtime.access.key_file import KeyFile
+from muster.runtime.searcher import Searcher
+from muster.runtime.storage.afresh import open_afresh
+from muster.runtime.storage.log_writer import LogWriter, Outcome
+from muster.runtime.storage.wal import WriteAheadLog
+
+PEERS_PERIOD_S = 1.0
+"""Between looks at who belongs to the team."""
+
+
+class Driver:
+    """Drives one robot's machines on one thread, that of the node's executor.
+
+    Parameters
+    ----------
+    node : lends its clock and its executor, and owns all publishers and subscriptions.
+    config : of the whole team.
+    groups : above its squads.
+    log_folder : of the squad's log; a group above has its own beside it, in `groups`.
+    status_period_s : of the robot's own status.
+    clear_zone : tells the body in which zone it may walk.
+    contacts : robots of a team that this one is to join, if it belongs to none.
+    key_file : of the team, if it has keys.
+
+    Raises
+    ------
+    StorageError
+        the log cannot be used.
+    """
+
+    def __init__(
+        self,
+        node: LifecycleNode,
+        config: CoordinatorConfig,
+        groups: tuple[UpperGroup, ...],
+        log_folder: Path,
+        event_log: EventLog,
+        fuse: Fuse,
+        status_period_s: float,
+        authority: Authority,
+        contacts: Sequence[RobotId] = (),
+        key_file: KeyFile | None = None,
+    ) -> None:
+        self.machine: Host | None = None
+        """None until it belongs to a team."""
+        self._applicant: Applicant | None = None
+        self._life = 0
+        self._peers: frozenset[RobotId] = frozenset()
+        self._peers_due = -math.inf
+        self.is_listening = False
+        """Whether peers and operators are heard."""
+        self._node = node
+        self._wall_ahead_s: float | None = None
+        """By which the wall clock was ahead of the steady one; None where time is simulated."""
+        if not node.get_parameter('use_sim_time').value:
+            self._wall_ahead_s = self._node_now() - steady_now()
+        self._config = config
+        self._event_log = event_log
+        event_log.team_now = self._team_now
+        self._fuse = fuse
+        self._contacts = contacts
+        self._groups = groups
+        open_log = open_afresh if contacts else WriteAheadLog
+        self._logs = {
+            group: open_log(*_place_of_log(log_folder, config, group))
+            for group in logs_of(config.me, groups)
+        }
+        self._computer = SimulatedComputer(node, config.me, event_log, fuse)
+        self._writers = {
+            group: LogWriter(log, partial(self._on_log_outcome, group), self._computer.hold)
+            for group, log in self._logs.items()
+        }
+        self._searcher = Searcher(self._step_later)
+        self._keys = None
+        if key_file is not None:
+            self._keys = KeyWatch(node, key_file, fuse, event_log)
+        doorkeeper = self._keys.doorkeeper if self._keys is not None else None
+        self._mail = Mail(node, config, fuse, event_log, self._hear, doorkeeper)
+        self._skills = SkillClient(node, fuse, self.step)
+        self._bulletin = Bulletin(node, status_period_s, self._disk_views)
+        self._desk = RequestDesk(
+            node,
+            config.me,
+            fuse,
+            on_request=lambda request: self._hear(RequestReceived(request)),
+            is_leader=self._is_leader,
+        )
+        self._explainer = Explainer(node, config.me, fuse, lambda: self.machine)
+        self._hands: dict[type[effects.Effect], Callable[[Any], object]] = {
+            effects.Persist: lambda effect: self._writers[effect.group].submit(effect),
+            effects.Send: self._mail.send,
+            effects.StartTask: self._skills.start,
+            effects.StopTask: self._skills.stop,
+            effects.ClearZone: authority.clear,
+            effects.Reroute: authority.reroute,
+            effects.Search: self._searcher.submit,
+            effects.Reply: self._desk.reply,
+            effects.Report: event_log.tell,
+            effects.Warn: event_log.warn,
+            effects.Note: lambda note: node.get_logger().info(note.text),
+        }
+
+    def destroy(self) -> None:
+        """Write what is queued and close everything."""
+        self.machine = None
+        self._searcher.stop()
+        for group, writer in self._writers.items():
+            if not writer.stop():
+                folder = self._logs[group].folder
+                self._node.get_logger().error(f'the disk hangs: {folder} was not closed')
+        self._computer.destroy()
+        for part in (self._desk, self._explainer, self._mail, self._skills, self._bulletin):
+            part.destroy()
+        if self._keys is not None:
+            self._keys.destroy()
+
+    def now(self) -> Instant:
+        """On the robot's own clocks. The wall clock is read once: somebody may set it later."""
+        steady, ahead_s = steady_now(), self._wall_ahead_s
+        return Instant(steady, self._node_now() if ahead_s is None else steady + ahead_s)
+
+    def _node_now(self) -> float:
+        return self._node.get_clock().now().nanoseconds * 1e-9
+
+    def _team_now(self) -> float:
+        """Called on any thread."""
+        now, machine = self.now(), self.machine
+        return (machine.time.of(now) if machine is not None else now).node
+
+    def start(self, now: Instant) -> Host | None:
+        """Make the machines from what the logs hold; None while the robot waits to join a team.
+
+        Raises
+        ------
+        StorageError
+            a log is not one of this version of muster.
+        """
+        records = {group: log.read() for group, log in self._logs.items()}
+        if self._contacts and not records['']:
+            self._applicant = Applicant(self._config, self._contacts, random.Random(), now)
+            return None
+        return self._begin(records, now)
+
+    def apply(self, now: Instant) -> None:
+        """Let time pass for a robot that waits to join."""
+        if self._applicant is not None and now.steady >= self._applicant.next_tick():
+            self._perform(self._applicant.tick(now))
+
+    def _answered(self, applicant: Applicant, envelope: EnvelopeReceived) -> None:
+        """Its log begins when it is admitted: whatever it says from then on, it must remember."""
+        self._perform(applicant.step(envelope, self.now()))
+        if applicant.beginning and self._applicant is applicant:
+            self._applicant = None
+            self._writers[''].submit(effects.Persist(0, applicant.beginning))
+            self._begin({'': applicant.beginning}, self.now())
+
+    def _begin(self, records: Mapping[GroupId, tuple[bytes, ...]], now: Instant) -> Host:
+        self.machine = Host(self._config, self._groups, records, random.Random(), now)
+        self._note_life(self.machine)
+        for log in self._logs.values():
+            if log.torn is not None:
+                detail = str(log.torn)
+                self._node.get_logger().warning(detail)
+                self._event_log.tell(
+                    effects.Report('log_tail_removed', Severity.WARNING, detail=detail)
+                )
+        self._perform(self.machine.start())
+        return self.machine
+
+    def _note_life(self, machine: Host) -> None:
+        """A robot that another squad takes in begins a new life without a new process."""
+        life = machine.coordinator.incarnation
+        if life != self._life:
+            self._life = life
+            self._mail.begin_life(life, machine.squad)
+            self._event_log.begin(life)
+
+    def tick(self, machine: Host, now: Instant) -> None:
+        """Let time pass, and publish what is due."""
+        if now.steady >= machine.next_tick():
+            wanted = machine.tick(now)
+            self._note_life(machine)
+            self._perform(wanted)
+        if now.steady >= self._peers_due:
+            self._peers_due = now.steady + PEERS_PERIOD_S
+            if machine.peers != self._peers:
+                self._peers = machine.peers
+                self._mail.serve(self._peers)
+        self._skills.tick()
+        self._computer.tick()
+        self._bulletin.publish(machine, self._mail, now)
+
+    def step(self, event: Event) -> None:
+        """Something has happened in the robot itself."""
+        if self.machine is not None:
+            wanted = self.machine.step(event, self.now())
+            self._note_life(self.machine)
+            self._perform(wanted)
+
+    def _hear(self, event: Event) -> None:
+        """Something has come from outside the robot."""
+        if not self.is_listening:
+            return
+        if self._applicant is None:
+            self.step(event)
+        elif isinstance(event, EnvelopeReceived):
+            self._answered(self._applicant, event)
+
+    def _perform(self, wanted: Iterable[effects.Effect]) -> None:
+        for effect in wanted:
+            self._hands[type(effect)](effect)
+
+    def _is_leader(self) -> bool:
+        return self.is_listening and self.machine is not None and self.machine.leads_team
+
+    def _disk_views(self) -> dict[GroupId, DiskView]:
+        return {group: disk_view(writer) for group, writer in self._writers.items()}
+
+    def _on_log_outcome(self, group: GroupId, outcome: Outcome) -> None:
+        """Called on the log's thread."""
+        if isinstance(outcome, StorageFailed):
+            self._node.get_logger().error(outcome.reason)
+        self._step_later(msgspec.structs.replace(outcome, group=group))
+
+    def _step_later(self, event: Event) -> None:
+        """Called on the threads of log and search."""
+        executor = self._node.executor
+        if executor is not None:
+            executor.create_task(self._fuse.guard(self.step), event)
+
+
+def _place_of_log(folder: Path, config: CoordinatorConfig, group: GroupId) -> tuple[Path, str]:
+    """Where the log of a group is, and whose name it bears."""
+    owner = f'{config.team}/{config.me}'
+    return (folder.parent / 'groups' / group, f'{owner}/{group}') if group else (folder, owner)

@@ -1,0 +1,252 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Envelopes to and from the other robots: addressed and counted on the way out, checked on the way
+in.
+
+Peers are not trusted. What is of another protocol, another team or too long is dropped, counted,
+and told once per peer. In a team with keys, so is what nobody of the team has signed. Whether the
+sender belongs to the team, and whether a payload makes sense, is for the coordinator to say.
+"""
+
+from __future__ import annotations
+
+import re
+from array import array
+from collections.abc import Callable, Collection
+
+from muster_msgs.msg import Envelope
+from rclpy.lifecycle import LifecycleNode
+from rclpy.publisher import Publisher
+from rclpy.qos import QoSProfile
+from rclpy.subscription import Subscription
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Report, Send
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.wire import NAMESAKE, envelope_bytes
+from muster.core.coordinator.peers.doorkeeper import Doorkeeper
+from muster.core.trust.keyring import Cover
+from muster.core.types import GroupId, ProtocolError, RobotId, Severity
+from muster.ros.base import names, qos
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.ros.faults.simulated_radio import SimulatedRadio
+
+ROBOT_NAME = re.compile(r'[a-z][a-z0-9_]{0,30}')
+"""As in team files: whatever else a sender calls itself, there is no topic of that name."""
+MOST_STRANGERS = 8
+"""Robots outside the team that are answered at one time."""
+MAX_PAYLOAD_BYTES = 256 * 1024
+"""Several times the longest that a coordinator sends."""
+
+
+class Mail:
+    """One robot's post office.
+
+    Parameters
+    ----------
+    node : owns publishers and subscriptions.
+    on_envelope : called with every envelope that is addressed well; raises ProtocolError when its
+        payload makes no sense.
+    doorkeeper : signs envelopes, and knows who of the team has; None in a team without keys.
+    """
+
+    def __init__(
+        self,
+        node: LifecycleNode,
+        config: CoordinatorConfig,
+        fuse: Fuse,
+        event_log: EventLog,
+        on_envelope: Callable[[EnvelopeReceived], None],
+        doorkeeper: Doorkeeper | None = None,
+    ) -> None:
+        self.doorkeeper = doorkeeper
+        self._incarnation = 0
+        self.sent = 0
+        self.received = 0
+        self.dropped = 0
+        self.sent_bytes = 0
+        """Of envelopes as they are serialized."""
+        self.received_bytes = 0
+        self._node = node
+        self._config = config
+        self._event_log = event_log
+        self._on_envelope = on_envelope
+        self._fuse = fuse
+        self._radio = SimulatedRadio(node, config.me, event_log.tell, fuse.guard)
+        self._offenders: set[RobotId] = set()
+        self._publishers: dict[RobotId, Publisher] = {}
+        mine = config.profile.squad
+        self.serve([robot for robot, has in config.founders.items() if has.squad == mine])
+        self._inbox = self._listen(names.INBOX, qos.INBOX)
+        self._tune_in(mine)
+
+    def destroy(self) -> None:
+        self._radio.destroy()
+        for publisher in self._publishers.values():
+            self._node.destroy_publisher(publisher)
+        self._node.destroy_subscription(self._inbox)
+        self._tune_out()
+
+    def begin_life(self, incarnation: int, squad: GroupId) -> None:
+        """The robot says from now on who it is; call it before the first envelope is sent."""
+        self._incarnation = incarnation
+        if squad != self._squad:
+            self._tune_out()
+            self._tune_in(squad)
+
+    def _tune_in(self, squad: GroupId) -> None:
+        topic = names.of_team(self._node, names.squad_topic(squad))
+        self._squad = squad
+        self._to_squad = self._node.create_publisher(Envelope, topic, qos.SQUAD)
+        self._from_squad = self._listen(topic, qos.SQUAD)
+
+    def _tune_out(self) -> None:
+        self._node.destroy_publisher(self._to_squad)
+        self._node.destroy_subscription(self._from_squad)
+
+    def _listen(self, topic: str, profile: QoSProfile) -> Subscription:
+        receive = self._fuse.guard(self._hear)
+        return self._node.create_subscription(Envelope, topic, receive, profile)
+
+    def serve(self, robots: Collection[RobotId]) -> None:
+        """Keep ways to these robots open, and to no others."""
+        # One to its own name, too, which nobody else should have.
+        self._served = frozenset((*robots, self._config.me))
+        for robot in self._publishers.keys() - self._served:
+            self._close(robot)
+        for robot in self._served:
+            self._way_to(robot)
+
+    def _way_to(self, robot: RobotId) -> Publisher:
+        """One to a stranger is opened when it is first answered, and the oldest of these closed.
+        Until the middleware has found the other end, envelopes are lost."""
+        if robot not in self._publishers:
+            strangers = [one for one in self._publishers if one not in self._served]
+            if robot not in self._served and len(strangers) >= MOST_STRANGERS:
+                self._close(strangers[0])
+            topic = names.of_team(self._node, names.inbox_of(robot))
+            self._publishers[robot] = self._node.create_publisher(Envelope, topic, qos.INBOX)
+        return self._publishers[robot]
+
+    def _close(self, robot: RobotId) -> None:
+        self._node.destroy_publisher(self._publishers.pop(robot))
+
+    def send(self, effect: Send) -> None:
+        """Hand an envelope to the middleware; it may be lost. One for a robot that a peer has made
+        up is, where no topic can have its name."""
+        if effect.recipient and not ROBOT_NAME.fullmatch(effect.recipient):
+            return
+        publisher = self._way_to(effect.recipient) if effect.recipient else self._to_squad
+        self.sent += 1
+        cover = Cover(
+            version=Envelope.VERSION,
+            team=self._config.team,
+            sender=self._config.me,
+            recipient=effect.recipient,
+            kind=f'{effect.group}/{effect.kind}' if effect.group else effect.kind,
+            incarnation=self._incarnation,
+            sequence=self.sent,
+        )
+        message = Envelope(**cover._asdict(), payload=array('B', effect.payload))
+        if self.doorkeeper is not None:
+            message.tag = array('B', self.doorkeeper.keyring.sign(cover, effect.payload))
+        self.sent_bytes += _size(message)
+        qos.try_publish(publisher, message)
+
+    def _hear(self, message: Envelope) -> None:
+        if message.sender != self._config.me:
+            size_bytes = len(message.payload) + len(message.tag)
+            self._radio.carry(message.sender, size_bytes, lambda: self._receive(message))
+        elif message.kind.rpartition('/')[2] == NAMESAKE:
+            self._receive(message)
+
+    def _receive(self, message: Envelope) -> None:
+        self.received += 1
+        self.received_bytes += _size(message)
+        reason = self._why_not(message)
+        if reason:
+            self._drop(message.sender, reason)
+            return
+        payload = bytes(message.payload)
+        if self.doorkeeper is not None and not self._lets_in(self.doorkeeper, message, payload):
+            return
+        group, _, kind = message.kind.rpartition('/')
+        event = EnvelopeReceived(
+            message.sender, message.incarnation, message.sequence, kind, payload, group
+        )
+        try:
+            self._on_envelope(event)
+        except ProtocolError as error:
+            self._drop(message.sender, str(error))
+
+    def _lets_in(self, doorkeeper: Doorkeeper, message: Envelope, payload: bytes) -> bool:
+        cover = Cover(
+            message.version,
+            message.team,
+            message.sender,
+            message.recipient,
+            message.kind,
+            message.incarnation,
+            message.sequence,
+        )
+        now = steady_now()
+        # Two processes of one name number what they say independently.
+        may_repeat = message.sender == self._config.me
+        refusal = doorkeeper.judge(cover, payload, bytes(message.tag), now, may_repeat)
+        if refusal is None:
+            return True
+        self.dropped += 1
+        complaint = doorkeeper.complaint(self._known(message.sender), refusal, now)
+        if complaint is not None:
+            self._node.get_logger().warning(complaint.detail)
+            self._event_log.tell(complaint)
+        return False
+
+    def _known(self, sender: RobotId) -> RobotId:
+        """The name of a robot that this one talks to; empty for all others."""
+        return sender if sender in self._publishers else ''
+
+    def _drop(self, sender: RobotId, reason: str) -> None:
+        """Count an envelope that cannot be used, and tell of the first of its sender."""
+        self.dropped += 1
+        known = self._known(sender)
+        if known in self._offenders:
+            return
+        self._offenders.add(known)
+        detail = f'an envelope of {known or "a stranger"} was dropped: {reason}'
+        self._node.get_logger().warning(detail)
+        self._event_log.tell(
+            Report('envelope_dropped', Severity.WARNING, subject=known, detail=detail)
+        )
+
+    def _why_not(self, message: Envelope) -> str:
+        """Why an envelope is not for this robot; empty when it is."""
+        if message.version != Envelope.VERSION:
+            return f'protocol version {message.version}, but this robot speaks {Envelope.VERSION}'
+        if message.team != self._config.team:
+            return (
+                f'it is of team {message.team[:64]!r}: several teams need a ROS domain or a '
+                'namespace each'
+            )
+        if not ROBOT_NAME.fullmatch(message.sender):
+            return f'{message.sender[:64]!r} is no name of a robot'
+        if message.recipient not in (self._config.me, ''):
+            return f'it is addressed to {message.recipient[:64]!r}'
+        if len(message.payload) > MAX_PAYLOAD_BYTES:
+            return f'its payload has {len(message.payload)} bytes'
+        return ''
+
+
+def _size(message: Envelope) -> int:
+    """[bytes] as it is serialized."""
+    return envelope_bytes(
+        message.team,
+        message.sender,
+        message.recipient,
+        message.kind,
+        len(message.payload),
+        len(message.tag),
+    )

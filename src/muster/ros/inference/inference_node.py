@@ -1,0 +1,265 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Lifecycle node `inference`: a robot's models, which answer whoever asks, and what their state
+means for the robot. Robots may answer each other's questions.
+
+Programs that steer joints ask a `Respondent` in their own process instead: a service call costs
+more than most of their answers.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
+from muster_msgs.msg import BodyLimits
+from muster_msgs.srv import Infer
+from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
+
+from muster.core.inference.governor import Change
+from muster.core.inference.sharing.caller import Terms
+from muster.core.inference.splitting.recipe import read_recipe
+from muster.core.types import ConfigurationError
+from muster.ros.base import names, qos
+from muster.ros.base.diagnostics import Level
+from muster.ros.base.parameters import AUTOSTART, declare
+from muster.ros.base.steady import steady_now
+from muster.ros.base.steady_timer import steady_timer
+from muster.ros.faults.simulated_radio import SimulatedRadio
+from muster.ros.inference.model_desk import ModelDesk, Question, Reply
+from muster.ros.inference.model_exchange import ModelExchange
+from muster.ros.inference.model_news import ModelNews
+from muster.ros.inference.model_parts import as_array, as_tensor, ask_parts
+from muster.runtime.inference.model_cache import ModelCache
+from muster.runtime.inference.respondent import Respondent
+
+PERIOD_S = 1.0
+"""[s] between two reports on the state of the models."""
+ELSEWHERE_S = 1.0
+"""[s] for which answers of ladders that this robot lacks are of use, if nobody says otherwise."""
+MOST_LADDERS = 64
+"""That are asked for here, so that wrong names do not fill the memory."""
+
+
+class InferenceNode(LifecycleNode):
+    """Answers with the models of some ladder files.
+
+    Parameters
+    ----------
+    robot : whose models they are; its name is the namespace.
+    colleagues : robots that may be asked in its place, and for ladders that it lacks.
+    terms : on which they are.
+    """
+
+    def __init__(
+        self,
+        robot: str,
+        ladders: Sequence[Path],
+        colleagues: Sequence[str] = (),
+        terms: Terms = Terms(),
+    ) -> None:
+        super().__init__(names.INFERENCE_NODE, namespace=f'/{robot}')
+        declare(self, AUTOSTART)
+        self.refusal = ''
+        """Why it could not be configured."""
+        self._robot = robot
+        self._files = ladders
+        self._colleagues = colleagues
+        self._terms = terms
+        self._desks: dict[str, ModelDesk] = {}
+        self._exchanges: dict[str, ModelExchange] = {}
+        self._cache: ModelCache | None = None
+
+    def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
+        self._cache = ModelCache()
+        try:
+            for file in self._files:
+                desk = ModelDesk(self, file, self._tell, self._cache)
+                self._desks[desk.name] = desk
+        except ConfigurationError as error:
+            self.refusal = str(error)
+            self.get_logger().error(self.refusal)
+            self._end_models()
+            return TransitionCallbackReturn.FAILURE
+        self._news = ModelNews(self)
+        self._limits = self.create_publisher(BodyLimits, names.LIMITS, qos.COMMANDS)
+        self._diagnostics = self.create_publisher(
+            DiagnosticArray, names.of_team(self, names.DIAGNOSTICS), qos.DIAGNOSTICS
+        )
+        return TransitionCallbackReturn.SUCCESS
+
+    def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
+        infer: Any = self._infer  # rclpy awaits coroutines, and its types do not say so
+        self._service = self.create_service(Infer, names.INFER, infer, qos_profile=qos.REQUESTS)
+        self._radio = SimulatedRadio(self, self._robot)
+        if self._colleagues:
+            for name in self._desks:
+                self._share(name, (self._robot, *self._colleagues))
+        self._timer = steady_timer(self, PERIOD_S, self._report)
+        return super().on_activate(state)
+
+    def on_deactivate(self, state: LifecycleState) -> TransitionCallbackReturn:
+        self.destroy_service(self._service)
+        self.destroy_timer(self._timer)
+        self._radio.destroy()
+        while self._exchanges:
+            self._exchanges.popitem()[1].close()
+        return super().on_deactivate(state)
+
+    def on_cleanup(self, state: LifecycleState) -> TransitionCallbackReturn:
+        self._end_models()
+        return TransitionCallbackReturn.SUCCESS
+
+    def on_shutdown(self, state: LifecycleState) -> TransitionCallbackReturn:
+        self._end_models()
+        return TransitionCallbackReturn.SUCCESS
+
+    def _share(self, ladder: str, robots: Sequence[str]) -> ModelExchange:
+        exchange = ModelExchange(self, self._robot, robots, self._terms, self._radio)
+        self._exchanges[ladder] = exchange
+        return exchange
+
+    def _end_models(self) -> None:
+        while self._desks:
+            self._desks.popitem()[1].close()
+        if self._cache is not None:
+            self._cache.close()
+            self._cache = None
+
+    async def _infer(self, request: Infer.Request, response: Infer.Response) -> Infer.Response:
+        recipe = read_recipe(request.ladder)
+        if recipe == ((request.ladder,),):
+            return await self._answer(request)
+        assert self.executor is not None
+        return await ask_parts(self.executor, recipe, request, self._answer)
+
+    async def _answer(self, request: Infer.Request) -> Infer.Response:
+        response = Infer.Response()
+        desk = self._desks.get(request.ladder)
+        if desk is None:
+            if self._colleagues and not request.asked_by:
+                return await self._answer_elsewhere(request)
+            known = ', '.join(sorted(self._desks))
+            response.reason = f'no ladder {request.ladder!r} here; there is: {known}'
+            return response
+        if request.is_withdrawn:
+            desk.withdraw(request.asked_by, request.number)
+            return response
+        try:
+            inputs = desk.respondent.read(*(as_array(one) for one in request.inputs))
+        except ValueError as error:
+            response.reason = f'inputs: {error}'
+            return response
+        exchange = self._exchanges.get(request.ladder)
+        if exchange is not None and not request.asked_by:
+            return await exchange.answer(request, request.within_s or desk.deadline_s)
+        question = Question(request.asked_by, request.number, inputs)
+        desk.put(question, steady_now() + (request.within_s or math.inf))
+        reply = await question.reply
+        assert reply is not None
+        return _filled(response, reply)
+
+    async def _answer_elsewhere(self, request: Infer.Request) -> Infer.Response:
+        """By a ladder that only colleagues may have."""
+        exchange = self._exchanges.get(request.ladder)
+        if exchange is None:
+            if len(self._exchanges) >= MOST_LADDERS:
+                return Infer.Response(reason=f'{MOST_LADDERS} ladders are asked for already')
+            exchange = self._share(request.ladder, self._colleagues)
+        answer = await exchange.answer(request, request.within_s or ELSEWHERE_S)
+        if answer.is_safe:
+            others = ', '.join(self._colleagues)
+            answer.reason = f'no ladder {request.ladder!r} here, and no answer from {others}'
+        return answer
+
+    def _tell(self, ladder: str, change: Change) -> None:
+        self._news.tell(self._robot, ladder, change)
+        self._report()
+
+    def _report(self) -> None:
+        """Tell the robot what it may still do, and people how the models are."""
+        message = DiagnosticArray()
+        message.header.stamp = self.get_clock().now().to_msg()
+        for name, desk in self._desks.items():
+            respondent = desk.respondent
+            message.status.append(_status(self._robot, name, respondent))
+            limits = BodyLimits(source=f'{names.INFERENCE_NODE}/{name}')
+            limits.speed_factor = respondent.speed_factor
+            if respondent.speed_factor < 1.0:
+                limits.reason = f'{name} is answered by: {respondent.governor.name}'
+            qos.try_publish(self._limits, limits)
+        for name, exchange in self._exchanges.items():
+            message.status.append(_shared(self._robot, name, exchange))
+        if self._cache is not None:
+            message.status.append(_models(self._robot, self._cache))
+        qos.try_publish(self._diagnostics, message)
+
+
+def _filled(response: Infer.Response, reply: Reply) -> Infer.Response:
+    answer, told = reply.answer, reply.told
+    if answer is None or told is None:
+        response.reason = 'there is too much to do: no answer in time'
+        return response
+    response.is_safe, response.is_old = answer.is_safe, answer.is_old
+    response.rung, response.speed_factor = answer.rung, answer.speed_factor
+    response.outputs = [as_tensor(values) for values in answer.values]
+    response.waited_s, response.took_s = told.waited_s, told.took_s
+    response.waiting = told.waiting
+    return response
+
+
+def _models(robot: str, cache: ModelCache) -> DiagnosticStatus:
+    """What all ladders have loaded."""
+    processes = cache.processes
+    shared = sum(len(one.seats) > 1 for one in processes)
+    memory_mb = sum(one.memory_bytes for one in processes) / 1e6
+    words = f'{len(processes)} models have a process, {shared} of them for several ladders'
+    values = {'memory_mb': f'{memory_mb:.0f}', 'found_loaded': f'{cache.hits.rate:.3g}'}
+    return _told(robot, 'models', Level.OK, words, values)
+
+
+def _shared(robot: str, name: str, exchange: ModelExchange) -> DiagnosticStatus:
+    """Who has answered the questions of this robot."""
+    counts = exchange.answered_by
+    words = f'{counts.total() - counts[""]} of {counts.total()} questions were answered'
+    values = {f'by {who}' if who else 'unanswered': str(counts[who]) for who in sorted(counts)}
+    return _told(robot, f'{name} shared', Level.OK, words, values)
+
+
+def _status(robot: str, name: str, respondent: Respondent) -> DiagnosticStatus:
+    governor = respondent.governor
+    level, words = Level.OK, f'{governor.name} answers'
+    if governor.is_safe:
+        level, words = Level.ERROR, 'no model answers: the robot does what is safe without one'
+    elif governor.rung:
+        level = Level.WARN
+        place = f'rung {governor.rung + 1} of {len(governor.ladder.rungs)}'
+        words = f'{governor.name} answers, {place}'
+    values = {'rung': governor.name, 'slowness': f'{governor.slowness:.3g}'}
+    if not governor.is_safe:
+        rung = governor.ladder.rungs[governor.rung]
+        values['answer_ms'] = f'{1e3 * rung.typical_s * governor.slowness:.3g}'
+        if rung.energy_j:
+            values['answer_j'] = f'{rung.energy_j:.3g}'
+    for rung, flaw in zip(governor.ladder.rungs[: governor.rung], governor.flaws, strict=False):
+        if flaw:
+            values[f'{rung.name} failed'] = flaw
+    if respondent.memory.hits.wanted:
+        values['reused'] = f'{respondent.memory.hits.rate:.3g}'
+    return _told(robot, name, level, words, values)
+
+
+def _told(
+    robot: str, name: str, level: Level, words: str, values: dict[str, str]
+) -> DiagnosticStatus:
+    return DiagnosticStatus(
+        level=bytes([level]),
+        name=f'{robot}: {name}',
+        message=words,
+        hardware_id=robot,
+        values=[KeyValue(key=key, value=value) for key, value in values.items()],
+    )

@@ -1,0 +1,163 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Has a robot's questions answered by whichever robot of some is likely to be in time.
+
+Who is asked, and what is done about slow answers, is decided by `muster.core.inference.sharing`.
+All robots are asked by the same service; the one that asks may be among them.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Iterable
+from functools import partial
+
+from muster_msgs.msg import Tensor
+from muster_msgs.srv import Infer
+from rclpy.client import Client
+from rclpy.node import Node
+from rclpy.task import Future
+
+from muster.core.inference.governor import SAFE
+from muster.core.inference.sharing.caller import Caller, Deed, Put, Settled, Terms, Withdraw
+from muster.core.inference.sharing.colleague import Told
+from muster.core.types import RobotId
+from muster.ros.base import names, qos
+from muster.ros.base.steady import steady_now
+from muster.ros.base.steady_timer import steady_timer
+from muster.ros.faults.simulated_radio import SimulatedRadio
+
+TICK_S = 0.002
+"""[s] between two looks at whether an answer is late, while there are open questions."""
+
+
+class ModelExchange:
+    """For one ladder, on the thread that spins the node.
+
+    Parameters
+    ----------
+    robot : that asks.
+    robots : that may be asked.
+    radio : that questions and answers pass.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        robot: RobotId,
+        robots: Iterable[RobotId],
+        terms: Terms,
+        radio: SimulatedRadio,
+    ) -> None:
+        self.answered_by: Counter[RobotId] = Counter()
+        """Questions so far; those without an answer under the empty name."""
+        self._radio = radio
+        self._node = node
+        self._robot = robot
+        self._clients: dict[RobotId, Client[Infer.Request, Infer.Response]] = {
+            one: node.create_client(
+                Infer, names.of_team(node, f'/{one}/{names.INFER}'), qos_profile=qos.REQUESTS
+            )
+            for one in robots
+        }
+        self._caller = Caller(self._clients, terms)
+        self._requests: dict[int, Infer.Request] = {}
+        """Of this robot, by number, while they are open."""
+        self._settled: dict[int, Future[Infer.Response]] = {}
+        """Where their answers are awaited."""
+        self._answers: dict[int, Infer.Response] = {}
+        self._pending: dict[tuple[int, RobotId], Future[Infer.Response] | None] = {}
+        """Answers that are awaited; None until the question is through the radio."""
+        self._timer = steady_timer(node, TICK_S, self._tick)
+        self._timer.cancel()
+
+    def close(self) -> None:
+        """Ask nobody any more. What is open gets the safe answer."""
+        self._node.destroy_timer(self._timer)
+        for settled in self._settled.values():
+            settled.set_result(Infer.Response(is_safe=True, rung=SAFE))
+        for client in self._clients.values():
+            self._node.destroy_client(client)
+
+    async def answer(self, request: Infer.Request, within_s: float) -> Infer.Response:
+        """To a question of this robot; the safe answer when nobody is in time."""
+        number, deeds = self._caller.put(within_s, steady_now())
+        settled: Future[Infer.Response] = Future()
+        self._settled[number] = settled
+        self._requests[number] = request
+        self._perform(deeds)
+        answer = await settled
+        assert answer is not None
+        return answer
+
+    def _tick(self) -> None:
+        self._perform(self._caller.tick(steady_now()))
+
+    def _perform(self, deeds: list[Deed]) -> None:
+        for deed in deeds:
+            match deed:
+                case Put(number, robot, within_s):
+                    self._put(number, robot, within_s)
+                case Withdraw(number, robot):
+                    self._withdraw(number, robot)
+                case Settled(number, robot):
+                    self.answered_by[robot] += 1
+                    del self._requests[number]
+                    nobody = Infer.Response(is_safe=True, rung=SAFE)
+                    self._settled.pop(number).set_result(self._answers.pop(number, nobody))
+        is_idle = math.isinf(self._caller.due_at)
+        if is_idle:
+            self._timer.cancel()
+        elif self._timer.is_canceled():
+            self._timer.reset()
+
+    def _put(self, number: int, robot: RobotId, within_s: float) -> None:
+        client, request = self._clients[robot], self._requests[number]
+        if not client.service_is_ready():
+            self._perform(self._caller.hear(number, robot, None, steady_now()))
+            return
+        passed_on = Infer.Request(ladder=request.ladder, inputs=request.inputs)
+        passed_on.within_s, passed_on.asked_by, passed_on.number = within_s, self._robot, number
+        self._pending[number, robot] = None
+        self._radio.carry(robot, _size(request.inputs), partial(self._send, robot, passed_on))
+
+    def _send(self, robot: RobotId, request: Infer.Request) -> None:
+        if (request.number, robot) in self._pending:
+            future = self._clients[robot].call_async(request)
+            self._pending[request.number, robot] = future
+            future.add_done_callback(partial(self._receive, request.number, robot))
+
+    def _withdraw(self, number: int, robot: RobotId) -> None:
+        client, future = self._clients[robot], self._pending.pop((number, robot))
+        if future is None:
+            return
+        client.remove_pending_request(future)
+        word = Infer.Request(ladder=self._requests[number].ladder, is_withdrawn=True)
+        word.asked_by, word.number = self._robot, number
+        self._radio.carry(robot, 0, partial(_say, client, word))
+
+    def _receive(self, number: int, robot: RobotId, future: Future[Infer.Response]) -> None:
+        if (response := future.result()) is not None:
+            hear = partial(self._hear, number, robot, response)
+            self._radio.carry(robot, _size(response.outputs), hear)
+
+    def _hear(self, number: int, robot: RobotId, response: Infer.Response) -> None:
+        if self._pending.pop((number, robot), None) is None:
+            return
+        told = None
+        if not (response.reason or response.is_old or response.is_safe):
+            told = Told(response.waited_s, response.took_s, response.waiting)
+            self._answers[number] = response
+        self._perform(self._caller.hear(number, robot, told, steady_now()))
+
+
+def _say(client: Client[Infer.Request, Infer.Response], word: Infer.Request) -> None:
+    if client.service_is_ready():
+        client.call_async(word)
+
+
+def _size(tensors: Iterable[Tensor]) -> int:
+    """[bytes] of their values."""
+    return sum(4 * len(one.values) for one in tensors)

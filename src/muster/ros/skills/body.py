@@ -1,0 +1,265 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What the robot's sensors last told, for its skills and for its coordinator."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterator
+from functools import partial
+from typing import Any
+
+from geometry_msgs.msg import Pose, PoseArray
+from muster_msgs.msg import BodyLimits, SensedObjects
+from nav_msgs.msg import Odometry
+from rclpy.lifecycle import LifecycleNode
+from rclpy.subscription import Subscription
+from sensor_msgs.msg import BatteryState, Temperature
+from std_msgs.msg import Bool, String
+
+from muster.core.health.handicaps import Handicap, Handicaps
+from muster.core.site.obstacles import ObstacleMemory
+from muster.core.site.rules import RouteConditions
+from muster.core.types import LEVEL_MARK, Pose2D, RobotReport
+from muster.ros.base import names, qos
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.runtime.skills import BodyView, Sight, Twist2D
+
+
+class Body:
+    """Subscribed on the skill server's thread; `report` may be asked for on any.
+
+    Odometry is expected in the map frame, unless `to_map` says otherwise. Values that are not
+    finite are ignored: a broken sensor then shows as one that has fallen silent. With
+    `use_sim_time` silence is measured in simulated time: a simulator that stalls, with all that
+    moves in it, is no broken sensor.
+
+    Parameters
+    ----------
+    level : on which the robot is, until its driver names another.
+    levels : of the world.
+    """
+
+    def __init__(
+        self, node: LifecycleNode, fuse: Fuse, level: str = '', levels: Collection[str] = ()
+    ) -> None:
+        is_simulated = bool(node.get_parameter('use_sim_time').value)
+        self.time = partial(_node_time, node) if is_simulated else steady_now
+        """[s] Never jumps, and passes as fast as the world does."""
+        self.to_map: Callable[[Pose2D, str], Pose2D | None] = lambda pose, frame: pose
+        """Where a pose of a frame is in the map; None while that is not known."""
+        self._sensed_at = -math.inf
+        self._pose = Pose2D(0.0, 0.0, 0.0, level)
+        self._levels = levels
+        self._unknown_level = ''
+        self.obstacles = ObstacleMemory()
+        self._velocity = Twist2D()
+        self.battery = 1.0
+        """[0..1] state of charge."""
+        self.battery_temperature = math.nan
+        """[C]; nan where nobody tells."""
+        self.computer_temperature = math.nan
+        """[C] likewise; the health of a robot with a thermometer of its own needs no message."""
+        self._is_fallen = False
+        self._is_holding = False
+        self._is_sitting = False
+        self._neighbours: tuple[Pose2D, ...] = ()
+        self._objects: dict[str, Pose2D] = {}
+        self._sight: Sight | None = None
+        self._handicaps = Handicaps()
+        self._node = node
+        self._fuse = fuse
+        self._detector: Subscription | None = None
+        sources: tuple[tuple[type, str, Callable[[Any], None]], ...] = (
+            (Odometry, names.ODOMETRY, self._on_odometry),
+            (BatteryState, names.BATTERY, self._on_battery),
+            (Temperature, names.COMPUTER_TEMPERATURE, self._on_computer_temperature),
+            (PoseArray, names.NEIGHBOURS, self._on_neighbours),
+            (SensedObjects, names.OBJECTS, self._on_objects),
+            (Bool, names.IS_FALLEN, self._on_fallen),
+            (Bool, names.IS_HOLDING, self._on_holding),
+            (Bool, names.IS_SITTING, self._on_sitting),
+            (BodyLimits, names.LIMITS, self._on_limits),
+            *([(String, names.LEVEL, self._on_level)] if levels else []),
+        )
+        self._subscriptions = [
+            node.create_subscription(kind, topic, fuse.guard(callback), qos.SENSORS)
+            for kind, topic, callback in sources
+        ]
+
+    def sensed_age(self) -> float:
+        """[s] since the newest odometry; inf before the first."""
+        return self.time() - self._sensed_at
+
+    def handicap(self) -> Handicap:
+        """What keeps the body below its best at present."""
+        return self._handicaps.together(steady_now())
+
+    def note(self, source: str, handicap: Handicap) -> None:
+        """Somebody in this process says what keeps the body below its best."""
+        self._handicaps.note(source, handicap, steady_now())
+
+    def look(self, looks: bool) -> None:
+        """Whether pictures are to be looked at from now on: detectors work for those alone who
+        listen."""
+        if looks and self._detector is None:
+            on_sightings = self._fuse.guard(self._on_sightings)
+            self._detector = self._node.create_subscription(
+                SensedObjects, names.SIGHTINGS, on_sightings, qos.SENSORS
+            )
+        elif not looks and self._detector is not None:
+            self._node.destroy_subscription(self._detector)
+            self._detector = self._sight = None
+
+    @property
+    def is_localised(self) -> bool:
+        """There has been odometry; before that, its pose means nothing."""
+        return math.isfinite(self._sensed_at)
+
+    @property
+    def pose(self) -> Pose2D:
+        """As last sensed."""
+        return self._pose
+
+    def change_level(self, level: str) -> None:
+        """The robot is on another level of the world now."""
+        self._pose = Pose2D(self._pose.x, self._pose.y, self._pose.yaw, level)
+
+    def view(
+        self,
+        now_s: float,
+        wait_at: Pose2D | None = None,
+        conditions: RouteConditions = RouteConditions(),
+        is_held: bool = False,
+    ) -> BodyView:
+        """What a skill sees; `now_s` is node time.
+
+        What health says is lost counts for work to come alone: a robot that limps ends what it is
+        at.
+        """
+        bodily = self._handicaps.together(steady_now(), without=names.HEALTH)
+        return BodyView(
+            now_s=now_s,
+            pose=self._pose,
+            velocity=self._velocity,
+            battery=self.battery,
+            is_fallen=self._is_fallen,
+            neighbours=self._neighbours,
+            objects=self._objects,
+            sight=self._sight,
+            is_holding=self._is_holding,
+            is_sitting=self._is_sitting,
+            sensed_age_s=self.sensed_age(),
+            lost_capabilities=bodily.lost_capabilities,
+            wait_at=wait_at,
+            conditions=conditions,
+            is_held=is_held,
+        )
+
+    def report(self, flaw: str) -> RobotReport:
+        """What the coordinator is told: where the robot is, and what keeps it from working (if
+        anything)."""
+        handicap = self.handicap()
+        return RobotReport(
+            pose=self._pose,
+            battery=self.battery,
+            is_fit=not flaw,
+            unfit_reason=flaw,
+            has_fallen=self._is_fallen,
+            lost_capabilities=tuple(sorted(handicap.lost_capabilities)),
+            speed_factor=handicap.speed_factor or 1.0,
+            obstacles=self.obstacles.points,
+        )
+
+    def flaw(self, sensing_timeout_s: float, least_battery: float) -> str:
+        """Why the body is not up to any work; empty when it is."""
+        age = self.sensed_age()
+        if math.isinf(age):
+            return 'no odometry yet'
+        if age > sensing_timeout_s:
+            return f'no odometry for more than {sensing_timeout_s:.1f} s'
+        if self._unknown_level:
+            known = ', '.join(self._levels)
+            return f'its driver reports the level {self._unknown_level!r}; the world has {known}'
+        if self._is_fallen:
+            return 'fallen'
+        if self.battery < least_battery:
+            return f'battery below {least_battery:.0%}'
+        handicap = self.handicap()
+        if not handicap.speed_factor:
+            return handicap.reason or 'it must stand'
+        return ''
+
+    def _on_odometry(self, message: Odometry) -> None:
+        told = pose_from_msg(message.pose.pose)
+        pose = None if told is None else self.to_map(told, message.header.frame_id)
+        twist = message.twist.twist
+        velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
+        if pose is not None and all(map(math.isfinite, (velocity.vx, velocity.vy, velocity.wz))):
+            self._pose = Pose2D(pose.x, pose.y, pose.yaw, self._pose.level)
+            self._velocity = velocity
+            self._sensed_at = self.time()
+
+    def _on_level(self, message: String) -> None:
+        self._unknown_level = '' if message.data in self._levels else message.data
+        if message.data in self._levels:
+            self.change_level(message.data)
+
+    def _things(self, message: SensedObjects) -> Iterator[tuple[str, Pose2D]]:
+        """An object on another level than the robot has `@` and that level after its name."""
+        for one in message.objects:
+            name, _, level = one.name.rpartition(LEVEL_MARK)
+            if not name or level not in self._levels:
+                name, level = one.name, self._pose.level
+            if all(map(math.isfinite, (one.x, one.y, one.yaw))):
+                yield name, Pose2D(one.x, one.y, one.yaw, level)
+
+    def _on_battery(self, message: BatteryState) -> None:
+        if math.isfinite(message.percentage):
+            self.battery = min(max(message.percentage, 0.0), 1.0)
+        self.battery_temperature = float(message.temperature)
+
+    def _on_computer_temperature(self, message: Temperature) -> None:
+        self.computer_temperature = message.temperature
+
+    def _on_neighbours(self, message: PoseArray) -> None:
+        poses = map(pose_from_msg, message.poses)
+        self._neighbours = tuple(pose for pose in poses if pose is not None)
+
+    def _on_objects(self, message: SensedObjects) -> None:
+        self._objects = dict(self._things(message))
+
+    def _on_sightings(self, message: SensedObjects) -> None:
+        taken_s = message.stamp.sec + 1e-9 * message.stamp.nanosec
+        self._sight = Sight(taken_s, tuple(self._things(message)))
+
+    def _on_fallen(self, message: Bool) -> None:
+        self._is_fallen = message.data
+
+    def _on_sitting(self, message: Bool) -> None:
+        self._is_sitting = message.data
+
+    def _on_limits(self, message: BodyLimits) -> None:
+        if math.isfinite(message.speed_factor):
+            speed = min(max(float(message.speed_factor), 0.0), 1.0)
+            lost = frozenset(message.lost_capabilities)
+            self.note(message.source, Handicap(speed, lost, message.reason))
+
+    def _on_holding(self, message: Bool) -> None:
+        self._is_holding = message.data
+
+
+def _node_time(node: LifecycleNode) -> float:
+    return float(node.get_clock().now().nanoseconds) * 1e-9
+
+
+def pose_from_msg(message: Pose) -> Pose2D | None:
+    """A pose on the floor: the yaw of the quaternion, whatever its roll and pitch. None when it is
+    not finite."""
+    q = message.orientation
+    sine = 2.0 * (q.w * q.z + q.x * q.y)
+    cosine = 1.0 - 2.0 * (q.y * q.y + q.z * q.z)
+    values = (message.position.x, message.position.y, math.atan2(sine, cosine))
+    return Pose2D(*values) if all(map(math.isfinite, values)) else None

@@ -1,0 +1,153 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""One attempt at one task, from its start to its outcome (no ROS in here).
+
+Each step asks, in this order: was it told to stop, may it still work, can the body work, and only
+then the skill. The body's command is zero whenever the answer ends the attempt.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass
+from numbers import Real
+
+import msgspec
+
+from muster.core.types import (
+    LEVEL_MARK,
+    Cargo,
+    Outcome,
+    Pose2D,
+    Stop,
+    TaskId,
+    TaskSpec,
+    separation,
+)
+from muster.ros.base.authority import Authority
+from muster.runtime.skills import BodyView, Skill, SkillStep, Trouble
+
+FAILURES = (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
+
+
+@dataclass(frozen=True)
+class Limits:
+    """What an attempt puts up with, in seconds."""
+
+    sensing_timeout_s: float
+    """Age of the odometry."""
+    coordinator_timeout_s: float
+    """Silence of the coordinator."""
+
+
+class Execution:
+    """The attempt that the body is at."""
+
+    def __init__(
+        self,
+        task_id: TaskId,
+        attempt: int,
+        spec: TaskSpec,
+        skill: Skill,
+        authority: Authority,
+        limits: Limits,
+        places: Mapping[str, Pose2D] | None = None,
+    ) -> None:
+        self.task_id = task_id
+        self.attempt = attempt
+        self.spec = spec
+        self.stop_reason = ''
+        """Set it to have the attempt stopped at the next step."""
+        self.last = SkillStep(activity='starting')
+        self.cargo: Cargo | None = None
+        """The parcel that it has taken up, if any."""
+        self._places = places or {}
+        self._skill = skill
+        self._authority = authority
+        self._limits = limits
+
+    def step(self, body: BodyView, now: float) -> SkillStep:
+        """One period of work; `now` is steady time. The last step is the one with an outcome."""
+        step = self._step(body, now)
+        if body.is_holding and step.outcome not in (None, Outcome.SUCCEEDED):
+            # Whoever takes the task over could not take the thing out of this robot's hands.
+            step = dataclasses.replace(step, grip=False)
+        self._follow_cargo(step, body)
+        self.last = step
+        return step
+
+    def _follow_cargo(self, step: SkillStep, body: BodyView) -> None:
+        if step.carries and self.cargo is None:
+            source = self.spec.stops[0] if self.spec.stops else Stop()
+            self.cargo = Cargo(step.carries, '', self.attempt, source)
+        if self.cargo is not None and step.outcome not in (None, Outcome.SUCCEEDED):
+            at = body.objects.get(self.cargo.name, body.pose)
+            self.cargo = msgspec.structs.replace(self.cargo, left_at=_where(at, self._places))
+
+    def _step(self, body: BodyView, now: float) -> SkillStep:
+        if self.stop_reason:
+            return self._end(Outcome.STOPPED, self.stop_reason)
+        lapse = self._authority.why_not(
+            self.spec.exclusive, self._limits.coordinator_timeout_s, now
+        )
+        if lapse:
+            return self._end(Outcome.STOPPED, lapse)
+        if body.is_fallen:
+            detail = f'fell while {self.last.activity}'
+            return self._end(Outcome.ROBOT_FAILED, detail, Trouble.FELL)
+        if body.sensed_age_s > self._limits.sensing_timeout_s:
+            detail = f'no odometry for {body.sensed_age_s:.1f} s'
+            return self._end(Outcome.ROBOT_FAILED, detail, Trouble.NO_ODOMETRY)
+        try:
+            step = self._skill.step(body)
+            flaw = _flaw(step)
+        except Exception as error:  # foreign code: its faults end the attempt, not the robot
+            flaw = f'broke: {type(error).__name__}: {error}'
+        if flaw:
+            detail = f'skill {self.spec.kind} {flaw}'
+            return self._end(Outcome.TASK_FAILED, detail, Trouble.SKILL_BROKE)
+        if step.outcome in FAILURES and not step.trouble:
+            return dataclasses.replace(step, trouble=Trouble.OTHER)
+        return step
+
+    def _end(self, outcome: Outcome, detail: str, trouble: Trouble = Trouble.NONE) -> SkillStep:
+        return SkillStep(
+            progress=self.last.progress,
+            activity=self.last.activity,
+            outcome=outcome,
+            detail=detail,
+            trouble=trouble,
+        )
+
+
+def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:
+    """A position as `muster submit` takes it, and the nearest place."""
+    position = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
+    gaps = ((separation(at, pose), name) for name, pose in places.items())
+    metres, name = min(gaps, default=(math.inf, ''))
+    return f'{position} ({metres:.1f} m from {name})' if math.isfinite(metres) else position
+
+
+def _flaw(step: object) -> str:
+    """What is wrong with the step that a skill returned; empty when nothing is."""
+    if not isinstance(step, SkillStep):
+        return f'returned {type(step).__name__}, not a SkillStep'
+    command = step.command
+    for value in (command.vx, command.vy, command.wz, step.progress):
+        if not isinstance(value, Real) or not math.isfinite(value):
+            return f'returned {command}, progress {step.progress!r}: not finite numbers'
+    at = step.obstacle
+    if at is not None and not (isinstance(at, Pose2D) and math.isfinite(at.x + at.y)):
+        return f'returned the obstacle {at!r}: not a finite Pose2D'
+    if not isinstance(step.carries, str):
+        return f'returned carries {step.carries!r}: not a name'
+    if not isinstance(step.outcome, Outcome | None):
+        return f'returned the outcome {step.outcome!r}'
+    if not isinstance(step.trouble, int) or not 0 <= step.trouble < 2**16:
+        return f'returned the trouble {step.trouble!r}'
+    if not (isinstance(step.activity, str) and isinstance(step.detail, str)):
+        return f'returned activity {step.activity!r}, detail {step.detail!r}: not texts'
+    return ''

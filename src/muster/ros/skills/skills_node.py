@@ -1,0 +1,184 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The robot's skill server on ROS 2: the lifecycle and the clockwork around a `Workplace`.
+
+It performs one attempt at a time and holds the body still in every other case. It trusts the
+coordinator no further than the `Authority` that both share goes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+
+from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
+from std_srvs.srv import SetBool
+
+from muster.core.coordinator.base.events import BodySensed
+from muster.core.health.fault_tree import FaultTree
+from muster.core.site.zones import Zones
+from muster.core.types import Pose2D, RobotReport
+from muster.ros.base import names
+from muster.ros.base.authority import Authority
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.parameters import AUTOSTART, Number, declare, number
+from muster.ros.base.steady import steady_now
+from muster.ros.base.steady_timer import steady_timer
+from muster.ros.base.transitions import guarded_transition, wind_down
+from muster.ros.skills.body import Body
+from muster.ros.skills.execution import Limits
+from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
+from muster.ros.skills.workplace import Workplace
+from muster.runtime.brake import STOPPED, Brake
+from muster.runtime.files.world_file import World
+from muster.runtime.skills import SkillFactory
+
+RATE = Number('rate_hz', 20.0, 5.0, 200.0, '[Hz] how often skills are stepped.')
+SENSING_TIMEOUT = Number(
+    'sensing_timeout_s', 1.0, 0.1, 10.0, '[s] age of the odometry from which on no work is done.'
+)
+LEAST_BATTERY = Number(
+    'least_battery', 0.03, 0.0, 1.0, '[0..1] charge below which no work is taken.'
+)
+COORDINATOR_TIMEOUT = Number(
+    'coordinator_timeout_s', 1.0, 0.2, 10.0, '[s] silence of the coordinator that stops all work.'
+)
+PARAMETERS = (AUTOSTART, RATE, SENSING_TIMEOUT, COORDINATOR_TIMEOUT, LEAST_BATTERY)
+STALL_S = 1.0
+"""[s] without a step, after which the skill server counts as inactive."""
+
+
+class SkillsNode(LifecycleNode):
+    """Lifecycle node `skills` of one robot, spun by a thread of its own.
+
+    Parameters
+    ----------
+    skills : by task kind.
+    authority : what the robot's coordinator lets it do.
+    faults : what is watched on the robot.
+    zones : where the body may walk only when the coordinator says so.
+    brake : whether an operator has stopped the robot.
+    level : on which it starts.
+    """
+
+    def __init__(
+        self,
+        robot: str,
+        world: World,
+        skills: Mapping[str, SkillFactory],
+        authority: Authority,
+        event_log: EventLog,
+        fuse: Fuse,
+        faults: FaultTree,
+        zones: Zones | None = None,
+        brake: Brake | None = None,
+        level: str = '',
+    ) -> None:
+        self.fuse = fuse
+        super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
+        declare(self, *PARAMETERS)
+        self._world = world
+        self._skills = dict(skills)
+        self._authority = authority
+        self._event_log = event_log
+        self._zones = zones or Zones()
+        self._brake = brake or Brake()
+        # Whatever state the node is in.
+        self.create_service(SetBool, names.ESTOP, self._on_estop)
+        self._body = Body(self, fuse, world.level_of(level), tuple(world.levels))
+        self._health = HealthWatch(self, robot, faults, self._body, event_log, fuse)
+        self._workplace: Workplace | None = None
+
+    def teach(self, skills: Mapping[str, SkillFactory]) -> None:
+        """Have tasks of these kinds done this way from the next configuration on."""
+        self._skills |= skills
+
+    def localise(self, to_map: Callable[[Pose2D, str], Pose2D | None]) -> None:
+        """Have odometry of other frames than the map taken: see `Body.to_map`."""
+        self._body.to_map = to_map
+
+    def report(self) -> RobotReport:
+        """What the coordinator is told of the body. Any thread."""
+        if self._brake.is_pulled:
+            return self._body.report(STOPPED)
+        workplace = self._workplace
+        if workplace is None or steady_now() - workplace.stepped_at > STALL_S:
+            return self._body.report('the skill server is not active')
+        flaw = self._body.flaw(number(self, SENSING_TIMEOUT), number(self, LEAST_BATTERY))
+        return self._body.report(flaw)
+
+    def sense(self) -> BodySensed:
+        """The same, and where the body is among the zones. Any thread."""
+        workplace = self._workplace
+        if workplace is None:
+            return BodySensed(self.report())
+        return BodySensed(self.report(), workplace.gate.whereabouts, workplace.cargo)
+
+    def halt(self, reason: str) -> None:
+        """Stop what is under way and hold still, at once."""
+        if self._workplace is not None:
+            self._workplace.close(reason)
+
+    def _on_estop(self, request: SetBool.Request, response: SetBool.Response) -> SetBool.Response:
+        workplace = self._workplace
+        if request.data:
+            self._brake.pull()
+            if workplace is not None:
+                workplace.freeze(STOPPED)
+            flaw = self._brake.write_down()
+            response.success = True
+            response.message = f'it would forget that if it were restarted: {flaw}' if flaw else ''
+            return response
+        response.message = self._brake.release()
+        response.success = not response.message
+        if response.success and workplace is not None:
+            workplace.thaw()
+        return response
+
+    @guarded_transition
+    def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
+        self._workplace = Workplace(
+            self,
+            self._body,
+            self._world,
+            self._skills,
+            self._authority,
+            lambda: Limits(number(self, SENSING_TIMEOUT), number(self, COORDINATOR_TIMEOUT)),
+            self._event_log,
+            self.fuse,
+            self._zones,
+        )
+        if self._brake.is_pulled:
+            self._workplace.freeze(STOPPED)
+        return TransitionCallbackReturn.SUCCESS
+
+    @guarded_transition
+    def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
+        assert self._workplace is not None
+        step = self.fuse.guard(self._workplace.step)
+        look = self.fuse.guard(self._health.look)
+        self._clockwork = (
+            steady_timer(self, 1.0 / number(self, RATE), step),
+            steady_timer(self, PERIOD_S, look),
+        )
+        self._workplace.open()
+        return super().on_activate(state)
+
+    @guarded_transition
+    def on_deactivate(self, state: LifecycleState) -> TransitionCallbackReturn:
+        for timer in self._clockwork:
+            self.destroy_timer(timer)
+        self.halt('the skill server was deactivated')
+        return super().on_deactivate(state)
+
+    @guarded_transition
+    def on_cleanup(self, state: LifecycleState) -> TransitionCallbackReturn:
+        assert self._workplace is not None
+        self._workplace.destroy()
+        self._workplace = None
+        return TransitionCallbackReturn.SUCCESS
+
+    @guarded_transition
+    def on_shutdown(self, state: LifecycleState) -> TransitionCallbackReturn:
+        return wind_down(self, state)
