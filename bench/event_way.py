@@ -23,7 +23,7 @@ from harness import percentile
 from muster_msgs import msg as ros
 from tests.dashboard.invented_team import InventedTeam
 
-from muster.cli.live_runs import LiveRuns
+from muster.cli.client.live_runs import LiveRuns
 from muster.core.coordinator.base.effects import Report
 from muster.dashboard.ros_session import RosSession
 from muster.ros.base import names, qos

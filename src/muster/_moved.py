@@ -78,6 +78,22 @@ MOVES = {
         'body execution fencing gate health_watch localisation nav2 skill_server skills_node '
         'switch workplace'
     ),
+    ('muster.cli', 'muster.cli.arguments'): ('demands options seeds stops task_options'),
+    ('muster.cli', 'muster.cli.client'): (
+        'brakes inquiry live_runs order request_desk requester self_report squad_census '
+        'team_clock team_link'
+    ),
+    ('muster.cli', 'muster.cli.commands'): (
+        'amend cancel completion dashboard demo doctor estop explain home inject keys lane leave '
+        'open_rmf operators pause record recover rehearse replay report resources resume '
+        'simulate split squads statistics status storage submit submit_all take_back tasks up '
+        'version watch'
+    ),
+    ('muster.cli', 'muster.cli.runs'): ('projection recorder reporting standing_team team_run'),
+    ('muster.cli', 'muster.cli.terminal'): (
+        'exits key_census keyboard listing output recovery_report run_progress simulation_report '
+        'storage_report'
+    ),
 }
 """Released modules by the package that they were in, and the one that they are in now."""
 

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from muster.cli.exits import ExitCode
 from muster.cli.main import cli
+from muster.cli.terminal.exits import ExitCode
 from muster.runtime.access.key_file import read_keys
 
 SSH = """#!/bin/sh

@@ -8,8 +8,7 @@ import msgspec
 import psutil
 import pytest
 
-from muster.cli.exits import NoTeamError
-from muster.cli.live_runs import (
+from muster.cli.client.live_runs import (
     LiveRun,
     LiveRuns,
     choose_run,
@@ -17,6 +16,7 @@ from muster.cli.live_runs import (
     given_domain,
     run_folder,
 )
+from muster.cli.terminal.exits import NoTeamError
 from muster.core.types import ConfigurationError
 
 

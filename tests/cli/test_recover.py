@@ -14,8 +14,8 @@ import pytest
 from click.testing import CliRunner, Result
 from runtime.disked_team import DiskedTeam
 
-from muster.cli.exits import ExitCode
 from muster.cli.main import cli
+from muster.cli.terminal.exits import ExitCode
 from muster.core.coordinator.base.effects import Warn
 from muster.runtime.storage.wal import WriteAheadLog
 

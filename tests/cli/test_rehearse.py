@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from muster.cli.exits import ExitCode
 from muster.cli.main import cli
+from muster.cli.terminal.exits import ExitCode
 from muster.runtime.files.share import share_folder
 
 SHIPPED = sorted(path.stem for path in (share_folder() / 'config' / 'scenarios').glob('*.yaml'))

@@ -20,9 +20,9 @@ import pytest
 from dashboard.certificates import certificate_for
 from muster_msgs.msg import Event
 
-from muster.cli.exits import ExitCode
-from muster.cli.live_runs import team_environment
-from muster.cli.options import account
+from muster.cli.arguments.options import account
+from muster.cli.client.live_runs import team_environment
+from muster.cli.terminal.exits import ExitCode
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.dashboard.ros_session import RosSession
 from muster.ros.base import qos

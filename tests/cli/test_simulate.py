@@ -14,8 +14,8 @@ import sys
 import pytest
 from click.testing import CliRunner, Result
 
-from muster.cli.exits import ExitCode
 from muster.cli.main import cli
+from muster.cli.terminal.exits import ExitCode
 from muster.core.raft.leader import Leader
 from muster.simulation.consensus.run import GroupRun
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from muster.cli.demo import demo
+from muster.cli.commands.demo import demo
 from muster.core.types import ConfigurationError
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.world_file import read_world

@@ -11,8 +11,8 @@ import time
 from multiprocessing.connection import Connection
 from typing import Any
 
-from muster.cli.request_desk import RequestDesk
-from muster.cli.requester import Requester
+from muster.cli.client.request_desk import RequestDesk
+from muster.cli.client.requester import Requester
 from muster.core.types import Request, Response, RobotId
 from muster.dashboard.observer import TeamObserver
 from muster.dashboard.ros_session import RosSession

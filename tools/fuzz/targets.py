@@ -19,7 +19,7 @@ import msgspec
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 from muster_msgs.msg import Event
 
-from muster.cli.live_runs import LiveRuns
+from muster.cli.client.live_runs import LiveRuns
 from muster.core.allocation.account import Account, decode_account
 from muster.core.coordinator.base.replica import (
     Admitted,

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.cli.inject import option_of
+from muster.cli.commands.inject import option_of
 from muster.runtime.faults.failures import KINDS, FailureKind, Lasts
 
 LASTS = {

@@ -21,7 +21,7 @@ from typing import Any
 
 import click
 
-from muster.cli.exits import ExitCode, code_of
+from muster.cli.terminal.exits import ExitCode, code_of
 from muster.core.types import ConfigurationError, MusterError
 
 GROUPS = {

@@ -11,7 +11,7 @@ import sys
 import time
 
 from muster.cli.checkup.findings import Finding
-from muster.cli.live_runs import DOMAINS, domains_in_use
+from muster.cli.client.live_runs import DOMAINS, domains_in_use
 
 NAME = 'discovery'
 FIND_S = 30.0

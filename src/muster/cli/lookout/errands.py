@@ -15,12 +15,12 @@ from collections import deque
 from collections.abc import Callable, Collection
 from typing import Any, Protocol
 
-from muster.cli.brakes import Brakes, Pull
-from muster.cli.exits import FailedError, NoTeamError, OutcomeUnknownError, RefusedError
-from muster.cli.inquiry import Inquiry
-from muster.cli.options import ANSWER_S
-from muster.cli.requester import Bite, Injector
-from muster.cli.team_link import TeamLink
+from muster.cli.arguments.options import ANSWER_S
+from muster.cli.client.brakes import Brakes, Pull
+from muster.cli.client.inquiry import Inquiry
+from muster.cli.client.requester import Bite, Injector
+from muster.cli.client.team_link import TeamLink
+from muster.cli.terminal.exits import FailedError, NoTeamError, OutcomeUnknownError, RefusedError
 from muster.core.types import MusterError, Request, RobotId
 from muster.ros.base.conversions import explanation_from_msg
 from muster.runtime.faults.failures import Failure

@@ -19,11 +19,11 @@ from typing import Any
 
 from visualization_msgs.msg import MarkerArray
 
-from muster.cli.brakes import Brakes
-from muster.cli.exits import NoTeamError, OutcomeUnknownError, RefusedError
+from muster.cli.client.brakes import Brakes
+from muster.cli.client.requester import Injector
+from muster.cli.client.team_link import TeamLink, team_environment
 from muster.cli.lookout.errands import Ask, Errands, Explain, Inject, PullBrakes
-from muster.cli.requester import Injector
-from muster.cli.team_link import TeamLink, team_environment
+from muster.cli.terminal.exits import NoTeamError, OutcomeUnknownError, RefusedError
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.types import Request, Response, RobotId, TaskId, TaskSpec
 from muster.dashboard.markers import markers_of

@@ -15,13 +15,13 @@ from pathlib import Path
 import click
 from aiohttp import web
 
-from muster.cli.live_runs import LiveRuns, run_folder
+from muster.cli.arguments.options import account
+from muster.cli.client.live_runs import LiveRuns, run_folder
 from muster.cli.lookout.address import is_loopback, shown_address
 from muster.cli.lookout.certificate import Certificate
 from muster.cli.lookout.follower import Follower
 from muster.cli.lookout.own_folder import DEEDS, OPERATORS, REFUSALS, own_folder
-from muster.cli.options import account
-from muster.cli.output import print_json
+from muster.cli.terminal.output import print_json
 from muster.core.types import ConfigurationError
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience

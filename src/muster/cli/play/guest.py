@@ -13,11 +13,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from muster.cli.exits import FailedError, NoTeamError
+from muster.cli.client.requester import Bite
+from muster.cli.client.team_link import TeamLink
 from muster.cli.play.director import Ask, Break, Director, Scene
 from muster.cli.play.simulated_time import SimulatedTime
-from muster.cli.requester import Bite
-from muster.cli.team_link import TeamLink
+from muster.cli.terminal.exits import FailedError, NoTeamError
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId
 

@@ -10,7 +10,7 @@ import time
 
 from rosgraph_msgs.msg import Clock
 
-from muster.cli.exits import RefusedError
+from muster.cli.terminal.exits import RefusedError
 from muster.dashboard.readings import seconds
 from muster.dashboard.ros_session import RosSession
 from muster.ros.base import qos

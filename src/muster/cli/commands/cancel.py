@@ -1,0 +1,48 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster cancel`: take a task out of the team's work."""
+
+from __future__ import annotations
+
+import time
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from muster.cli.client.order import order, order_options
+
+if TYPE_CHECKING:
+    from muster.cli.client.team_link import TeamLink
+
+PARCEL_S = 4.0
+"""[s] to wait for the robot to say where it has left a parcel."""
+
+
+@click.command()
+@click.argument('task')
+@order_options
+def cancel(task: str, **how: Any) -> None:
+    """Take a task out of the team's work, wherever it is in its life.
+
+    TASK is its id, such as task_0007. A robot that is at it stops and holds; a task that has ended
+    already is refused. A parcel is set down on the spot, and the answer says where.
+    """
+    from muster.core.types import Cancel
+
+    order(lambda request_id: Cancel(request_id, task), '{task} cancelled', sequel=_parcel, **how)
+
+
+def _parcel(link: TeamLink, task_id: str) -> str:
+    """Where the parcel of a cancelled task is; empty if it had taken up none."""
+    from muster.core.types import CARGO_MARK, CARRIED
+
+    deadline, told = time.monotonic() + PARCEL_S, ''
+    while time.monotonic() < deadline:
+        for task in link.observer.tasks:
+            if task.id == task_id and task.state.is_final:
+                told = ''.join(task.detail.partition(f'; {CARGO_MARK}')[1:])
+                if CARRIED not in told:
+                    return told
+        link.session.spin(0.1)
+    return told

@@ -1,0 +1,70 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster check`: find what cannot work in files, without starting anything."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from muster.cli.arguments.import_options import import_options
+from muster.cli.terminal.exits import ExitCode
+from muster.cli.terminal.output import json_option, print_json
+
+if TYPE_CHECKING:
+    from muster.runtime.files.team_file import Team
+    from muster.runtime.files.world_file import World
+
+
+@click.command()
+@click.argument('files', nargs=-1, required=True, type=click.Path(path_type=Path))
+@click.option('--strict', is_flag=True, help='Treat warnings as errors.')
+@import_options
+@json_option
+def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) -> None:
+    """Find what cannot work in team, world and scenario files.
+
+    Each of FILES is checked with the files that it names, and may also be any file that `muster
+    import` reads. Nothing is started. The checks find lanes through walls, openings narrower than
+    a robot, places that cannot be reached or left, stacked places without levels, robots that
+    start in a wall or off the roadmap, and tasks that no robot can do.
+
+    The exit status is 0 if there are at most warnings, and 2 if there is an error.
+
+    \b
+    Examples:
+      muster check scenario.yaml
+      muster check config/worlds/*.yaml --strict --json
+    """
+    from muster.sites.checking import check_file
+    from muster.sites.world_checks import Severity
+
+    reports = [check_file(path, **options) for path in files]
+    errors, warnings = (sum(one.count(severity) for one in reports) for severity in Severity)
+    is_ok = not errors and not (strict and warnings)
+    if as_json:
+        print_json({'ok': is_ok, 'errors': errors, 'warnings': warnings, 'files': reports})
+    else:
+        for report in reports:
+            for finding in report.findings:
+                name = click.format_filename(finding.file)
+                click.echo(f'{name}: {finding.severity.value}: {finding.message}')
+            counts = (
+                f'{count} {severity.value}{"s" * (count != 1)}'
+                for severity in Severity
+                if (count := report.count(severity))
+            )
+            click.echo(f'{click.format_filename(report.file)}: {", ".join(counts) or "ok"}')
+    sys.exit(ExitCode.OK if is_ok else ExitCode.USAGE)
+
+
+def check_before_run(team: Team, world: World) -> None:
+    """Refuse a world that a simulated run cannot use, and warn of its lesser errors."""
+    from muster.sites.checking import require_runnable
+
+    for line in require_runnable(world, team.world):
+        click.echo(f'muster: warning: {line}', err=True)

@@ -1,0 +1,119 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster estop`: stop robots where they are, and let them go on."""
+
+from __future__ import annotations
+
+import time
+from typing import TYPE_CHECKING
+
+import click
+
+from muster.cli.arguments.options import account, timeout_option
+from muster.cli.terminal.exits import NoTeamError, OutcomeUnknownError
+from muster.cli.terminal.output import json_option, print_json
+
+if TYPE_CHECKING:
+    from muster.cli.client.brakes import Pull
+
+QUIET_S = 1.5
+"""[s] without a new robot after which all are taken to be found."""
+HEARING_S = 5.0
+"""[s] within which those who listen to the team's events are found, and its time is heard. Robots
+have stopped before."""
+ACK_S = 5.0
+"""[s] in which those know of it; some say so only every three seconds."""
+TELLINGS = 2
+"""Where the computer is so busy that somebody was found too late, all are told once more."""
+
+
+@click.command()
+@click.argument('robots', nargs=-1, metavar='[ROBOT...]')
+@click.option('--all', 'is_for_all', is_flag=True, help='All robots that can be found.')
+@click.option('--release', is_flag=True, help='Let them go on.')
+@timeout_option('How long to look for robots, and to wait for their answers.')
+@json_option
+def estop(
+    robots: tuple[str, ...], is_for_all: bool, release: bool, timeout: float, as_json: bool
+) -> None:
+    """Stop robots where they are, at once.
+
+    Each of them stands still, keeps hold of what it has, gives back its work and takes no more,
+    until it is let go on with --release; a restart does not do that. Nobody need lead the team.
+    This is a message over the network, no substitute for the switch on the robot.
+
+    The exit status is 4 when a robot has not answered: it may still move.
+
+    \b
+    Examples:
+      muster estop g1_2
+      muster estop --all
+      muster estop --all --release
+    """
+    if bool(robots) == is_for_all:
+        raise click.UsageError('name the robots, or give --all')
+    from muster.cli.client.brakes import Brakes, Pull
+    from muster.cli.client.live_runs import team_environment
+    from muster.cli.client.team_clock import TeamClock
+    from muster.dashboard.ros_session import RosSession
+
+    with RosSession('muster_estop', team_environment()) as session:
+        brakes, clock = Brakes(session.node), TeamClock(session.node)
+        pull = Pull(brakes, is_pulled=not release, by=account())
+        found_at = time.monotonic()
+
+        def is_over() -> bool:
+            nonlocal found_at
+            known = brakes.robots
+            brakes.look()
+            if brakes.robots != known:
+                found_at = time.monotonic()
+            pull.ask(robots or brakes.robots)
+            if pull.silent or not pull.is_begun:
+                return False
+            return bool(robots) or time.monotonic() - found_at > QUIET_S
+
+        if not session.spin_until(is_over, min(QUIET_S, timeout)) and timeout > QUIET_S:
+            _tell_delay(pull, timeout - QUIET_S)
+            session.spin_until(is_over, timeout - QUIET_S)
+        if not pull.is_begun:
+            raise NoTeamError(
+                f'no robot was found within {timeout:g} s; is the team running, and in this '
+                'domain? Robots that are there may still move'
+            )
+        _tell_outcome(pull, release, as_json)
+        if pull.troubles:
+            pull.tell(clock.now)
+            raise OutcomeUnknownError('\n'.join(pull.troubles))
+        now = None
+        for _ in range(TELLINGS):
+            session.spin_until(
+                lambda: brakes.notices.is_heard() and clock.now is not None, HEARING_S
+            )
+            now = now or clock.now
+            pull.tell(now)
+            if brakes.notices.wait_until_told(ACK_S):
+                break
+
+
+def _tell_delay(pull: Pull, left_s: float) -> None:
+    """Say what is awaited: whoever wants robots to stop may have to go to their switches."""
+    if not pull.is_begun:
+        click.echo(f'No robot found yet: looking for {left_s:.0f} s more', err=True)
+    elif pull.silent:
+        click.echo(f'No answer yet from {", ".join(sorted(pull.silent))}: asking on', err=True)
+
+
+def _tell_outcome(pull: Pull, release: bool, as_json: bool) -> None:
+    if as_json:
+        print_json(
+            {
+                'is_released': release,
+                'done': sorted(pull.done),
+                'refused': pull.refused,
+                'silent': sorted(pull.silent),
+            }
+        )
+    elif pull.done:
+        click.echo(f'{", ".join(sorted(pull.done))}: {"may go on" if release else "stopped"}')

@@ -1,0 +1,151 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster inject`: break something in the simulator on purpose."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import fields
+
+import click
+
+from muster.cli.arguments.options import timeout_option
+from muster.cli.terminal.exits import FailedError, OutcomeUnknownError, RefusedError
+from muster.cli.terminal.output import json_option, print_json
+from muster.core.types import ConfigurationError
+from muster.runtime.faults.failures import (
+    FAILURES,
+    KINDS,
+    SENSORS,
+    Failure,
+    FailureKind,
+    Lasts,
+    offences,
+)
+
+OPTIONS = {'duration_s': '--duration', 'joints': '--joint', 'companions': '--with'}
+"""Fields of a failure whose option has another name."""
+
+
+def failure_list() -> str:
+    """What can be broken, a line each."""
+    width = max(map(len, FAILURES))
+    return '\n'.join(f'{kind.name:{width}}  {_described(kind)}' for kind in KINDS)
+
+
+def _described(kind: FailureKind) -> str:
+    parts = [kind.what]
+    if kind.severity is not None:
+        severity = kind.severity
+        usual = f'{severity.usual:g} {severity.unit}'.rstrip()
+        parts.append(f'--severity: {severity.what}, usually {usual}')
+    if kind.lasts is Lasts.AS_TOLD:
+        parts.append('needs --duration')
+    own = [option_of(field.name) for field in fields(Failure) if field.name in kind.takes]
+    if own:
+        parts.append(f'takes {", ".join(own)}')
+    return '; '.join(parts)
+
+
+def option_of(field: str) -> str:
+    """The option for a field of a failure."""
+    return OPTIONS.get(field, f'--{field}')
+
+
+def _show_list(context: click.Context, parameter: click.Parameter, is_wanted: bool) -> None:
+    if is_wanted and not context.resilient_parsing:
+        click.echo(failure_list())
+        context.exit()
+
+
+@click.command()
+@click.argument('robot')
+@click.argument('failure', type=click.Choice(tuple(FAILURES)), metavar='FAILURE')
+@click.option(
+    '--list',
+    is_flag=True,
+    is_eager=True,
+    expose_value=False,
+    callback=_show_list,
+    help='Say what can be broken, and how badly, and do nothing.',
+)
+@click.option('--severity', type=float, default=0.0, help='How bad; as usual if not given.')
+@click.option('--direction', type=float, default=0.0, help='Radians in the map frame.')
+@click.option(
+    '--duration',
+    type=float,
+    default=0.0,
+    metavar='SECONDS',
+    help='How long it lasts; until it is mended if not given.',
+)
+@click.option(
+    '--with',
+    'companions',
+    multiple=True,
+    metavar='ROBOT',
+    help='Who shares its fate; repeatable.',
+)
+@click.option('--joint', 'joints', multiple=True, help='Repeatable; all if not given.')
+@click.option(
+    '--sensor', type=click.Choice(SENSORS), help=f'Which one fails; {SENSORS[0]} if not given.'
+)
+@click.option('--lane', nargs=2, metavar='A B', help='Two neighbouring places of the roadmap.')
+@timeout_option('How long to wait until the simulator has seen it bite.')
+@json_option
+def inject(
+    robot: str,
+    failure: str,
+    severity: float,
+    direction: float,
+    duration: float,
+    companions: tuple[str, ...],
+    joints: tuple[str, ...],
+    sensor: str | None,
+    lane: tuple[str, str] | None,
+    timeout: float,
+    as_json: bool,
+) -> None:
+    """Break something in the simulator on purpose.
+
+    `muster inject --list` says what there is. The exit status is 1 when it did not bite.
+
+    \b
+    Examples:
+      muster inject g1_2 push --severity 30 --direction 1.57
+      muster inject g1_3 torque_loss --severity 0.7 --duration 10
+      muster inject g1_2 sensor_dropout --sensor odometry --duration 5
+      muster inject g1_1 process_kill
+      muster inject g1_1 partition --with g1_2 --duration 20
+    """
+    wanted = Failure(
+        robot, failure, severity, direction, duration, joints, companions, sensor or '', lane or ()
+    )
+    wrong = [f'{option_of(field)} {why}' for field, why in offences(wanted)]
+    if wrong:
+        raise ConfigurationError('\n'.join(wrong))
+    _inject(wanted, timeout, as_json)
+
+
+def _inject(wanted: Failure, timeout: float, as_json: bool) -> None:
+    from muster.cli.client.requester import Bite
+    from muster.cli.client.team_link import TeamLink, team_environment
+
+    answers: list[Bite] = []
+    with TeamLink(team_environment()) as link:
+        link.find_simulator().inject(wanted, answers.append)
+        started = time.monotonic()
+        if not link.session.spin_until(lambda: bool(answers), timeout):
+            raise OutcomeUnknownError(
+                f'the simulator did not answer within {time.monotonic() - started:.0f} s: '
+                f'{wanted.failure} may have been done to {wanted.robot}; see `muster status`'
+            )
+    bite = answers[0]
+    if as_json:
+        print_json(bite)
+    elif bite.accepted and bite.has_bitten:
+        click.echo(f'{wanted.failure} bit {wanted.robot}: {bite.detail}')
+    if not bite.accepted:
+        raise RefusedError(f'refused: {bite.detail}')
+    if not bite.has_bitten:
+        raise FailedError(f'{wanted.failure} did not bite {wanted.robot}: {bite.detail}')

@@ -1,0 +1,141 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster operators`: who may steer the team from the dashboard."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+from collections import deque
+from operator import itemgetter
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from muster.cli.terminal.output import json_option, print_json, print_rich
+
+if TYPE_CHECKING:
+    from muster.runtime.access.operators import OperatorsFile
+
+
+@click.group()
+def operators() -> None:
+    """Say who may steer the team from the page that `muster dashboard` serves here.
+
+    Whoever serves the page may. Others sign in with a token.
+    """
+
+
+@operators.command()
+@click.argument('name')
+@click.option('--observer', is_flag=True, help='May only look, and stop robots in an emergency.')
+@json_option
+def add(name: str, observer: bool, as_json: bool) -> None:
+    """Let NAME steer the team, and print the token to sign in with.
+
+    It is shown this once: only what it takes to recognise it is kept.
+    """
+    from muster.runtime.access.operators import Right
+
+    token = _file().add(name, Right.OBSERVER if observer else Right.OPERATOR, time.time())
+    if as_json:
+        print_json({'name': name, 'token': token})
+    else:
+        click.echo(token)
+
+
+@operators.command()
+@click.argument('name')
+@json_option
+def remove(name: str, as_json: bool) -> None:
+    """Have the token of NAME open nothing any more, from now on."""
+    _file().remove(name)
+    if as_json:
+        print_json({'name': name})
+
+
+@operators.command(name='list')
+@json_option
+def list_operators(as_json: bool) -> None:
+    """Show who may do what."""
+    from rich.table import Table
+
+    file = _file()
+    known = [
+        {'name': name, 'may': operator.right.value, 'added_at': operator.added_at}
+        for name, operator in sorted(file.all().items())
+    ]
+    if as_json:
+        print_json(known)
+        return
+    if not known:
+        click.echo('Nobody but whoever serves the page. `muster operators add NAME` lets others.')
+        return
+    table = Table('name', 'may', 'since', box=None)
+    for one in known:
+        what = 'steer' if one['may'] == 'operator' else 'look, and stop robots'
+        since = time.strftime('%Y-%m-%d %H:%M', time.localtime(float(one['added_at'])))
+        table.add_row(str(one['name']), what, since)
+    print_rich(table)
+
+
+@operators.command()
+@click.option(
+    '--last',
+    type=click.IntRange(min=1),
+    default=30,
+    show_default=True,
+    metavar='N',
+    help='So much of what was done, and of what was refused.',
+)
+@json_option
+def log(last: int, as_json: bool) -> None:
+    """Show what was asked for through the page, by whom and when; refusals too."""
+    import msgspec
+
+    from muster.cli.lookout.own_folder import DEEDS, REFUSALS, own_folder
+
+    lines = [line for name in (DEEDS, REFUSALS) for line in _newest(own_folder() / name, last)]
+    deeds = sorted(map(msgspec.json.decode, lines), key=itemgetter('at'))
+    if as_json:
+        print_json(deeds)
+        return
+    for deed in deeds:
+        at = time.strftime('%Y-%m-%d %H:%M:%S', time.localtime(deed['at']))
+        who = deed['who'] or 'somebody'
+        refusal = f'   refused: {deed["refusal"]}' if 'refusal' in deed else ''
+        wanted = msgspec.json.encode(deed['wanted']).decode()
+        click.echo(f'{at}  {who} at {deed["address"]}  {deed["kind"]} {wanted}{refusal}')
+
+
+@operators.command()
+@click.option('--port', type=click.IntRange(1, 65535), help='6878 if not given.')
+@json_option
+def link(port: int | None, as_json: bool) -> None:
+    """Print the address of a page that you serve here, for a browser that is to steer."""
+    from muster.cli.lookout.address import plain_address, signed_in
+    from muster.runtime.processes.process_specs import DASHBOARD_PORT
+
+    address = signed_in(plain_address(port or DASHBOARD_PORT))
+    if as_json:
+        print_json({'address': address})
+    else:
+        click.echo(address)
+
+
+def _newest(log: Path, count: int) -> deque[str]:
+    """The last lines of a log, of which the older part may be in a file of its own."""
+    lines: deque[str] = deque(maxlen=count)
+    for path in (log.with_name(f'{log.name}.1'), log):
+        with contextlib.suppress(FileNotFoundError), path.open(encoding='utf-8') as file:
+            lines.extend(file)
+    return lines
+
+
+def _file() -> OperatorsFile:
+    from muster.cli.lookout.own_folder import OPERATORS, own_folder
+    from muster.runtime.access.operators import OperatorsFile
+
+    return OperatorsFile(own_folder() / OPERATORS)

@@ -1,0 +1,95 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster rehearse`: play a scenario in virtual time, as often as it takes to trust it."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import sys
+import time
+
+import click
+
+from muster.cli.arguments.seeds import Seeds
+from muster.cli.arguments.site_options import site_options
+from muster.cli.commands.check import check_before_run
+from muster.cli.terminal.exits import ExitCode
+from muster.cli.terminal.output import json_option
+from muster.cli.terminal.run_progress import RunProgress
+from muster.cli.terminal.simulation_report import failure_text, team_summary
+
+
+@click.command()
+@click.argument('scenario', default='warehouse')
+@click.option(
+    '--seeds', type=Seeds(), default='0:20', show_default=True, help='Which runs to make.'
+)
+@click.option(
+    '--jobs', type=click.IntRange(1), default=None, help='Processes.  [default: one per core]'
+)
+@click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
+@json_option
+@site_options('scenario')
+def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json: bool) -> None:
+    """Play a scenario in virtual time, once per seed, and check muster's invariants after every
+    event.
+
+    SCENARIO is a file, or the name of one in config/scenarios: the same that `muster demo` plays.
+    The coordinators are the real ones, as the team file configures them. Bodies have no physics:
+    they walk the team's routes at its speed. Fields of the files that have no effect here are
+    listed before the run. A minute of the team's time takes a second or two.
+
+    A run fails if an invariant is broken, or a task is not done within the scenario's time limit.
+
+    \b
+    Examples:
+      muster rehearse my_scenario.yaml --seeds 0:200
+      muster rehearse partition --seeds 7 --trace
+    """
+    if trace and len(seeds) > 1:
+        raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
+    from muster.cli.play.rehearsal import rehearse_one
+    from muster.cli.play.rehearsal_faults import FAULT_MARK
+    from muster.cli.play.rehearsal_fields import ignored_in
+    from muster.runtime.files.scenario_file import read_scenario
+    from muster.runtime.files.share import find_config
+    from muster.simulation.campaign import sum_up
+    from muster.simulation.crew import results_of
+
+    file = find_config(scenario, 'scenarios')
+    stage = read_scenario(file)
+    check_before_run(stage.team, stage.world)
+    ignored = ignored_in(stage)
+    if ignored and not as_json:
+        click.echo('\n  '.join(('This rehearsal ignores or approximates:', *ignored)), err=True)
+    if trace:
+        run = rehearse_one((file, seeds[0]))
+        click.echo('\n'.join(run.trace))
+        sys.exit(ExitCode.FAILED if run.violation else ExitCode.OK)
+    began = time.monotonic()
+    shown = RunProgress(len(seeds))
+    played = ((file, seed) for seed in seeds)
+    processes = min(jobs or len(os.sched_getaffinity(0)), len(seeds))
+    result = sum_up(results_of(rehearse_one, played, processes), shown.after)
+    shown.close()
+    took_s = time.monotonic() - began
+    failure = result.failure
+    if as_json:
+        import msgspec
+
+        told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
+        click.echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
+    else:
+        verdict = 'every task done, all invariants held' if failure is None else 'one FAILED'
+        runs = '1 run' if result.runs == 1 else f'{result.runs} runs'
+        click.echo(f'{scenario}: {runs} in {took_s:.1f} s: {verdict}')
+        click.echo(team_summary(result))
+        if failure is not None:
+            repeat = f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed} --trace'
+            faults = [line.strip() for line in failure.trace if FAULT_MARK in line]
+            text = failure_text(failure.seed, failure.violation, faults, failure.trace, repeat)
+            click.echo(text, err=True)
+    sys.exit(ExitCode.OK if failure is None else ExitCode.FAILED)

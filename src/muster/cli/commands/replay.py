@@ -1,0 +1,51 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster replay`: a recorded team, as if it were there."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from muster.cli.arguments.options import dashboard_option
+from muster.cli.terminal.output import json_option
+
+
+@click.command()
+@click.argument('recording', type=click.Path(exists=True, path_type=Path))
+@click.option(
+    '--speed',
+    type=click.FloatRange(min=0.1, max=100),
+    default=1.0,
+    show_default=True,
+    help='Recorded seconds per second.',
+)
+@click.option(
+    '--from',
+    'skipped_s',
+    type=click.FloatRange(min=0),
+    default=0.0,
+    metavar='SECONDS',
+    help='Begin so long after the beginning.',
+)
+@dashboard_option
+@json_option
+def replay(
+    recording: Path, speed: float, skipped_s: float, dashboard: bool, as_json: bool
+) -> None:
+    """Publish again what `muster record` has recorded.
+
+    RECORDING is its folder, or one of the MCAP files in it. The topics have the names that they
+    had, in a ROS domain where nobody else is, and the other commands find them there: `muster
+    watch`, `muster dashboard`, `muster tasks`. What would steer robots is left out.
+
+    \b
+    Examples:
+      muster replay recordings/2026-03-01_14-05-09 --dashboard
+      muster replay recordings/2026-03-01_14-05-09 --speed 10 --from 600
+    """
+    from muster.cli.runs.projection import Projection, project
+
+    project(Projection(recording, speed, skipped_s, dashboard, as_json))

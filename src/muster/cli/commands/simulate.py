@@ -1,0 +1,224 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster simulate`: search the deterministic simulations for a broken promise."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import os
+import random
+import sys
+import time
+from collections.abc import Iterable, Iterator
+from contextlib import nullcontext
+from typing import TYPE_CHECKING
+
+import click
+
+from muster.cli.arguments.seeds import Seeds
+from muster.cli.terminal.exits import ExitCode
+from muster.cli.terminal.output import json_option
+from muster.cli.terminal.run_progress import RunProgress
+from muster.cli.terminal.simulation_report import (
+    failure_text,
+    group_summary,
+    headline,
+    team_summary,
+)
+from muster.runtime.processes.stop_signals import StopSignals
+
+if TYPE_CHECKING:
+    from muster.simulation.campaign import CampaignResult
+    from muster.simulation.consensus.campaign import GroupCampaignResult
+    from muster.simulation.consensus.run import GroupResult
+    from muster.simulation.run import RunResult
+
+DEFAULT_SEEDS = range(200)
+TEAM_ROBOTS, TEAM_SECONDS = 5, 60.0
+SQUADS, SQUAD_ROBOTS = 3, 3
+GROUP_SECONDS = 20.0
+RANDOM_SEEDS = 10**9
+
+
+@click.command()
+@click.option(
+    '--group',
+    type=click.Choice(['team', 'squads', 'consensus']),
+    default='team',
+    show_default=True,
+    help='Whole coordinators of a team of one squad, or of several, or bare members of a Raft '
+    'group with their clients.',
+)
+@click.option(
+    '--seeds',
+    type=Seeds(),
+    default=None,
+    help='Which runs to make.  [default: 0:200; with --forever from a random one on]',
+)
+@click.option(
+    '--forever',
+    is_flag=True,
+    help='Go on from the first seed until Ctrl-C, or until a run fails.',
+)
+@click.option(
+    '--robots',
+    type=click.IntRange(1, 50),
+    default=None,
+    help='Size of the team or group.  [default: 5; for squads 3 each; for consensus 1, 3, 5 and 7 '
+    'in turn]',
+)
+@click.option(
+    '--squads',
+    type=click.IntRange(2, 20),
+    default=None,
+    help='How many squads, for --group squads.  [default: 3]',
+)
+@click.option(
+    '--seconds',
+    type=click.FloatRange(10.0),
+    default=None,
+    help='Virtual time of a run. Faults come in the first 60 % for a team, all the time for a '
+    'group, which then gets more time to come together.  [default: 60; for consensus 20]',
+)
+@click.option(
+    '--jobs', type=click.IntRange(1), default=None, help='Processes.  [default: one per core]'
+)
+@click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
+@json_option
+def simulate(
+    group: str,
+    seeds: range | None,
+    forever: bool,
+    robots: int | None,
+    squads: int | None,
+    seconds: float | None,
+    jobs: int | None,
+    trace: bool,
+    as_json: bool,
+) -> None:
+    """Run real coordinators, or real Raft groups, in virtual time under random faults, and check
+    muster's invariants.
+
+    A team's robots crash in the middle of writes, fall and stall; networks lose, double, delay and
+    reorder messages, and split; disks and clocks run slow. After every event the invariants I1 to
+    I6 are checked, and that no robot floods the network. In part of the runs robots share tools
+    and aisles with room for one. In a team of several squads whole squads get lost too.
+
+    A Raft group is treated worse: beside all that, members and leaders are exchanged, disks hang,
+    break and forget, partitions are one-way or have bridges, and snapshots travel in small pieces.
+    After every step Raft's five properties are checked, and that nothing is said before it is
+    durable; at the end, that the group has come together, and that what its clients saw is
+    linearizable.
+
+    A seed that fails is printed with as few faults as still break the same promise, and with what
+    happened: running that seed again repeats it exactly.
+    """
+    if trace and (forever or len(seeds or DEFAULT_SEEDS) > 1):
+        raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
+    is_team = group != 'consensus'
+    if squads and group != 'squads':
+        raise click.UsageError('--squads is for --group squads')
+    squads = (squads or SQUADS) if group == 'squads' else 1
+    if is_team:
+        robots = robots or (TEAM_ROBOTS if squads == 1 else SQUAD_ROBOTS * squads)
+        if robots < squads:
+            raise click.UsageError(f'{robots} robots do not make {squads} squads')
+    seconds = seconds or (TEAM_SECONDS if is_team else GROUP_SECONDS)
+    if trace:
+        assert seeds is not None
+        sys.exit(_trace(is_team, seeds[0], robots, squads, seconds))
+    began = time.monotonic()
+    shown = RunProgress(None if forever else len(seeds or DEFAULT_SEEDS))
+    with StopSignals() if forever else nullcontext() as stop:
+        wanted = seeds or DEFAULT_SEEDS if stop is None else _endless(seeds, stop)
+        result = _search(is_team, wanted, robots, squads, seconds, jobs, shown)
+    shown.close()
+    took_s = time.monotonic() - began
+    failure = result.failure
+    if as_json:
+        click.echo(json.dumps(_as_json(result, group, robots, seconds, took_s)))
+    else:
+        click.echo(headline(result.runs, seconds, took_s, failure is not None))
+        click.echo(_summary(result))
+        if failure is not None:
+            click.echo(_failure(failure, seconds), err=True)
+    sys.exit(ExitCode.OK if failure is None else ExitCode.FAILED)
+
+
+def _endless(seeds: range | None, stop: StopSignals) -> Iterator[int]:
+    """Seeds until a signal comes; what is under way then is still waited for."""
+    first = seeds.start if seeds else random.SystemRandom().randrange(RANDOM_SEEDS)
+    return itertools.takewhile(lambda seed: not stop.is_set, itertools.count(first))
+
+
+def _trace(is_team: bool, seed: int, robots: int | None, squads: int, seconds: float) -> ExitCode:
+    from muster.simulation.consensus.run import GroupRun
+    from muster.simulation.run import TeamRun
+
+    run: RunResult | GroupResult
+    if is_team and robots is not None:
+        run = TeamRun(seed, robots, seconds, squads=squads).run()
+    else:
+        run = GroupRun(seed, robots, seconds).run()
+    click.echo('\n'.join(run.trace))
+    return ExitCode.FAILED if run.violation else ExitCode.OK
+
+
+def _search(
+    is_team: bool,
+    seeds: Iterable[int],
+    robots: int | None,
+    squads: int,
+    seconds: float,
+    jobs: int | None,
+    shown: RunProgress,
+) -> CampaignResult | GroupCampaignResult:
+    from muster.simulation.campaign import run_campaign
+    from muster.simulation.consensus.campaign import run_group_campaign
+
+    jobs = jobs or len(os.sched_getaffinity(0))
+    if is_team and robots is not None:
+        return run_campaign(seeds, robots, seconds, jobs, shown.after, squads)
+    return run_group_campaign(seeds, robots, seconds, jobs, shown.after)
+
+
+def _summary(result: CampaignResult | GroupCampaignResult) -> str:
+    from muster.simulation.campaign import CampaignResult
+
+    if isinstance(result, CampaignResult):
+        return team_summary(result)
+    return group_summary(result)
+
+
+def _failure(failure: RunResult | GroupResult, seconds: float) -> str:
+    from muster.simulation.run import RunResult
+
+    if isinstance(failure, RunResult):
+        which = f'--robots {failure.robots}'
+        if failure.squads > 1:
+            which = f'--group squads --squads {failure.squads} {which}'
+    else:
+        which = f'--group consensus --robots {failure.members}'
+    repeat = f'muster simulate {which} --seeds {failure.seed} --seconds {seconds:g} --trace'
+    return failure_text(failure.seed, failure.violation, failure.faults, failure.trace, repeat)
+
+
+def _as_json(
+    result: CampaignResult | GroupCampaignResult,
+    group: str,
+    robots: int | None,
+    seconds: float,
+    took_s: float,
+) -> dict[str, object]:
+    import msgspec
+
+    document: dict[str, object] = msgspec.to_builtins(result)
+    return document | {
+        'ok': result.failure is None,
+        'group': group,
+        'robots': robots,
+        'seconds': seconds,
+        'took_s': round(took_s, 2),
+    }

@@ -1,0 +1,133 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster split`: does it pay to have several robots answer with one model?"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from muster.cli.terminal.output import json_option, print_json, print_rich
+
+if TYPE_CHECKING:
+    from rich.table import Table
+
+    from muster.core.inference.splitting.plans import Plan
+
+WORDS = {
+    'whole': 'do not split it',
+    'questions': 'each robot answers some questions',
+    'pipeline': 'each robot has some layers',
+    'columns': 'each robot has some columns of a layer',
+}
+
+
+@click.command()
+@click.argument('model', type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option(
+    '--robots',
+    default=2,
+    type=click.IntRange(2, 5),
+    show_default=True,
+    help='That could answer together.',
+)
+@click.option(
+    '--questions',
+    default=1,
+    type=click.IntRange(1, 1000),
+    show_default=True,
+    help='That come at once.',
+)
+@click.option(
+    '--way-ms',
+    default=2.0,
+    type=click.FloatRange(0),
+    show_default=True,
+    help='[ms] A short message from robot to robot: half of what ping says.',
+)
+@click.option(
+    '--mbit-s',
+    default=100.0,
+    type=click.FloatRange(0, min_open=True),
+    show_default=True,
+    help='[Mbit/s] What the network carries between two robots, as iperf3 says.',
+)
+@click.option(
+    '--room-mb',
+    type=click.FloatRange(0, min_open=True),
+    help='[MB] Room for weights on each robot; without it, any model fits.',
+)
+@click.option(
+    '--write',
+    type=click.Choice(['pipeline', 'columns']),
+    help='Write the best parts of this kind beside the model, with ladder files.',
+)
+@json_option
+def split(
+    model: Path,
+    robots: int,
+    questions: int,
+    way_ms: float,
+    mbit_s: float,
+    room_mb: float | None,
+    write: str | None,
+    as_json: bool,
+) -> None:
+    """Foresee whether splitting an ONNX MODEL over several robots pays, and how.
+
+    Each of its layers is timed on this computer; the robots are taken to be as fast. Needs the
+    Python package onnx.
+    """
+    from muster.core.inference.splitting.plans import Host, plans
+    from muster.core.types import ConfigurationError
+    from muster.runtime.inference.cutting import Cuttable
+    from muster.runtime.inference.split_files import write_parts
+
+    room_bytes = 1e6 * room_mb if room_mb is not None else float('inf')
+    others = (
+        Host(f'r{n}', 1.0, way_ms / 1e3, mbit_s * 1e6 / 8, room_bytes)
+        for n in range(2, robots + 1)
+    )
+    cuttable = Cuttable(model)
+    found = plans(
+        cuttable.measured(),
+        cuttable.question_bytes,
+        [Host('r1', room_bytes=room_bytes), *others],
+        questions,
+    )
+    if not found:
+        raise ConfigurationError(
+            f'{robots} robots with room for {room_mb:g} MB each have none for {model.name}; try '
+            'more robots'
+        )
+    best = {plan.kind: plan for plan in reversed(found)}
+    shown = sorted(best.values(), key=lambda plan: plan.takes_s)
+    recipe = ''
+    if write is not None:
+        if write not in best:
+            raise ConfigurationError(f'{model.name} cannot be split in this way: {WORDS[write]}')
+        recipe = write_parts(cuttable, best[write], model.stem, model.parent)
+    if as_json:
+        print_json({'plans': shown, 'recipe': recipe})
+        return
+    print_rich(_table(shown))
+    if recipe:
+        click.echo(f'Written. Ask for: {recipe}')
+
+
+def _table(shown: list[Plan]) -> Table:
+    from rich.table import Table
+
+    table = Table('way', 'robots', 'answers after', 'times as fast')
+    whole_s = next((plan.takes_s for plan in shown if plan.kind == 'whole'), None)
+    for plan in shown:
+        table.add_row(
+            WORDS[plan.kind],
+            ' '.join(plan.robots),
+            f'{1e3 * plan.takes_s:.3g} ms',
+            f'{whole_s / plan.takes_s:.2f}' if whole_s else 'does not fit on one',
+        )
+    return table

@@ -1,0 +1,96 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster status`: the team at a glance."""
+
+from __future__ import annotations
+
+import dataclasses
+from typing import TYPE_CHECKING
+
+import click
+
+from muster.cli.terminal.exits import NoTeamError
+from muster.cli.terminal.output import json_option, print_json, print_rich
+
+if TYPE_CHECKING:
+    from muster.cli.client.team_link import TeamLink
+    from muster.core.types import RobotId
+    from muster.dashboard.talk_table import Rates
+
+FRESH_S = 1.0
+"""[s] in which every robot says something new: what is heard first may have been latched."""
+MEASURED_S = 4.0
+LATCHED_S = 0.3
+"""[s] in which alerts arrive from robots that are heard: nobody says how many there are."""
+
+
+@click.command()
+@click.option(
+    '--talk',
+    'is_about_talk',
+    is_flag=True,
+    help=f'Measure for {MEASURED_S:.0f} s how much the robots say to each other, and show that.',
+)
+@json_option
+def status(is_about_talk: bool, as_json: bool) -> None:
+    """Show the team at a glance.
+
+    Its leader and term, alerts that have not ended, and for each robot its battery, fitness, work
+    and share in consensus.
+    """
+    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.cli.terminal.listing import team_fields
+    from muster.dashboard.alert_lines import alert_lines
+    from muster.dashboard.consensus_table import consensus_table
+    from muster.dashboard.tables import robots_table, team_line
+    from muster.dashboard.talk_table import talk_tables
+
+    with TeamLink(team_environment()) as link:
+        observer = link.observer
+        try:
+            link.find_team()
+        except NoTeamError:
+            if not as_json:
+                print_rich(*alert_lines(observer.alerts.values()))
+            raise
+        # Their own words come at 2 Hz; those of a robot that is gone never come.
+        link.session.spin_until(lambda: link.has_heard_all, 1.5)
+        link.session.spin(LATCHED_S)
+        team = observer.team
+        robots = dict(observer.robots)
+        rates = _rates(link) if is_about_talk else {}
+    assert team is not None
+    if is_about_talk:
+        if as_json:
+            print_json({name: dataclasses.asdict(rate) for name, rate in rates.items()})
+        else:
+            print_rich(*talk_tables(rates))
+    elif as_json:
+        print_json(team_fields(team, robots, observer.alerts.values()))
+    else:
+        print_rich(
+            team_line(team),
+            *alert_lines(observer.alerts.values()),
+            robots_table(team, robots, observer.tasks),
+            consensus_table(robots[name] for name in sorted(robots)),
+        )
+
+
+def _rates(link: TeamLink) -> dict[RobotId, Rates]:
+    """What each robot that says something sends per second."""
+    from muster.dashboard.talk_table import Sample, rates_between
+
+    def samples() -> dict[RobotId, Sample]:
+        observer = link.observer
+        return {
+            name: Sample(observer.heard_at[name], robot)
+            for name, robot in sorted(observer.robots.items())
+        }
+
+    link.session.spin(FRESH_S)
+    before = samples()
+    link.session.spin(MEASURED_S)
+    after = samples()
+    rates = {name: rates_between(sample, after[name]) for name, sample in before.items()}
+    return {name: one for name, one in rates.items() if one is not None}

@@ -1,0 +1,89 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster submit-all`: ask a running team for the work of a scenario."""
+
+from __future__ import annotations
+
+import random
+from typing import TYPE_CHECKING
+
+import click
+
+from muster.cli.arguments.options import new_request_id
+from muster.cli.terminal.exits import FailedError, LeftAloneError
+from muster.cli.terminal.output import json_option, print_json, print_rich
+
+if TYPE_CHECKING:
+    from muster.core.ledger.task import Task
+    from muster.core.types import Response
+
+
+@click.command('submit-all')
+@click.argument('scenario')
+@click.option('--faults', is_flag=True, help="Have the team's simulator inject the faults, too.")
+@click.option(
+    '--wait-for-robots',
+    type=click.FloatRange(min=0.1),
+    metavar='SECONDS',
+    help="Begin only when all robots of the scenario's team are fit; wait so long at most.",
+)
+@json_option
+def submit_all(scenario: str, faults: bool, wait_for_robots: float | None, as_json: bool) -> None:
+    """Ask a running team for the tasks of a scenario, each at its time.
+
+    SCENARIO is a file, or the name of one in config/scenarios. For teams in Gazebo and on real
+    robots; `muster demo` plays a scenario to a simulated team of its own. Its faults are left out
+    without --faults. With them its time limit counts, and a robot that is killed is started again
+    by whatever has started it.
+
+    The exit status is 0 only if every task was done, and every fault has bitten.
+
+    \b
+    Examples:
+      muster submit-all warehouse
+      muster submit-all partition --faults
+      muster submit-all my_shift.yaml --json
+    """
+    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.cli.play.director import Director
+    from muster.cli.play.guest import Guest
+    from muster.runtime.files.scenario_file import read_scenario
+    from muster.runtime.files.share import find_config
+
+    stage = read_scenario(find_config(scenario, 'scenarios'))
+    work = stage.scenario if faults else stage.scenario.model_copy(update={'faults': ()})
+    with TeamLink(team_environment()) as link:
+        if wait_for_robots:
+            link.find_robots({robot.name for robot in stage.team.robots}, wait_for_robots)
+        team = link.find_team()
+        if team.team != stage.team.team:
+            click.echo(f'{scenario} is for the team {stage.team.team}, not {team.team}', err=True)
+        director = Director(work, new_request_id(), random.Random(0))
+        guest = Guest(link, director, lambda line: click.echo(line, err=True))
+        try:
+            tasks = guest.play()
+        except KeyboardInterrupt:
+            raise LeftAloneError(
+                'interrupted; the team goes on with what it has accepted: see `muster tasks`'
+            ) from None
+        now = link.now
+    _tell(tasks, list(link.desk.answers.values()), now, as_json)
+    if guest.harmless:
+        raise FailedError(f'did not bite: {", ".join(guest.harmless)}')
+
+
+def _tell(tasks: list[Task], answers: list[Response], now: float, as_json: bool) -> None:
+    from muster.cli.terminal.listing import task_fields
+    from muster.core.types import TaskState
+    from muster.dashboard.tables import tasks_table
+
+    if as_json:
+        print_json([task_fields(task) for task in tasks])
+    else:
+        print_rich(tasks_table(tasks, now))
+    refused = sum(not answer.accepted for answer in answers)
+    undone = [task.id for task in tasks if task.state is not TaskState.DONE]
+    if refused or undone:
+        parts = [f'{refused} refused' if refused else '', ', '.join(undone)]
+        raise FailedError(f'not done: {"; ".join(filter(None, parts))}')

@@ -1,0 +1,58 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster watch`: the live view of a team that somebody else started."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import click
+
+from muster.cli.terminal.output import json_option, print_json
+
+if TYPE_CHECKING:
+    from muster.cli.client.team_link import TeamLink
+    from muster.invariants.record import Record
+
+
+@click.command()
+@json_option
+def watch(as_json: bool) -> None:
+    """Show a running team on the whole terminal, until q or Ctrl-C.
+
+    Who does what, the tasks, the last events; events as lines where there is no terminal. With
+    --json, events and alerts as they come, one document on each line.
+    """
+    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.cli.terminal.keyboard import Keyboard
+    from muster.dashboard.views import Board, view_of
+
+    with TeamLink(team_environment()) as link:
+        team = link.find_team()
+        if as_json:
+            _tell_events(link)
+            return
+        board = Board(f'team {team.team}', link.observer, footer='q ends the view, not the team')
+        board.started_at = link.now
+        with view_of(board, is_full_screen=True) as view, Keyboard() as keyboard:
+            link.observer.hear_records(view.hear)
+            while keyboard.pressed() != 'q':
+                link.session.spin(0.1)
+                board.now = link.now
+                view.refresh()
+
+
+def _tell_events(link: TeamLink) -> None:
+    """For programs, until Ctrl-C."""
+    from muster.invariants.retelling import Retelling
+
+    retelling = Retelling()
+
+    def tell(record: Record) -> None:
+        if retelling.is_first(record):
+            print_json(record)
+
+    link.observer.hear_records(tell)
+    while True:
+        link.session.spin(0.1)

@@ -1,0 +1,116 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What `muster up` does: a simulated team that waits for work until it is stopped."""
+
+from __future__ import annotations
+
+import random
+import sys
+from pathlib import Path
+
+import click
+
+from muster.cli.commands.check import check_before_run
+from muster.cli.lookout.address import plain_address, shown_address
+from muster.cli.lookout.port import free_port
+from muster.cli.play.director import Director
+from muster.cli.play.player import Player
+from muster.cli.runs.team_run import RunPlan, TeamRun, new_folder
+from muster.cli.terminal.exits import FailedError
+from muster.cli.terminal.output import print_json
+from muster.dashboard.views import Board, view_of
+from muster.runtime.files.scenario_file import read_scenario
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.process_specs import RestartPolicy, SimulatorOptions
+from muster.runtime.processes.stop_signals import StopSignals
+
+
+def run_until_stopped(
+    team_name: str,
+    *,
+    seed: int,
+    rate: float,
+    has_window: bool,
+    has_dashboard: bool,
+    is_quiet: bool,
+    runs: Path,
+    as_json: bool,
+    work: Path | None = None,
+) -> None:
+    """Start a team and keep it running until a signal comes. It is asked for the tasks of the
+    scenario `work`, without its faults.
+
+    Raises
+    ------
+    FailedError
+        if the team does not get ready, or the simulator ends.
+    """
+    team_file = find_config(team_name, 'teams')
+    team, world = read_team(team_file)
+    check_before_run(team, world)
+    folder = new_folder(runs)
+    plan = RunPlan(
+        team,
+        team_file,
+        folder,
+        SimulatorOptions(seed, has_window, rate),
+        RestartPolicy(),
+        free_port() if has_dashboard else None,
+    )
+    director = None
+    if work is not None:
+        scenario = read_scenario(work).scenario.model_copy(update={'faults': ()})
+        director = Director(scenario, folder.name, random.Random(seed))
+    with StopSignals() as stop:
+        try:
+            _run(plan, stop, is_quiet, as_json, director)
+        except KeyboardInterrupt:
+            click.echo(f'team {team.team}: stopped', err=True)
+
+
+def _run(
+    plan: RunPlan, stop: StopSignals, is_quiet: bool, as_json: bool, director: Director | None
+) -> None:
+    team, folder = plan.team, plan.folder
+    with TeamRun(plan, stop) as run:
+        where = f'logs in {folder}, ROS_DOMAIN_ID={run.live.domain_id}'
+        if plan.dashboard_port is not None:
+            where = f'{shown_address(plan.dashboard_port, sys.stderr)}   {where}'
+        click.echo(f'team {team.team}: starting, {where}', err=True)
+        board = Board(f'team {team.team}', run.observer, footer=f'{where}   Ctrl-C stops the team')
+        with view_of(board, is_wanted=not is_quiet) as view:
+            run.recorder.listen(view.hear)
+
+            def show() -> None:
+                board.now = run.now
+                view.refresh()
+
+            player = Player(run, director) if director is not None else None
+            run.wait_until_ready(show)
+            if player is not None:
+                player.begin()
+            board.started_at = run.now
+            if is_quiet:
+                click.echo(f'team {team.team}: ready', err=True)
+            if as_json:
+                port = plan.dashboard_port
+                print_json(
+                    {
+                        'team': team.team,
+                        'domain_id': run.live.domain_id,
+                        'folder': folder,
+                        'dashboard': '' if port is None else plain_address(port),
+                    }
+                )
+            given_up: set[str] = set()
+            while not run.dead.keys() >= {robot.name for robot in team.robots}:
+                if player is not None and not player.has_asked_all:
+                    player.step()
+                run.work()
+                show()
+                for name in run.dead.keys() - given_up:
+                    given_up.add(name)
+                    click.echo(run.dead[name], err=True)
+        raise FailedError('every robot was given up:\n' + '\n'.join(run.dead.values()))
