@@ -94,6 +94,9 @@ MOVES = {
         'exits key_census keyboard listing output recovery_report run_progress simulation_report '
         'storage_report'
     ),
+    ('muster.simulation', 'muster.simulation.referees'): (
+        'agreement energy progress referee team_progress traffic zone_progress'
+    ),
 }
 """Released modules by the package that they were in, and the one that they are in now."""
 

@@ -18,8 +18,8 @@ from muster.simulation import body as bodies
 from muster.simulation.agenda import Agenda
 from muster.simulation.battery import Battery
 from muster.simulation.body import Body
-from muster.simulation.energy import TOLERANCE, EnergyReferee
-from muster.simulation.referee import InvariantViolationError, Referee
+from muster.simulation.referees.energy import TOLERANCE, EnergyReferee
+from muster.simulation.referees.referee import InvariantViolationError, Referee
 
 MOTION = MotionProfile(
     speed=1.0,

@@ -25,7 +25,6 @@ from muster.simulation.battery import Battery
 from muster.simulation.body import COMMAND_TIMEOUT_S, STOP_S, Body
 from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
-from muster.simulation.energy import EnergyReferee
 from muster.simulation.faults import (
     BadWeather,
     BodyFault,
@@ -39,7 +38,8 @@ from muster.simulation.faults import (
     draw_schedule,
 )
 from muster.simulation.network import Network
-from muster.simulation.referee import InvariantViolationError, Referee
+from muster.simulation.referees.energy import EnergyReferee
+from muster.simulation.referees.referee import InvariantViolationError, Referee
 from muster.simulation.shrink import shrink_schedule
 
 # Time

@@ -24,8 +24,8 @@ from muster.core.types import Blocker, Pose2D, RobotId
 from muster.simulation.agenda import Agenda
 from muster.simulation.battery import Battery
 from muster.simulation.legs import Leg, legs_to
+from muster.simulation.referees.traffic import TrafficReferee
 from muster.simulation.terrain import Terrain
-from muster.simulation.traffic import TrafficReferee
 
 HALT_S = 0.2
 """A body on its legs does not stand still at once."""

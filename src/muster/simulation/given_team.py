@@ -17,7 +17,7 @@ from muster.core.types import Pose2D, RobotId, RobotProfile
 from muster.simulation.battery import Battery
 from muster.simulation.body import Body
 from muster.simulation.clock import draw_clock
-from muster.simulation.energy import EnergyReferee
+from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.run import TeamRun
 from muster.simulation.terrain import Doorway, Terrain
 

@@ -53,7 +53,7 @@ from muster.simulation.body import Body
 from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
-from muster.simulation.referee import Referee
+from muster.simulation.referees.referee import Referee
 
 VERSION = 1
 """Of the protocol; all robots of a run speak the same."""

@@ -38,7 +38,6 @@ from muster.simulation.battery import Battery
 from muster.simulation.body import Body
 from muster.simulation.clock import Clock, draw_clock
 from muster.simulation.disk import Disk
-from muster.simulation.energy import EnergyReferee
 from muster.simulation.faults import (
     BadWeather,
     BodyFault,
@@ -61,17 +60,18 @@ from muster.simulation.faults import (
 from muster.simulation.foreman import Foreman
 from muster.simulation.locksmith import Locksmith
 from muster.simulation.network import Network
-from muster.simulation.progress import ProgressReferee
-from muster.simulation.referee import InvariantViolationError, Referee
+from muster.simulation.referees.energy import EnergyReferee
+from muster.simulation.referees.progress import ProgressReferee
+from muster.simulation.referees.referee import InvariantViolationError, Referee
+from muster.simulation.referees.team_progress import AdoptionProgress, SquadProgress, TeamProgress
+from muster.simulation.referees.traffic import LAMP, TOOLED, TROLLEY, TrafficReferee, draw_zones
+from muster.simulation.referees.zone_progress import TeamZoneProgress, ZoneProgress
 from muster.simulation.robot import SimulatedRobot, Surroundings
 from muster.simulation.route_referee import RouteReferee
 from muster.simulation.sites import grid
-from muster.simulation.team_progress import AdoptionProgress, SquadProgress, TeamProgress
 from muster.simulation.terrain import Terrain
-from muster.simulation.traffic import LAMP, TOOLED, TROLLEY, TrafficReferee, draw_zones
 from muster.simulation.turnover import Turnover
 from muster.simulation.workload import PLACES, Operators
-from muster.simulation.zone_progress import TeamZoneProgress, ZoneProgress
 
 SKILLS = {
     'go_to': SkillProfile(requires=('walk',), max_stops=8),

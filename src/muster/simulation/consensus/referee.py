@@ -3,7 +3,7 @@
 
 """Watches a group and stops the run at the first broken promise.
 
-Beside the agreement of the members (see `muster.simulation.agreement`) it checks what Raft's
+Beside the agreement of the members (see `muster.simulation.referees.agreement`) it checks what Raft's
 proofs rest on, and what Raft lets its users rely on:
 
 - *durable first*: what a member says about its term, vote and log is on its disk when it says it;
@@ -41,10 +41,10 @@ from muster.core.raft.log import decode_membership
 from muster.core.raft.membership import Membership
 from muster.core.types import RobotId
 from muster.simulation.agenda import Agenda
-from muster.simulation.agreement import Agreement
 from muster.simulation.clock import Clock
 from muster.simulation.consensus.stored import Stored
-from muster.simulation.referee import InvariantViolationError
+from muster.simulation.referees.agreement import Agreement
+from muster.simulation.referees.referee import InvariantViolationError
 
 DIGEST_EVERY = 16
 """States are compared whenever this many more entries have been applied."""

@@ -29,7 +29,7 @@ from muster.simulation.consensus.referee import GroupReferee
 from muster.simulation.consensus.stored import Stored
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
-from muster.simulation.referee import InvariantViolationError
+from muster.simulation.referees.referee import InvariantViolationError
 
 SIZES = (1, 3, 5, 7)
 SPARES = 2

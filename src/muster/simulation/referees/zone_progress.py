@@ -12,8 +12,8 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.resources import awaited_by
 from muster.core.ledger.state import DOCK
 from muster.core.types import RobotId
-from muster.simulation.progress import ProgressReferee
-from muster.simulation.team_progress import TeamProgress
+from muster.simulation.referees.progress import ProgressReferee
+from muster.simulation.referees.team_progress import TeamProgress
 
 
 class ZoneProgress(ProgressReferee):

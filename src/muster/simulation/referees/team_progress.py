@@ -16,8 +16,8 @@ from muster.core.hierarchy.parent import dealer, station
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, RobotId, TaskState
-from muster.simulation.progress import CHECK_S, ProgressReferee
-from muster.simulation.referee import InvariantViolationError
+from muster.simulation.referees.progress import CHECK_S, ProgressReferee
+from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 Able = tuple[frozenset[RobotId], frozenset[RobotId]]

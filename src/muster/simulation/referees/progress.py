@@ -15,7 +15,7 @@ from muster.core.allocation.capabilities import shortfall, slots, unfilled
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskState
-from muster.simulation.referee import InvariantViolationError
+from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 CHECK_S = 0.25

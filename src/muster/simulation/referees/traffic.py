@@ -22,7 +22,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
-from muster.simulation.referee import InvariantViolationError
+from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.route_referee import RouteReferee
 
 MOST_ZONES = 3

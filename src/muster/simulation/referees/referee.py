@@ -5,7 +5,7 @@
 
 The referee sees everything at once, as no robot can. It checks what has changed after every event,
 so a violation is reported at the moment at which it arises. (I4, progress, needs patience: see
-`muster.simulation.progress`.)
+`muster.simulation.referees.progress`.)
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from muster.core.ledger.task import ATTEMPTS_PER_ORDER
 from muster.core.raft import Entry, EntryKind
 from muster.core.types import GroupId, MusterError, RequestId, Response, RobotId, TaskId, TaskState
 from muster.simulation.agenda import Agenda
-from muster.simulation.agreement import Agreement
+from muster.simulation.referees.agreement import Agreement
 
 DIGEST_EVERY = 16
 """Ledgers are compared whenever this many more entries have been applied."""

@@ -18,7 +18,7 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
-from muster.simulation.referee import InvariantViolationError
+from muster.simulation.referees.referee import InvariantViolationError
 
 TOLERANCE = 0.05
 """[0..1] by which a battery may have sunk between the look at it and the beginning of the work:
