@@ -13,8 +13,8 @@ from xml.etree.ElementTree import Element as XmlElement
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import read_world
-from muster.sites import lif, nav2_map, nav2_route, opentcs, rmf_building, rmf_graph
 from muster.sites.document import Element, read_document
+from muster.sites.formats import lif, nav2_map, nav2_route, opentcs, rmf_building, rmf_graph
 from muster.sites.site import ImportOptions, Site
 
 WORLD_FORMAT = 'muster world'

@@ -19,7 +19,7 @@ from muster.runtime.files.world_file import WAYPOINT, Place, World
 from muster.sites.assembly import assemble
 from muster.sites.document import Element, read_document
 from muster.sites.draft import STATION, Draft
-from muster.sites.nav2_map import image_of, read_grid
+from muster.sites.formats.nav2_map import image_of, read_grid
 from muster.sites.site import ImportOptions, Site, listed
 
 FORMAT = 'Nav2 route graph'

@@ -15,10 +15,10 @@ from muster.runtime.files.world_file import Place
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
 from muster.sites.draft import Arc, Draft
+from muster.sites.formats.rmf_building import add_door, vertex_kind
+from muster.sites.formats.rmf_frames import Frame, offset_to_subtract, vertex_at
+from muster.sites.formats.rmf_lifts import Cabin, add_lift
 from muster.sites.levels import add_levels
-from muster.sites.rmf_building import add_door, vertex_kind
-from muster.sites.rmf_frames import Frame, offset_to_subtract, vertex_at
-from muster.sites.rmf_lifts import Cabin, add_lift
 from muster.sites.site import ImportOptions, Site, listed
 
 FORMAT = 'Open-RMF navigation graph'

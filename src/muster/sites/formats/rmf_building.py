@@ -17,8 +17,14 @@ from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Door, Place
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
 from muster.sites.draft import DIGITS, STATION, Draft, unused
-from muster.sites.rmf_frames import Frame, level_frames, parameter, reference_level, vertex_at
-from muster.sites.rmf_lifts import Cabin, add_lift
+from muster.sites.formats.rmf_frames import (
+    Frame,
+    level_frames,
+    parameter,
+    reference_level,
+    vertex_at,
+)
+from muster.sites.formats.rmf_lifts import Cabin, add_lift
 from muster.sites.site import ImportOptions, Site, listed
 
 FORMAT = 'Open-RMF building map'
