@@ -11,7 +11,7 @@ import time
 import numpy as np
 
 from muster.runtime.inference.network import Network
-from muster_sim.pictures import Picture
+from muster.skills.pictures import Picture
 from muster_sim.sight.scenes import Seen, scenes
 from muster_sim.sight.score import Score, score
 from muster_sim.worlds.disaster import disaster

@@ -15,10 +15,10 @@ from muster.core.types import Pose2D
 from muster.runtime.files.floor import Floor as Solid
 from muster.runtime.files.world_file import World as Floor
 from muster.runtime.skills import BodyView, Twist2D
+from muster.skills.arrival import Arrival
+from muster.skills.navigation import Getting, Navigator
+from muster.skills.routing import Router
 from muster_sim.simulation_setup import RobotStart, Setup
-from muster_sim.skills.arrival import Arrival
-from muster_sim.skills.navigation import Getting, Navigator
-from muster_sim.skills.routing import Router
 from muster_sim.world import World
 
 OPEN = Floor(name='floor', bounds=(-7.0, -7.0, 7.0, 7.0), places={})

@@ -18,11 +18,11 @@ from sensor_msgs.msg import CameraInfo, Image
 from std_msgs.msg import Header
 
 from muster.runtime.processes.child_process import ChildProcess
+from muster.skills.pictures import FOCAL, HEIGHT, WIDTH, Picture
+from muster.skills.sightings import Sighting
 from muster_sim import conversions
 from muster_sim.detector_port import DetectorPort
-from muster_sim.pictures import FOCAL, HEIGHT, WIDTH, Picture
 from muster_sim.sensors.fault import CAMERA
-from muster_sim.sight.sightings import Sighting
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 

@@ -16,13 +16,13 @@ from std_msgs.msg import Header
 
 from muster.core.types import LEVEL_MARK
 from muster.runtime.skills import FALLEN, SHUT
+from muster.skills.sightings import Sighting
 from muster_sim import rotations
 from muster_sim.battery import CellRow
 from muster_sim.doors import PASSABLE
 from muster_sim.levels import LevelLayout
 from muster_sim.odometry_form import odometry_form
 from muster_sim.sensors.fault import CAMERA
-from muster_sim.sight.sightings import Sighting
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 

@@ -21,9 +21,9 @@ from rclpy.task import Future
 from muster.core.types import RobotId
 from muster.ros.base import names, qos
 from muster.ros.inference.model_parts import as_array, as_tensor
-from muster_sim.pictures import Picture
+from muster.skills.pictures import Picture
+from muster.skills.sightings import Sighting, question, sightings
 from muster_sim.sight.detectors import LADDER
-from muster_sim.sight.sightings import Sighting, question, sightings
 
 OnSeen = Callable[[tuple[Sighting, ...]], None]
 
@@ -67,7 +67,7 @@ class DetectorPort:
         try:
             seen = sightings(as_array(answer.outputs[0]))
         except (IndexError, TypeError, ValueError) as error:
-            self._warn(f'{answer.rung} must answer as muster_sim.sight.sightings says: {error}')
+            self._warn(f'{answer.rung} must answer as muster.skills.sightings says: {error}')
         else:
             on_seen(seen)
 

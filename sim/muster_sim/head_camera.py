@@ -20,8 +20,8 @@ from numpy.typing import NDArray
 
 from muster.runtime.files.world_file import World
 from muster.runtime.processes.child_process import run_child
+from muster.skills.pictures import EYE_M, FIELD_OF_VIEW, HEIGHT, PITCH, WIDTH, Picture
 from muster_sim import rotations
-from muster_sim.pictures import EYE_M, FIELD_OF_VIEW, HEIGHT, PITCH, WIDTH, Picture
 from muster_sim.props import Props
 from muster_sim.scenery import build_figure, build_scenery
 from muster_sim.sight.detectors import Detectors

@@ -16,8 +16,8 @@ from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import Person, World
+from muster.skills.routing import Router
 from muster_sim.robot_model import TICK_S
-from muster_sim.skills.routing import Router
 
 Array = NDArray[np.float64]
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import numpy as np
 from numpy.typing import NDArray
 
-from muster_sim.pictures import HEIGHT, WIDTH
+from muster.skills.pictures import HEIGHT, WIDTH
 from muster_sim.sight.scenes import scenes
 from muster_sim.worlds.disaster import disaster
 from muster_sim.worlds.office import office

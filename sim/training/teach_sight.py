@@ -29,8 +29,8 @@ from torch import nn
 from torch.nn import functional
 from written_network import forget_origin
 
-from muster_sim.pictures import FOCAL, HEIGHT, PITCH, WIDTH
-from muster_sim.sight.sightings import KINDS, ROWS
+from muster.skills.pictures import FOCAL, HEIGHT, PITCH, WIDTH
+from muster.skills.sightings import KINDS, ROWS
 
 CELL = 4
 """[pixels] along each side of a part of the map."""
@@ -53,7 +53,7 @@ def layer(before: int, after: int, size: int, stride: int = 1, apart: int = 1) -
 
 
 class Detector(nn.Module):
-    """From a picture to `ROWS` things, as `muster_sim.sight.sightings` has it.
+    """From a picture to `ROWS` things, as `muster.skills.sightings` has it.
 
     Beside colour and depth it is told where in the room each pixel is: how far aside of the lens,
     and how far above it.

@@ -97,6 +97,12 @@ MOVES = {
     ('muster.simulation', 'muster.simulation.referees'): (
         'agreement energy progress referee team_progress traffic zone_progress'
     ),
+    ('muster_sim', 'muster.skills'): ('pictures'),
+    ('muster_sim.sight', 'muster.skills'): ('sightings'),
+    ('muster_sim.skills', 'muster.skills'): (
+        'approach arrival avoidance carry_parcel carry_together charge fitness go_to hold '
+        'inspect navigation open_door parameters routing search sit_down stand_by stay'
+    ),
 }
 """Released modules by the package that they were in, and the one that they are in now."""
 

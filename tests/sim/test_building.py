@@ -11,8 +11,8 @@ from muster.core.types import Outcome, Pose2D
 from muster.runtime.building_access import DOOR_PATIENCE_S, LIFT_PATIENCE_S, BuildingAccess, Needs
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import SkillStep, Twist2D
+from muster.skills.carry_parcel import CarryParcel
 from muster_sim.doors import PASSABLE
-from muster_sim.skills.carry_parcel import CarryParcel
 
 from .stage import Stage
 from .tasks import task

@@ -10,7 +10,7 @@ import pytest
 
 from muster.core.types import ConfigurationError, Outcome
 from muster.runtime.files.world_file import World
-from muster_sim.skills.carry_parcel import CarryParcel
+from muster.skills.carry_parcel import CarryParcel
 
 from .puppets import Puppet, Puppets
 from .stage import warehouse

@@ -15,7 +15,7 @@ import pytest
 from muster.core.types import ConfigurationError, Outcome
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.world_file import end_of, read_world
-from muster_sim.skills.carry_together import CarryTogether
+from muster.skills.carry_together import CarryTogether
 
 from .stage import Stage
 from .tasks import task

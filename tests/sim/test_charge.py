@@ -9,7 +9,7 @@ import pytest
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, Twist2D, installed_skills
-from muster_sim.skills.charge import NO_CONTACT_S, Charge
+from muster.skills.charge import NO_CONTACT_S, Charge
 
 from .puppets import PERIOD_S, Puppets
 from .stage import Stage, warehouse

@@ -12,9 +12,9 @@ import pytest
 from muster.core.types import ConfigurationError, Outcome, Pose2D
 from muster.runtime.files.world_file import Door, Place, Wall, World
 from muster.runtime.skills import Trouble
+from muster.skills.go_to import GoTo
+from muster.skills.open_door import OpenDoor
 from muster_sim.requests import Obstruct
-from muster_sim.skills.go_to import GoTo
-from muster_sim.skills.open_door import OpenDoor
 
 from .stage import Stage
 from .tasks import task

@@ -19,6 +19,7 @@ from muster.runtime.files.floor import Floor
 from muster.runtime.files.world_file import Box
 from muster.runtime.skills import BodyView, Twist2D
 from muster.sites.derivation import derive_roadmap
+from muster.skills.inspect import Inspect
 from muster_sim import conversions
 from muster_sim.failure_port import WITHOUT_PHYSICS
 from muster_sim.failures.injuries import Injuries
@@ -29,7 +30,6 @@ from muster_sim.radio import Radio
 from muster_sim.requests import Obstruct
 from muster_sim.sensors.suite import SensorSuite
 from muster_sim.simulation_setup import RobotStart, Setup
-from muster_sim.skills.inspect import Inspect
 from muster_sim.snapshot import Snapshot
 from muster_sim.verdict import Verdict
 from muster_sim.world import World

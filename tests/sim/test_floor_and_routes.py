@@ -13,7 +13,7 @@ import pytest
 from muster.core.types import Pose2D
 from muster.runtime.files.floor import BODY_M, Floor
 from muster.runtime.files.world_file import World
-from muster_sim.skills.routing import Router, distance_to_line, gap
+from muster.skills.routing import Router, distance_to_line, gap
 
 from .stage import open_floor, warehouse
 

@@ -15,8 +15,8 @@ from muster.core.types import ConfigurationError, Outcome
 from muster.runtime.files.share import find_config
 from muster.runtime.files.world_file import Person, Place, World, read_world
 from muster.sites.derivation import derive_roadmap
+from muster.skills.go_to import GoTo
 from muster_sim.simulation_setup import RobotStart, Setup
-from muster_sim.skills.go_to import GoTo
 from muster_sim.world import World as SimulatedWorld
 from muster_sim.worlds.office import office
 

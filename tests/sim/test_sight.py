@@ -19,10 +19,10 @@ from muster.runtime.files.world_file import Parcel, Person, Place, World
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.network import open_network
 from muster.runtime.skills import SkillStep, Trouble
+from muster.skills.inspect import Inspect
+from muster.skills.sightings import question, sightings
 from muster_sim.head_camera import HeadCamera
-from muster_sim.sight.sightings import question, sightings
 from muster_sim.simulation_setup import RobotStart, Setup
-from muster_sim.skills.inspect import Inspect
 from muster_sim.world import World as SimulatedWorld
 
 from .stage import Stage

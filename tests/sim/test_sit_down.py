@@ -11,8 +11,8 @@ import pytest
 
 from muster.core.types import ConfigurationError, Outcome
 from muster.runtime.files.world_file import Place, World
-from muster_sim.skills.go_to import GoTo
-from muster_sim.skills.sit_down import SitDown
+from muster.skills.go_to import GoTo
+from muster.skills.sit_down import SitDown
 
 from .stage import Stage
 from .tasks import task

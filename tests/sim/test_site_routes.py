@@ -12,7 +12,7 @@ from muster.ros.skills.speed_limit import within_speed_limit
 from muster.runtime.files.world_file import World
 from muster.runtime.piloted import Getting, Leg, PilotedGoTo
 from muster.runtime.skills import BodyView, SkillStep, Twist2D
-from muster_sim.skills.go_to import GoTo
+from muster.skills.go_to import GoTo
 
 from .stage import Stage
 from .tasks import task

@@ -14,8 +14,8 @@ from muster.core.types import Outcome, Pose2D
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.world_file import Parcel, Place, Stairs, World
-from muster_sim.skills.carry_parcel import CarryParcel
-from muster_sim.skills.go_to import GoTo
+from muster.skills.carry_parcel import CarryParcel
+from muster.skills.go_to import GoTo
 
 from .stage import Stage
 from .tasks import task

@@ -10,7 +10,7 @@ import math
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome
-from muster_sim.skills.stand_by import StandBy
+from muster.skills.stand_by import StandBy
 
 from .stage import Stage, warehouse
 from .tasks import task

@@ -11,9 +11,9 @@ import pytest
 from muster.core.types import ConfigurationError, Outcome
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import Twist2D, installed_skills
-from muster_sim.skills.go_to import GoTo
-from muster_sim.skills.hold import Hold
-from muster_sim.skills.inspect import Inspect
+from muster.skills.go_to import GoTo
+from muster.skills.hold import Hold
+from muster.skills.inspect import Inspect
 
 from .puppets import Puppets
 from .stage import warehouse

@@ -18,7 +18,7 @@ from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.floor import BODY_M, Floor
 from muster.runtime.files.world_file import Box, Place, Wall, World, read_world
 from muster.sites.derivation import derive_roadmap
-from muster_sim.skills.routing import gap
+from muster.skills.routing import gap
 from muster_sim.worlds.disaster import disaster
 from muster_sim.worlds.narrow import mark_narrow
 from muster_sim.worlds.office import office

@@ -13,7 +13,7 @@ from muster.core.types import Outcome, Pose2D
 from muster.ros.skills.gate import Gate
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, Skill, SkillStep
-from muster_sim.skills.go_to import GoTo
+from muster.skills.go_to import GoTo
 
 from .puppets import Puppets
 from .tasks import task

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from muster.runtime.files.share import find_config
 from muster.runtime.inference.respondent import Respondent
-from muster_sim.pictures import Picture
-from muster_sim.sight.sightings import Sighting, question, sightings
+from muster.skills.pictures import Picture
+from muster.skills.sightings import Sighting, question, sightings
 
 LADDER = 'head_camera'
 

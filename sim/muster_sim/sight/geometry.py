@@ -18,6 +18,17 @@ import numpy as np
 from numpy.typing import NDArray
 from scipy import ndimage
 
+from muster.skills.pictures import EYE_M, FOCAL, HEIGHT, PITCH, WIDTH
+from muster.skills.sightings import (
+    DOCKS,
+    DOORS,
+    FALLEN_ROBOTS,
+    PARCELS,
+    PEOPLE,
+    ROWS,
+    SIGHT_M,
+    SURE,
+)
 from muster_sim.colors import (
     BOX_COLOR,
     DOCK_COLOR,
@@ -27,17 +38,6 @@ from muster_sim.colors import (
     PERSON_COLOR,
     ROBOT_COLOR,
     WALL_COLOR,
-)
-from muster_sim.pictures import EYE_M, FOCAL, HEIGHT, PITCH, WIDTH
-from muster_sim.sight.sightings import (
-    DOCKS,
-    DOORS,
-    FALLEN_ROBOTS,
-    PARCELS,
-    PEOPLE,
-    ROWS,
-    SIGHT_M,
-    SURE,
 )
 
 Image = NDArray[np.float32]
@@ -70,7 +70,7 @@ CLOTH, WOOD, GREEN, METAL = range(4)
 
 
 def answer(question: Sequence[Image]) -> tuple[Image]:
-    """As `muster_sim.sight.sightings` has it."""
+    """As `muster.skills.sightings` has it."""
     picture = question[0][0]
     depth = picture[..., 3]
     colors = _colors(picture[..., :3])

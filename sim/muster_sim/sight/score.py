@@ -11,9 +11,9 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from muster_sim.pictures import Picture
+from muster.skills.pictures import Picture
+from muster.skills.sightings import KINDS, question
 from muster_sim.sight.scenes import Seen
-from muster_sim.sight.sightings import KINDS, question
 
 OVERLAP = 0.5
 """Of a box and the true one, from which on it counts: the area that they share over that of both

@@ -17,7 +17,7 @@ import numpy as np
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.floor import BODY_M, Floor
 from muster.runtime.files.world_file import World, ZoneEntry
-from muster_sim.skills.avoidance import PERSONAL_M
+from muster.skills.avoidance import PERSONAL_M
 
 PASSING_M = PERSONAL_M + 2 * BODY_M
 """[m] across, in which two bodies pass each other without touching anything."""

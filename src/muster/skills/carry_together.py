@@ -20,11 +20,11 @@ from dataclasses import replace
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import Parcel, World, end_of
 from muster.runtime.skills import BodyView, SkillStep, Trouble, Twist2D
-from muster_sim.skills.approach import Approach
-from muster_sim.skills.fitness import failed, unfit_step
-from muster_sim.skills.navigation import Getting, Leg, Navigator
-from muster_sim.skills.parameters import parameter_of
-from muster_sim.skills.routing import Router, gap
+from muster.skills.approach import Approach
+from muster.skills.fitness import failed, unfit_step
+from muster.skills.navigation import Getting, Leg, Navigator
+from muster.skills.parameters import parameter_of
+from muster.skills.routing import Router, gap
 
 AT_END_M = 0.3
 """[m] from an end at which a robot can take it."""

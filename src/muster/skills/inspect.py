@@ -15,13 +15,13 @@ import numpy as np
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, SkillStep, Trouble
-from muster_sim.pictures import FIELD_OF_VIEW, HEIGHT, WIDTH
-from muster_sim.sight.sightings import KINDS, SIGHT_M
-from muster_sim.skills.fitness import failed
-from muster_sim.skills.parameters import parameter_of
-from muster_sim.skills.routing import gap
-from muster_sim.skills.search import Search
-from muster_sim.skills.stay import Stay
+from muster.skills.fitness import failed
+from muster.skills.parameters import parameter_of
+from muster.skills.pictures import FIELD_OF_VIEW, HEIGHT, WIDTH
+from muster.skills.routing import gap
+from muster.skills.search import Search
+from muster.skills.sightings import KINDS, SIGHT_M
+from muster.skills.stay import Stay
 
 DEFAULT_S = 3.0
 """[s] of looking, when the task does not say."""

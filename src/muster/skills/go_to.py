@@ -10,10 +10,10 @@ import itertools
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import WAYPOINT, World
 from muster.runtime.skills import BodyView, SkillStep
-from muster_sim.skills.arrival import Arrival
-from muster_sim.skills.fitness import failed, unfit_step
-from muster_sim.skills.navigation import OCCUPIED_M, Getting, Navigator
-from muster_sim.skills.routing import Router, gap, span
+from muster.skills.arrival import Arrival
+from muster.skills.fitness import failed, unfit_step
+from muster.skills.navigation import OCCUPIED_M, Getting, Navigator
+from muster.skills.routing import Router, gap, span
 
 TAKES_STAND_S = 12.0
 """[s] on the last steps, after which a robot that is as good as there makes do."""

@@ -9,8 +9,8 @@ from dataclasses import replace
 
 from muster.core.types import Outcome
 from muster.runtime.skills import BodyView, SkillStep, Trouble
-from muster_sim.skills.fitness import failed
-from muster_sim.skills.routing import gap
+from muster.skills.fitness import failed
+from muster.skills.routing import gap
 
 PICTURES = 3
 """That must have been looked at before there is an answer."""

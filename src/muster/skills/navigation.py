@@ -18,7 +18,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.types import Blocker, Pose2D
 from muster.runtime.files.floor import BODY_M
 from muster.runtime.skills import SHUT, BodyView, Trouble, Twist2D
-from muster_sim.skills.avoidance import (
+from muster.skills.avoidance import (
     COMFORT_M,
     PERSONAL_M,
     TIGHT_M,
@@ -26,7 +26,7 @@ from muster_sim.skills.avoidance import (
     Neighbourhood,
     Surroundings,
 )
-from muster_sim.skills.routing import Router, gap, span
+from muster.skills.routing import Router, gap, span
 
 Array = NDArray[np.float64]
 

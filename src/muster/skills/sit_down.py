@@ -8,11 +8,11 @@ from __future__ import annotations
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.runtime.files.world_file import SEAT, World
 from muster.runtime.skills import BodyView, SkillStep, Trouble
-from muster_sim.skills.approach import Approach
-from muster_sim.skills.arrival import Arrival
-from muster_sim.skills.fitness import failed, unfit_step
-from muster_sim.skills.navigation import Getting, Navigator
-from muster_sim.skills.routing import Router, gap
+from muster.skills.approach import Approach
+from muster.skills.arrival import Arrival
+from muster.skills.fitness import failed, unfit_step
+from muster.skills.navigation import Getting, Navigator
+from muster.skills.routing import Router, gap
 
 BEFORE_SEAT_M = 0.5
 """[m] from the spot before a seat, farther than which somebody else must be there."""

@@ -9,10 +9,10 @@ from __future__ import annotations
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, SkillStep
-from muster_sim.skills.approach import Approach
-from muster_sim.skills.fitness import failed, unfit_step
-from muster_sim.skills.navigation import Getting, Navigator, facing
-from muster_sim.skills.routing import Router
+from muster.skills.approach import Approach
+from muster.skills.fitness import failed, unfit_step
+from muster.skills.navigation import Getting, Navigator, facing
+from muster.skills.routing import Router
 
 WALK_SHARE = 0.7
 """Of the progress that is shown."""

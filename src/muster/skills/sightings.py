@@ -18,7 +18,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
-from muster_sim.pictures import EYE_M, FOCAL, HEIGHT, PITCH, WIDTH, Picture
+from muster.skills.pictures import EYE_M, FOCAL, HEIGHT, PITCH, WIDTH, Picture
 
 KINDS = ('person', 'parcel', 'door', 'dock', 'fallen robot')
 """What can be seen, by number."""

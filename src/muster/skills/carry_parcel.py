@@ -19,11 +19,11 @@ from dataclasses import replace
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble, Twist2D
-from muster_sim.skills.approach import Approach
-from muster_sim.skills.fitness import failed, unfit_step
-from muster_sim.skills.navigation import Getting, Leg, Navigator, facing
-from muster_sim.skills.parameters import parameter_of, parcels_of_others
-from muster_sim.skills.routing import Router, gap
+from muster.skills.approach import Approach
+from muster.skills.fitness import failed, unfit_step
+from muster.skills.navigation import Getting, Leg, Navigator, facing
+from muster.skills.parameters import parameter_of, parcels_of_others
+from muster.skills.routing import Router, gap
 
 LIES_AT_M = 1.0
 """[m] within which a parcel counts as lying at a place."""

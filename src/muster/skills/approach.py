@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from muster.runtime.skills import BodyView, SkillStep
-from muster_sim.skills.navigation import Leg
+from muster.skills.navigation import Leg
 
 
 class Approach:

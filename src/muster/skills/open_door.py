@@ -10,10 +10,10 @@ import math
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import SHUT, BodyView, SkillStep, Trouble
-from muster_sim.skills.approach import Approach
-from muster_sim.skills.fitness import failed, unfit_step
-from muster_sim.skills.navigation import Getting, Navigator, facing
-from muster_sim.skills.routing import Router
+from muster.skills.approach import Approach
+from muster.skills.fitness import failed, unfit_step
+from muster.skills.navigation import Getting, Navigator, facing
+from muster.skills.routing import Router
 
 CAMERA = 'camera'
 STAND_OFF_M = 0.65

@@ -15,11 +15,11 @@ from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.floor import BODY_M
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import FALLEN, BodyView, SkillStep, Trouble
-from muster_sim.skills.approach import Approach
-from muster_sim.skills.fitness import failed, unfit_step
-from muster_sim.skills.navigation import Getting, Navigator, facing
-from muster_sim.skills.parameters import parameter_of
-from muster_sim.skills.routing import Router, gap
+from muster.skills.approach import Approach
+from muster.skills.fitness import failed, unfit_step
+from muster.skills.navigation import Getting, Navigator, facing
+from muster.skills.parameters import parameter_of
+from muster.skills.routing import Router, gap
 
 BESIDE_M = 1.5
 """[m] from the middle of who lies: out of reach of its arms and legs, and of those who help."""

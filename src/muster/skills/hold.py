@@ -10,7 +10,7 @@ from dataclasses import replace
 from muster.core.types import Outcome, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, SkillStep
-from muster_sim.skills.stay import Stay
+from muster.skills.stay import Stay
 
 DEFAULT_S = 10.0
 

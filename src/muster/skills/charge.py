@@ -11,11 +11,11 @@ from __future__ import annotations
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import DOCK, World
 from muster.runtime.skills import BodyView, SkillStep, Trouble
-from muster_sim.skills.approach import Approach
-from muster_sim.skills.fitness import failed, unfit_step
-from muster_sim.skills.navigation import Getting, Navigator
-from muster_sim.skills.parameters import parameter_of
-from muster_sim.skills.routing import Router, gap
+from muster.skills.approach import Approach
+from muster.skills.fitness import failed, unfit_step
+from muster.skills.navigation import Getting, Navigator
+from muster.skills.parameters import parameter_of
+from muster.skills.routing import Router, gap
 
 NEAR_FULL = 0.002
 """[0..1] below the level asked for that counts as reached: a battery is slow to take the last."""
