@@ -19,7 +19,7 @@ from harness import Peer, Report, parser, publish
 
 from muster.runtime.faults.failures import FAILURES, Failure, severity_of
 from muster.runtime.files.world_file import World as Floor
-from muster_sim.robot_model import TICK_S
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World
 

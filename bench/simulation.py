@@ -31,8 +31,8 @@ from muster.runtime.faults.failures import Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.world_file import World as Floor
 from muster.runtime.files.world_file import read_world
-from muster_sim.head_camera import HeadCamera
-from muster_sim.robot_model import TICK_S
+from muster_sim.bodies.head_camera import HeadCamera
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World
 

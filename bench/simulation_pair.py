@@ -10,7 +10,7 @@ import numpy as np
 import psutil
 
 from muster_sim.batch import Batch, Exercise
-from muster_sim.robot_model import TICK_S
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 

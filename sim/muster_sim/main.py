@@ -78,8 +78,8 @@ def cli(
             '--gui needs a display, and DISPLAY is not set: leave the option out'
         )
     # Imported here, so that --help and mistakes in the options need no ROS.
+    from muster_sim.ros.simulation import Simulation
     from muster_sim.setup_file import read_setup
-    from muster_sim.simulation import Simulation
 
     setup = read_setup(
         team,

@@ -34,7 +34,7 @@ class Obstruct:
     """Put an obstacle in the way, across the heading of a pose; None takes it away again."""
 
     obstacle: str
-    """A name in `muster_sim.obstacles.OBSTACLES`."""
+    """A name in `muster_sim.scene.obstacles.OBSTACLES`."""
     at: Pose2D | None
 
 

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from muster.runtime.files.world_file import World
-from muster_sim.battery import PowerModel
-from muster_sim.levels import LevelLayout
+from muster_sim.bodies.battery import PowerModel
+from muster_sim.scene.levels import LevelLayout
 
 FLEET = 32
 """Robots beyond which the team is told of in arrays, instead of in topics of each."""

@@ -29,32 +29,32 @@ from muster.core.inference.governor import Change
 from muster.core.types import Pose2D
 from muster.runtime.faults.failures import Failure
 from muster_sim import checkpoint, rotations
-from muster_sim.battery import Batteries
-from muster_sim.beams import Beams
-from muster_sim.computers import Computers
-from muster_sim.constraints import Constraints
-from muster_sim.doors import Doors
+from muster_sim.bodies.battery import Batteries
+from muster_sim.bodies.computers import Computers
+from muster_sim.bodies.guides import Guides
+from muster_sim.bodies.hoist import Hoist
+from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.bodies.kinematics import Kinematics
+from muster_sim.bodies.robot_model import PHYSICS_STEP_S, STEPS_PER_TICK, TICK_S
 from muster_sim.events import Event
 from muster_sim.failures.injury import Motion
 from muster_sim.failures.registry import Failures
-from muster_sim.ground import Ground
-from muster_sim.guides import Guides
-from muster_sim.hoist import Hoist
-from muster_sim.humanoids import Humanoids
-from muster_sim.kinematics import Kinematics
-from muster_sim.lifts import Lifts, Transfer
-from muster_sim.locomotion import Locomotion
-from muster_sim.obstacles import OBSTACLES, Obstacles
-from muster_sim.parcels import REACH_M, Hands
-from muster_sim.people import People
 from muster_sim.requests import Grip, Obstruct, Request, Sit
-from muster_sim.robot_model import PHYSICS_STEP_S, STEPS_PER_TICK, TICK_S
-from muster_sim.scenery import build_scenery
-from muster_sim.seats import Seats
+from muster_sim.scene.beams import Beams
+from muster_sim.scene.constraints import Constraints
+from muster_sim.scene.doors import Doors
+from muster_sim.scene.ground import Ground
+from muster_sim.scene.lifts import Lifts, Transfer
+from muster_sim.scene.obstacles import OBSTACLES, Obstacles
+from muster_sim.scene.parcels import REACH_M, Hands
+from muster_sim.scene.people import People
+from muster_sim.scene.scenery import build_scenery
+from muster_sim.scene.seats import Seats
+from muster_sim.scene.window import look_at, open_window, unseen
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Contact, Snapshot
 from muster_sim.verdict import Verdict, refusal
-from muster_sim.window import look_at, open_window, unseen
+from muster_sim.walking.locomotion import Locomotion
 
 Array = NDArray[np.float64]
 

@@ -22,7 +22,7 @@ from practice import floor, walk
 from muster.runtime.files.share import find_config
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.network import open_network
-from muster_sim.walking_policy import Network
+from muster_sim.walking.walking_policy import Network
 
 ROUND_S = 10.0
 STANDS = 0.25

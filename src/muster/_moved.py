@@ -103,6 +103,23 @@ MOVES = {
         'approach arrival avoidance carry_parcel carry_together charge fitness go_to hold '
         'inspect navigation open_door parameters routing search sit_down stand_by stay'
     ),
+    ('muster_sim', 'muster_sim.bodies'): (
+        'battery computers description guides head_camera hoist humanoids joint_dynamics '
+        'kinematics robot_model skeleton'
+    ),
+    ('muster_sim', 'muster_sim.process'): ('pace physics_link physics_messages physics_process'),
+    ('muster_sim', 'muster_sim.ros'): (
+        'camera_port computer_port conversions detector_port failure_port fleet_port '
+        'odometry_form passage_port process_kill process_pause radio_port robot_port '
+        'service_node simulation simulator_node waiters'
+    ),
+    ('muster_sim', 'muster_sim.scene'): (
+        'beams constraints doors ground obstacles parcels passages pedestrians people props '
+        'radio scenery seats window'
+    ),
+    ('muster_sim', 'muster_sim.walking'): (
+        'gait locomotion policy_file walking_ladder walking_policy'
+    ),
 }
 """Released modules by the package that they were in, and the one that they are in now."""
 

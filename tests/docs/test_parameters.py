@@ -14,7 +14,8 @@ import yaml
 from muster.ros.base.parameters import Number, Switch
 from muster.ros.coordinator import coordinator_node
 from muster.ros.skills import skills_node
-from muster_sim import simulation_setup, simulator_node
+from muster_sim import simulation_setup
+from muster_sim.ros import simulator_node
 
 from .pages import REFERENCE, ROOT, table, unquoted
 

@@ -11,7 +11,7 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 
 from muster.core.coordinator.base.wire import KINDS
 from muster.ros.base import names, qos
-from muster_sim.robot_port import TOPICS
+from muster_sim.ros.robot_port import TOPICS
 
 from .pages import REFERENCE, table, unquoted
 

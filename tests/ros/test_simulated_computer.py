@@ -31,7 +31,7 @@ from muster.runtime.faults.computers import Computers
 from muster.runtime.faults.failures import Failure
 from muster.runtime.storage.log_writer import LogWriter
 from muster.runtime.storage.wal import WriteAheadLog
-from muster_sim.computer_port import ComputerPort
+from muster_sim.ros.computer_port import ComputerPort
 
 PATIENCE_S = 30.0
 DELAY_S = 0.1

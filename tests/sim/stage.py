@@ -19,9 +19,9 @@ from muster.runtime.files.world_file import World, read_world
 from muster.runtime.skills import FALLEN, SHUT, BodyView, Sight, Skill, SkillStep, Twist2D
 from muster.skills.sightings import question, sightings
 from muster_sim import rotations
-from muster_sim.doors import shut
-from muster_sim.head_camera import HeadCamera
+from muster_sim.bodies.head_camera import HeadCamera
 from muster_sim.requests import Grip, Sit
+from muster_sim.scene.doors import shut
 from muster_sim.sensors.fault import CAMERA
 from muster_sim.sight import geometry
 from muster_sim.simulation_setup import RobotStart, Setup

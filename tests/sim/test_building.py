@@ -12,7 +12,7 @@ from muster.runtime.building_access import DOOR_PATIENCE_S, LIFT_PATIENCE_S, Bui
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import SkillStep, Twist2D
 from muster.skills.carry_parcel import CarryParcel
-from muster_sim.doors import PASSABLE
+from muster_sim.scene.doors import PASSABLE
 
 from .stage import Stage
 from .tasks import task

@@ -16,7 +16,7 @@ from rclpy.qos import qos_profile_sensor_data
 
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.world_file import Parcel, Place, World
-from muster_sim.camera_port import CameraPort
+from muster_sim.ros.camera_port import CameraPort
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World as SimulatedWorld
 

@@ -20,14 +20,14 @@ from muster.runtime.files.world_file import Box
 from muster.runtime.skills import BodyView, Twist2D
 from muster.sites.derivation import derive_roadmap
 from muster.skills.inspect import Inspect
-from muster_sim import conversions
-from muster_sim.failure_port import WITHOUT_PHYSICS
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.registry import INJURIES
-from muster_sim.obstacles import OBSTACLES
-from muster_sim.passages import Passages
-from muster_sim.radio import Radio
 from muster_sim.requests import Obstruct
+from muster_sim.ros import conversions
+from muster_sim.ros.failure_port import WITHOUT_PHYSICS
+from muster_sim.scene.obstacles import OBSTACLES
+from muster_sim.scene.passages import Passages
+from muster_sim.scene.radio import Radio
 from muster_sim.sensors.suite import SensorSuite
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.snapshot import Snapshot

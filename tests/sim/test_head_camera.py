@@ -11,7 +11,7 @@ import numpy as np
 import pytest
 
 from muster.runtime.files.world_file import Parcel, Person, Place, World
-from muster_sim.head_camera import HeadCamera
+from muster_sim.bodies.head_camera import HeadCamera
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World as SimulatedWorld
 

@@ -14,8 +14,8 @@ import pytest
 from muster_msgs.msg import TaskRequest, TaskResponse
 
 from muster.runtime.faults.failures import Failure
-from muster_sim.passage_port import PassagePort
-from muster_sim.passages import Passages
+from muster_sim.ros.passage_port import PassagePort
+from muster_sim.scene.passages import Passages
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.verdict import Verdict
 from muster_sim.world import World

@@ -15,11 +15,11 @@ import pytest
 
 from muster.core.types import ConfigurationError
 from muster.runtime.faults.failures import Failure
-from muster_sim.pace import Pace
-from muster_sim.physics_link import PhysicsEndedError, PhysicsLink
-from muster_sim.physics_messages import Command, Frame, Pause, Step
+from muster_sim.bodies.robot_model import TICK_S
+from muster_sim.process.pace import Pace
+from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
+from muster_sim.process.physics_messages import Command, Frame, Pause, Step
 from muster_sim.requests import Grip, Moment
-from muster_sim.robot_model import TICK_S
 from muster_sim.simulation_setup import RobotStart, Setup
 
 from .stage import open_floor

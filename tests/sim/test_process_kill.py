@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from muster_sim.process_kill import is_running, kill_process
+from muster_sim.ros.process_kill import is_running, kill_process
 
 HERE = socket.gethostname()
 IDLE = 'import signal; print("up", flush=True); signal.pause()'

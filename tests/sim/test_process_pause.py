@@ -7,8 +7,8 @@ import socket
 import subprocess
 import sys
 
-from muster_sim.process_kill import process_state
-from muster_sim.process_pause import Pauses
+from muster_sim.ros.process_kill import process_state
+from muster_sim.ros.process_pause import Pauses
 
 IDLE = 'import signal; print("up", flush=True); signal.pause()'
 

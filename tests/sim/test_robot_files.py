@@ -10,11 +10,11 @@ import pytest
 
 from muster.core.types import ConfigurationError
 from muster_sim import rotations
-from muster_sim.description import fold_fixed_joints, prepare_description
+from muster_sim.bodies.description import fold_fixed_joints, prepare_description
+from muster_sim.bodies.robot_model import Asset
 from muster_sim.models import MODELS, UNITREE_G1
-from muster_sim.policy_file import PolicyFile
-from muster_sim.robot_model import Asset
-from muster_sim.walking_policy import WalkingPolicy
+from muster_sim.walking.policy_file import PolicyFile
+from muster_sim.walking.walking_policy import WalkingPolicy
 
 ARM = """
 <robot name="arm">

@@ -21,7 +21,7 @@ from muster.runtime.inference.network import open_network
 from muster.runtime.skills import SkillStep, Trouble
 from muster.skills.inspect import Inspect
 from muster.skills.sightings import question, sightings
-from muster_sim.head_camera import HeadCamera
+from muster_sim.bodies.head_camera import HeadCamera
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World as SimulatedWorld
 

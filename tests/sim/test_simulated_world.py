@@ -14,7 +14,7 @@ import numpy as np
 import pytest
 
 from muster.runtime.faults.failures import Failure
-from muster_sim.battery import PowerModel
+from muster_sim.bodies.battery import PowerModel
 from muster_sim.requests import Grip, Request
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.verdict import Verdict

@@ -12,9 +12,9 @@ from __future__ import annotations
 import numpy as np
 import pybullet
 
+from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.bodies.joint_dynamics import SOLE_FRICTION
 from muster_sim.failures.injuries import Injuries
-from muster_sim.humanoids import Humanoids
-from muster_sim.joint_dynamics import SOLE_FRICTION
 
 BRAKE_NM = 1000.0
 """[N m] that hold a locked joint: more than motors and falls can bring up."""

@@ -12,9 +12,9 @@ import numpy as np
 
 from muster.core.health.handicaps import Handicap
 from muster.runtime.faults.failures import Failure
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import Bodies, Injury, Motion
-from muster_sim.robot_model import TICK_S
 
 HOTTER_C = 2.0
 """[C] by which a computer without a fan has to be hotter than before."""

@@ -10,9 +10,9 @@ from collections.abc import Mapping
 import numpy as np
 
 from muster.runtime.faults.failures import Failure
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import MEMORY_S, Bodies, Injury, Motion
-from muster_sim.robot_model import TICK_S
 
 GRAVITY = 9.81
 BEARS_N = 100.0

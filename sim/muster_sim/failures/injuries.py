@@ -9,7 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
-from muster_sim.computers import COOL_C
+from muster_sim.bodies.computers import COOL_C
 from muster_sim.sensors.fault import SensorFault
 
 Array = NDArray[np.float64]

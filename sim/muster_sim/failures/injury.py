@@ -20,11 +20,11 @@ from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
 from muster.runtime.faults.failures import Failure, severity_of
-from muster_sim.battery import Batteries
-from muster_sim.computers import Computers
+from muster_sim.bodies.battery import Batteries
+from muster_sim.bodies.computers import Computers
+from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.failures.injuries import Injuries
-from muster_sim.humanoids import Humanoids
-from muster_sim.robot_model import TICK_S
 from muster_sim.verdict import Verdict
 
 Array = NDArray[np.float64]

@@ -11,8 +11,8 @@ from collections.abc import Mapping
 import numpy as np
 
 from muster.runtime.faults.failures import Failure
+from muster_sim.bodies.robot_model import PHYSICS_STEP_S
 from muster_sim.failures.injury import Bodies, Injury, Motion
-from muster_sim.robot_model import PHYSICS_STEP_S
 
 PUSH_STEPS = round(0.1 / PHYSICS_STEP_S)
 """Of the physics, over which the impulse acts: 0.1 s."""

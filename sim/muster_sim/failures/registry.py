@@ -15,8 +15,10 @@ from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
 from muster.runtime.faults.failures import FAILURES, MEND, Failure, Lasts, offences
-from muster_sim.battery import Batteries
-from muster_sim.computers import Computers
+from muster_sim.bodies.battery import Batteries
+from muster_sim.bodies.computers import Computers
+from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.failures.bodywork import Bodywork
 from muster_sim.failures.computer import FanFailure, ThermalThrottle
 from muster_sim.failures.footing import PayloadShift, SlipperyFloor
@@ -35,8 +37,6 @@ from muster_sim.failures.sensing import (
     SensorNan,
     SensorNoise,
 )
-from muster_sim.humanoids import Humanoids
-from muster_sim.robot_model import TICK_S
 from muster_sim.sensors.faulty import FaultySensors
 from muster_sim.verdict import Verdict, refusal
 

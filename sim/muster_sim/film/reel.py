@@ -18,7 +18,7 @@ from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import World
-from muster_sim.props import OBSTACLE_POINTS
+from muster_sim.scene.props import OBSTACLE_POINTS
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 

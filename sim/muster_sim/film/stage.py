@@ -17,15 +17,15 @@ from PIL import Image, ImageDraw, ImageFont
 
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
-from muster_sim.description import prepare_description
+from muster_sim.bodies.description import prepare_description
+from muster_sim.bodies.skeleton import Skeleton
 from muster_sim.film.cameras import Shot
 from muster_sim.film.meshes import simplify
 from muster_sim.film.reel import Scene
 from muster_sim.models import MODELS
-from muster_sim.policy_file import PolicyFile
-from muster_sim.props import Props
-from muster_sim.scenery import build_figure, build_scenery
-from muster_sim.skeleton import Skeleton
+from muster_sim.scene.props import Props
+from muster_sim.scene.scenery import build_figure, build_scenery
+from muster_sim.walking.policy_file import PolicyFile
 
 Array = NDArray[np.float64]
 

@@ -13,8 +13,8 @@ import math
 from muster.core.types import Pose2D
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import Twist2D
-from muster_sim.pedestrians import Array, Pedestrians
-from muster_sim.robot_model import TICK_S
+from muster_sim.bodies.robot_model import TICK_S
+from muster_sim.scene.pedestrians import Array, Pedestrians
 
 GAIN = 4.0
 """[1/s] Smaller: bodies lag farther behind; larger: they swing where commands come late."""

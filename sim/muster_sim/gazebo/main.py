@@ -28,11 +28,11 @@ from muster.runtime.faults.failures import MEND, Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
-from muster_sim.failure_port import WITHOUT_PHYSICS, FailurePort
 from muster_sim.gazebo.bodies import GazeboBodies
 from muster_sim.gazebo.crowd import Crowd
+from muster_sim.ros.failure_port import WITHOUT_PHYSICS, FailurePort
+from muster_sim.ros.waiters import POLL_S, serve
 from muster_sim.verdict import Verdict, refusal
-from muster_sim.waiters import POLL_S, serve
 
 
 def main() -> int:

@@ -13,7 +13,7 @@ from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.team_file import RobotEntry
 from muster.runtime.files.world_file import World
 from muster_sim.gazebo.crowd import Crowd
-from muster_sim.levels import LevelLayout
+from muster_sim.scene.levels import LevelLayout
 
 SDF_VERSION = '1.9'
 STEP_S = 0.01

@@ -13,9 +13,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from muster_sim.bodies.robot_model import RobotModel
 from muster_sim.models.booster_t1 import BOOSTER_T1
 from muster_sim.models.unitree_g1 import UNITREE_G1
-from muster_sim.robot_model import RobotModel
 
 MODELS: Mapping[str, RobotModel] = {'unitree_g1': UNITREE_G1, 'booster_t1': BOOSTER_T1}
 """By the name that team files use."""

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from muster.core.inference.ladder import Ladder, Rung
-from muster_sim.robot_model import TICK_S, Asset, JointDefaults, RobotModel
+from muster_sim.bodies.robot_model import TICK_S, Asset, JointDefaults, RobotModel
 
 ARMATURE = 0.03
 """[kg m^2] of every joint."""

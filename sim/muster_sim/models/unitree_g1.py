@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from muster.core.inference.ladder import Ladder, Rung
-from muster_sim.robot_model import TICK_S, Asset, JointDefaults, RobotModel, both_sides
+from muster_sim.bodies.robot_model import TICK_S, Asset, JointDefaults, RobotModel, both_sides
 
 _G1_LEG = {
     'hip_pitch': JointDefaults(-0.312, 0.01018),

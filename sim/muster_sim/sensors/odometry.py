@@ -10,7 +10,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster_sim import rotations
-from muster_sim.robot_model import TICK_S
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.snapshot import Snapshot
 
 Array = NDArray[np.float64]

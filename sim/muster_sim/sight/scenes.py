@@ -23,8 +23,8 @@ from muster.runtime.files.world_file import DOCK, Door, Parcel, Person, World
 from muster.skills.pictures import Picture
 from muster.skills.sightings import DOCKS, DOORS, FALLEN_ROBOTS, PARCELS, PEOPLE, SIGHT_M
 from muster_sim import rotations
-from muster_sim.head_camera import HeadCamera
-from muster_sim.scenery import PLATE
+from muster_sim.bodies.head_camera import HeadCamera
+from muster_sim.scene.scenery import PLATE
 from muster_sim.snapshot import Snapshot
 
 Array = NDArray[np.float64]

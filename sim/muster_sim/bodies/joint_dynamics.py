@@ -1,0 +1,79 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""How joints move in Bullet: with the inertia of their rotors, and braked by their controllers.
+
+Motors have rotors whose inertia, seen through the gear, exceeds that of the links they move;
+without it the joint controllers are unstable, and Bullet knows none. The controllers' damping is
+handed to Bullet, which applies it in every physics step: what is left of a controller is a spring,
+slow enough to be computed once a tick (world.py).
+"""
+
+from __future__ import annotations
+
+import numpy as np
+import pybullet
+
+from muster_sim import rotations
+from muster_sim.bodies.robot_model import RobotModel
+from muster_sim.bodies.skeleton import Skeleton
+from muster_sim.scene.scenery import ROBOT, STATIC
+from muster_sim.walking.policy_file import PolicyFile
+
+SOLE_FRICTION = 0.8
+"""Rubber on a dry floor."""
+OWN_GROUPS = tuple(1 << bit for bit in range(4, 31))
+"""Collision groups of one robot each. Whoever is in one does not meet itself, which spares Bullet
+some hundred pairs of its links in every step."""
+CROWD = 8
+"""Collision group of all robots for which there is none left: Bullet has 32."""
+
+
+def prepare_joints(
+    client: int, body: int, number: int, model: RobotModel, policy: PolicyFile, skeleton: Skeleton
+) -> None:
+    """Make a body that was loaded from a description behave like the robot, the dynamic one with
+    this number."""
+    group, others = _groups(number)
+    joints = zip(skeleton.joints, policy.joint_names, policy.damping, strict=True)
+    armature = {
+        joint: (model.joints[name].armature * model.armature_scale, damping)
+        for joint, name, damping in joints
+    }
+    for link in skeleton.link_names:
+        rotor, damping = armature.get(link, (0.0, 0.0))
+        dynamics = pybullet.getDynamicsInfo(body, link, physicsClientId=client)
+        if rotor:
+            axis = pybullet.getJointInfo(body, link, physicsClientId=client)[13]
+            axis = rotations.rotate_back(np.array([dynamics[4]]), np.array([axis]))[0]
+            inertia = np.array(dynamics[2]) + rotor * axis**2
+            pybullet.changeDynamics(
+                body, link, localInertiaDiagonal=inertia.tolist(), physicsClientId=client
+            )
+        pybullet.changeDynamics(
+            body,
+            link,
+            linearDamping=0.0,
+            angularDamping=0.0,
+            jointDamping=damping,
+            lateralFriction=SOLE_FRICTION,
+            physicsClientId=client,
+        )
+        pybullet.setCollisionFilterGroupMask(
+            body, link, ROBOT | group, STATIC | others, physicsClientId=client
+        )
+    pybullet.setJointMotorControlArray(
+        body,
+        skeleton.joints,
+        pybullet.VELOCITY_CONTROL,
+        forces=[0.0] * len(skeleton.joints),
+        physicsClientId=client,
+    )
+
+
+def _groups(number: int) -> tuple[int, int]:
+    """The collision group of a dynamic robot, and those of the robots that it meets."""
+    if number < len(OWN_GROUPS):
+        own = OWN_GROUPS[number]
+        return own, sum(OWN_GROUPS) + CROWD - own
+    return CROWD, sum(OWN_GROUPS) + CROWD

@@ -1,0 +1,95 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The physics in a process of its own.
+
+`stepSimulation` holds Python's interpreter lock for milliseconds on end, so it must not share a
+process with anything that has to answer in time. The process speaks over one socket, whose
+descriptor it inherits: it reads a `Start`, then ticks at the wanted rate for ever, taking orders
+before every tick and sending a `Frame` after it.
+"""
+
+from __future__ import annotations
+
+import time
+from multiprocessing.connection import Connection
+
+from muster.core.types import ConfigurationError
+from muster.runtime.processes.child_process import run_child
+from muster_sim.process.pace import Pace
+from muster_sim.process.physics_messages import (
+    Answers,
+    Ask,
+    Command,
+    CommandAll,
+    Frame,
+    Order,
+    Pause,
+    Ready,
+    Refused,
+    SetPace,
+    Start,
+    Step,
+    UseBuilding,
+)
+from muster_sim.simulation_setup import FLEET
+from muster_sim.timeline import Timeline
+from muster_sim.world import World
+
+
+def serve(connection: Connection) -> None:
+    """Build the world that is asked for, and run it until the connection closes."""
+    start: Start = connection.recv()
+    try:
+        world = World(start.setup)
+    except ConfigurationError as error:
+        connection.send(Refused(str(error)))
+        return
+    connection.send(Ready(tuple(world.robots.joint_names), world.hands.names))
+    timeline = Timeline(world)
+    pace = Pace(start.rate, time.monotonic)
+    with_joints = len(start.setup.robots) <= FLEET
+    number = 0
+    while True:
+        while connection.poll(None if pace.stands_still else 0.0):
+            _obey(world, timeline, pace, connection.recv())
+            answers = timeline.answers()
+            if answers:
+                connection.send(Answers(answers))
+        world.step()
+        number += 1
+        frame = Frame(
+            number,
+            timeline.snapshot(with_joints),
+            timeline.verdicts(),
+            pace.real_time_factor,
+            timeline.events(),
+            timeline.was_put_back(),
+        )
+        connection.send(frame)
+        wait_s = pace.wait_s()
+        if wait_s > 0.0:
+            time.sleep(wait_s)
+
+
+def _obey(world: World, timeline: Timeline, pace: Pace, order: Order) -> None:
+    if isinstance(order, Command):
+        world.command(order.robot, order.vx, order.vy, order.wz)
+    elif isinstance(order, Ask):
+        timeline.submit(order.number, order.request)
+    elif isinstance(order, CommandAll):
+        world.command_all(order.velocities)
+    elif isinstance(order, UseBuilding):
+        world.use_building(order.doors, order.lift, order.level)
+    elif isinstance(order, SetPace):
+        pace.set_rate(order.rate)
+    elif isinstance(order, Pause):
+        pace.pause(order.is_paused)
+    elif isinstance(order, Step):
+        pace.step()
+    else:
+        world.hoist_after_s = order.after_s
+
+
+if __name__ == '__main__':
+    run_child(serve)

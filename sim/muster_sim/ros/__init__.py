@@ -1,0 +1,7 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The simulator's ROS nodes, topics and services.
+
+May import everything else of the simulator but its commands.
+"""

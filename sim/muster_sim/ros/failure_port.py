@@ -1,0 +1,138 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`/sim/inject_failure`, for any simulator.
+
+Radios, disks, clocks and processes of robots are broken here: that takes no physics, only to know
+where everybody is. All other failures are passed on to whoever has the bodies.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from muster_msgs.msg import RobotStatus
+from muster_msgs.srv import InjectFailure
+from rclpy.callback_groups import CallbackGroup
+from rclpy.node import Node
+
+from muster.core.types import RobotId
+from muster.runtime.faults.failures import MEND, Failure, offences, read_parameters
+from muster.runtime.files.world_file import World
+from muster_sim.ros.computer_port import OF_COMPUTERS, ComputerPort
+from muster_sim.ros.process_kill import kill_process
+from muster_sim.ros.process_pause import Pauses
+from muster_sim.ros.radio_port import LATCHED, RadioPort
+from muster_sim.scene.radio import OF_RADIO, Radio
+from muster_sim.simulation_setup import FLEET
+from muster_sim.snapshot import Whereabouts
+from muster_sim.verdict import Verdict, refusal
+
+MISSED_S = 10.0
+"""[s] of wall time to wait for robots to notice what is wrong around them."""
+WITHOUT_PHYSICS = frozenset({*OF_RADIO, *OF_COMPUTERS, 'process_kill', 'process_pause'})
+"""Names in `muster.runtime.faults.failures` of what is broken here."""
+
+
+class FailurePort:
+    """`tick` belongs to one thread. Requests wait until they have bitten, so the node needs
+    several others (`muster_sim.ros.waiters`).
+
+    Parameters
+    ----------
+    group : reentrant.
+    physics : does, or refuses, all that is not in `WITHOUT_PHYSICS`, and its share of `MEND`.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        robots: tuple[RobotId, ...],
+        world: World,
+        group: CallbackGroup,
+        physics: Callable[[Failure], Verdict],
+    ) -> None:
+        self._log = node.get_logger()
+        self._robots = robots
+        self._physics = physics
+        self._statuses: dict[RobotId, RobotStatus] = {}
+        for name in robots if len(robots) <= FLEET else ():
+            keep = partial(self._statuses.__setitem__, name)
+            node.create_subscription(
+                RobotStatus, f'/{name}/status', keep, LATCHED, callback_group=group
+            )
+        self._radio = RadioPort(node, robots, Radio(robots, world), group)
+        self._computers = ComputerPort(node, group)
+        self._pauses = Pauses()
+        self._now_s = 0.0
+        node.create_service(InjectFailure, 'inject_failure', self._on_inject, callback_group=group)
+
+    def tick(self, state: Whereabouts) -> None:
+        """Let time pass."""
+        self._now_s = state.time_s
+        self._radio.tick(state)
+        self._computers.tick(state.time_s)
+        self._pauses.tick(state.time_s)
+
+    def close(self) -> None:
+        """Let all processes that were paused go on."""
+        self._pauses.close()
+
+    def _on_inject(
+        self, request: InjectFailure.Request, response: InjectFailure.Response
+    ) -> InjectFailure.Response:
+        verdict = self._inject(request)
+        response.accepted = verdict.accepted
+        response.has_bitten = verdict.has_bitten
+        response.detail = verdict.detail
+        what = f'{request.failure} on {request.robot}: {verdict.detail}'
+        if verdict.has_bitten:
+            self._log.info(what)
+        else:
+            self._log.warning(f'has not bitten: {what}')
+        return response
+
+    def _inject(self, request: InjectFailure.Request) -> Verdict:
+        try:
+            parameters = read_parameters(request.parameters)
+        except ValueError as error:
+            return refusal(f'parameters is {request.parameters!r}, but {error}')
+        wanted = Failure(
+            robot=request.robot,
+            failure=request.failure,
+            severity=request.severity,
+            direction=request.direction,
+            duration_s=request.duration_s,
+            joints=tuple(request.joints),
+            **parameters,
+        )
+        if wanted.robot not in self._robots:
+            return refusal(f'no robot {wanted.robot!r}; there are {", ".join(self._robots)}')
+        wrong = '; '.join(f'{field} {why}' for field, why in offences(wanted))
+        if wrong:
+            return refusal(wrong)
+        if wanted.failure == MEND:
+            mended = self._radio.mend(wanted.robot) + self._computers.mend(wanted.robot)
+            return with_mended(self._physics(wanted), 'around it', mended)
+        return self._break(wanted) if wanted.failure in WITHOUT_PHYSICS else self._physics(wanted)
+
+    def _break(self, wanted: Failure) -> Verdict:
+        status = self._statuses.get(wanted.robot)
+        if status is None:
+            return refusal(f'{wanted.robot} has published no status yet')
+        if wanted.failure in OF_RADIO:
+            return self._radio.impair(wanted, MISSED_S)
+        if wanted.failure in OF_COMPUTERS:
+            return self._computers.impair(wanted, MISSED_S)
+        if wanted.failure == 'process_pause':
+            until_s = self._now_s + wanted.duration_s
+            return self._pauses.pause(status.host, status.process_id, until_s)
+        return kill_process(status.host, status.process_id)
+
+
+def with_mended(verdict: Verdict, where: str, mended: Sequence[str]) -> Verdict:
+    """What is said of a mended body, with the failures that have ended elsewhere."""
+    if not verdict.accepted or not mended:
+        return verdict
+    return Verdict(True, True, f'{verdict.detail}; {where}: {", ".join(mended)}')

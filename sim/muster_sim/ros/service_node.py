@@ -1,0 +1,111 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The simulator's services: they wait for what they caused to show, so they have a node and
+threads of their own."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from concurrent.futures import TimeoutError as NoVerdictError
+from functools import partial
+
+from rclpy.callback_groups import ReentrantCallbackGroup
+from rclpy.node import Node
+from std_srvs.srv import SetBool, Trigger
+
+from muster.runtime.faults.failures import MEND, Failure
+from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
+from muster_sim.process.physics_messages import Pause, Step
+from muster_sim.requests import Grip, Moment, Request, Sit
+from muster_sim.ros.failure_port import MISSED_S, FailurePort, with_mended
+from muster_sim.ros.passage_port import PassagePort
+from muster_sim.scene.obstacles import OBSTACLES
+from muster_sim.scene.passages import Passages
+from muster_sim.simulation_setup import FLEET, Setup
+from muster_sim.snapshot import Snapshot
+from muster_sim.verdict import Verdict
+
+VERDICT_S = 20.0
+"""[s] of wall time to wait for a verdict: a simulation may run slower than real time."""
+
+MOMENTS = {'save': Moment.SAVE, 'restore': Moment.SAVED, 'reset': Moment.START}
+"""By the service that asks for it."""
+
+
+class ServiceNode(Node):
+    """`/<robot>/grip` and `sit`; in `/sim`: `inject_failure`, `pause`, `step`, and `MOMENTS`."""
+
+    def __init__(self, link: PhysicsLink, setup: Setup) -> None:
+        super().__init__('services', namespace='sim')
+        robots = tuple(robot.name for robot in setup.robots)
+        self._link = link
+        at_once = ReentrantCallbackGroup()
+        self.create_service(SetBool, 'pause', self._on_pause, callback_group=at_once)
+        for name, moment in MOMENTS.items():
+            self.create_service(
+                Trigger, name, partial(self._on_moment, moment), callback_group=at_once
+            )
+        self.create_service(Trigger, 'step', self._on_step, callback_group=at_once)
+        for index, name in enumerate(robots if len(robots) <= FLEET else ()):
+            for service, request in (('grip', Grip), ('sit', Sit)):
+                self.create_service(
+                    SetBool,
+                    f'/{name}/{service}',
+                    partial(self._on_switch, partial(request, index)),
+                    callback_group=at_once,
+                )
+        self._passages = PassagePort(self, robots, Passages(setup.world), at_once, link.ask)
+        self._failures = FailurePort(self, robots, setup.world, at_once, self._break)
+
+    def tick(self, state: Snapshot) -> None:
+        """Let time pass for what is wrong outside the bodies."""
+        self._passages.tick(state)
+        self._failures.tick(state)
+
+    def destroy_node(self) -> None:
+        self._failures.close()
+        super().destroy_node()
+
+    def _on_switch(
+        self,
+        wanted: Callable[[bool], Request],
+        request: SetBool.Request,
+        response: SetBool.Response,
+    ) -> SetBool.Response:
+        verdict = self._ask(wanted(request.data))
+        response.success, response.message = verdict.accepted, verdict.detail
+        return response
+
+    def _on_pause(self, request: SetBool.Request, response: SetBool.Response) -> SetBool.Response:
+        self._link.send(Pause(request.data))
+        response.success = True
+        return response
+
+    def _on_step(self, request: Trigger.Request, response: Trigger.Response) -> Trigger.Response:
+        self._link.send(Step())
+        response.success = True
+        return response
+
+    def _on_moment(
+        self, moment: Moment, request: Trigger.Request, response: Trigger.Response
+    ) -> Trigger.Response:
+        verdict = self._ask(moment)
+        response.success, response.message = verdict.accepted, verdict.detail
+        return response
+
+    def _break(self, wanted: Failure) -> Verdict:
+        """Bodies, and the ways before them."""
+        if wanted.failure in OBSTACLES:
+            return self._passages.block(wanted, MISSED_S)
+        verdict = self._ask(wanted)
+        cleared = self._passages.mend(wanted.robot) if wanted.failure == MEND else []
+        return with_mended(verdict, 'in its way', cleared)
+
+    def _ask(self, request: Request | Moment) -> Verdict:
+        try:
+            return self._link.ask(request).result(VERDICT_S)
+        except PhysicsEndedError as error:
+            return Verdict(False, False, str(error))
+        except NoVerdictError:
+            return Verdict(True, False, f'the simulation gave no verdict within {VERDICT_S:.0f} s')

@@ -1,0 +1,77 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What moves in a world besides robots, for renderers: parcels, people, doors, and what suddenly
+stands in the way."""
+
+from __future__ import annotations
+
+import numpy as np
+import pybullet
+from numpy.typing import NDArray
+
+from muster.runtime.files.world_file import World
+from muster_sim import rotations
+from muster_sim.colors import DOOR_COLOR, PERSON_COLOR
+from muster_sim.scene.doors import leaf_pose
+from muster_sim.scene.obstacles import BELOW_M, SPACING_M
+from muster_sim.scene.people import MIDDLE_M
+from muster_sim.scene.scenery import build_figure, build_obstacle, build_parcel
+
+Array = NDArray[np.float64]
+
+OBSTACLE_POINTS = 16
+"""Crates that there are to show obstacles with, one for each point."""
+CRATE_M = (SPACING_M, SPACING_M, 1.0)
+UPRIGHT = (0.0, 0.0, 0.0, 1.0)
+
+
+class Props:
+    """Those of one world.
+
+    Attributes
+    ----------
+    parcels, people, doors : their bodies, in the order of the world file.
+    """
+
+    def __init__(self, client: int, world: World) -> None:
+        self._client = client
+        self.parcels = [
+            build_parcel(client, parcel, world.places[parcel.place]) for parcel in world.parcels
+        ]
+        self.people = [build_figure(client, PERSON_COLOR) for _ in world.people]
+        self._leaves = [world.leaf(door) for door in world.doors]
+        self._automatic = [door.automatic for door in world.doors]
+        self.doors = [
+            build_obstacle(client, leaf.size, (0.0, 0.0, 0.0), DOOR_COLOR) for leaf in self._leaves
+        ]
+        self._crates = [
+            build_obstacle(client, CRATE_M, (0.0, 0.0, -BELOW_M)) for _ in range(OBSTACLE_POINTS)
+        ]
+
+    def place(
+        self, parcels: tuple[Array, Array], people: Array, doors: Array, obstacles: Array
+    ) -> None:
+        """Put everything where it is.
+
+        Parameters
+        ----------
+        parcels : positions (m, 3) [m] and orientations (m, 4).
+        people, doors, obstacles : as in a `Snapshot`; obstacles may be followed by rows of nan.
+        """
+        for body, at, turn in zip(self.parcels, *parcels, strict=True):
+            self._put(body, at.tolist(), turn.tolist())
+        for body, (x, y, yaw) in zip(self.people, people.tolist(), strict=True):
+            self._put(body, (x, y, MIDDLE_M), rotations.upright(yaw).tolist())
+        for body, *door in zip(
+            self.doors, self._leaves, doors.tolist(), self._automatic, strict=True
+        ):
+            self._put(body, *leaf_pose(*door))
+        points = obstacles[np.isfinite(obstacles).all(axis=1)].tolist()
+        for body, (x, y) in zip(self._crates, points, strict=False):
+            self._put(body, (x, y, CRATE_M[2] / 2), UPRIGHT)
+        for body in self._crates[len(points) :]:
+            self._put(body, (0.0, 0.0, -BELOW_M), UPRIGHT)
+
+    def _put(self, body: int, at: object, turn: object) -> None:
+        pybullet.resetBasePositionAndOrientation(body, at, turn, physicsClientId=self._client)

@@ -1,0 +1,100 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The walking policies of a mixed team as one: each robot is asked about by the policy of its
+model, all robots of a model at once."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Mapping
+
+import numpy as np
+from numpy.typing import NDArray
+
+from muster.core.health.handicaps import Handicap
+from muster.core.inference.governor import Change
+from muster_sim.bodies.computers import Computers
+from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.walking.walking_ladder import WalkingLadder
+from muster_sim.walking.walking_policy import WalkingPolicy
+
+Array = NDArray[np.float64]
+
+MOST_LATE_TICKS = 25
+"""By which answers can be late."""
+
+
+class Locomotion:
+    """Turns the velocities wanted of the dynamic robots into joint targets."""
+
+    def __init__(self, robots: Humanoids, computers: Computers) -> None:
+        self._robots = robots
+        models = [id(robots.models[robot]) for robot in robots.dynamic]
+        self._past: deque[Array] = deque(maxlen=MOST_LATE_TICKS + 1)
+        self._groups: list[tuple[NDArray[np.int64], slice | NDArray[np.int64], WalkingPolicy]] = []
+        self._ladders: list[WalkingLadder] = []
+        for number in dict.fromkeys(models):
+            rows = robots.dynamic[np.array(models) == number]
+            model = robots.models[rows[0]]
+            policy = WalkingPolicy(model, len(rows))
+            policy.network = WalkingLadder(model, policy.network, rows, computers)
+            self._ladders.append(policy.network)
+            # A slice costs less than a list of numbers.
+            chosen = slice(None) if len(rows) == len(robots) else rows
+            self._groups.append((rows, chosen, policy))
+
+    @property
+    def policies(self) -> tuple[WalkingPolicy, ...]:
+        """One for each model in the team."""
+        return tuple(policy for _, _, policy in self._groups)
+
+    def speed_factor(self) -> Array:
+        """(n,) [0..1] of its speed that each robot may use by the network that it walks by."""
+        factor = np.ones(len(self._robots))
+        for (rows, _, _), ladder in zip(self._groups, self._ladders, strict=True):
+            factor[rows] = ladder.speed_factor
+        return factor
+
+    def handicaps(self) -> tuple[tuple[int, Handicap], ...]:
+        """What keeps robots from walking at their best, by robot."""
+        return tuple(one for ladder in self._ladders for one in ladder.handicaps())
+
+    def changes(self) -> list[tuple[int, Change]]:
+        """Robots that have begun to walk by another network since the last call."""
+        found = [one for ladder in self._ladders for one in ladder.changes]
+        for ladder in self._ladders:
+            ladder.changes.clear()
+        return found
+
+    def restart(self, robot: int) -> None:
+        """Forget what a robot was doing, as after a fall."""
+        for rows, _, policy in self._groups:
+            for row in np.flatnonzero(rows == robot).tolist():
+                policy.restart(row)
+
+    def targets(self, commands: Array, sensed: Mapping[str, Array]) -> Array:
+        """(n, joints) [rad] for the next period, of commands (n, 3) to the policies and of what
+        the robots sense; kinematic robots' are their posture."""
+        targets = self._robots.posture.copy()
+        for _, rows, policy in self._groups:
+            targets[rows] = policy.step(
+                commands[rows],
+                sensed['rotation_rate'][rows],
+                sensed['gravity'][rows],
+                sensed['angles'][rows],
+                sensed['speeds'][rows],
+            )
+        self._past.append(targets)
+        return targets
+
+    def arrived(self, late_ticks: NDArray[np.int64]) -> Array:
+        """The targets that have reached the joints by now: where a computer is slow, older
+        ones."""
+        newest = self._past[-1]
+        if not late_ticks.any():
+            return newest
+        arrived = newest.copy()
+        for robot in np.flatnonzero(late_ticks).tolist():
+            arrived[robot] = self._past[max(0, len(self._past) - 1 - late_ticks[robot])][robot]
+        return arrived
