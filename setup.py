@@ -32,7 +32,9 @@ setup(
     license='Apache-2.0',
     package_dir={'': 'src'},
     packages=find_packages('src'),
-    package_data={'muster': ['py.typed', 'dashboard/report/style.css', *page()]},
+    package_data={
+        'muster': ['py.typed', '*/*.pyi', '*/*/*.pyi', 'dashboard/report/style.css', *page()]
+    },
     data_files=[
         ('share/ament_index/resource_index/packages', [f'resource/{PACKAGE}']),
         (f'share/{PACKAGE}', ['package.xml']),
@@ -64,6 +66,17 @@ setup(
             'muster = muster.cli.main:main',
             'muster_robot = muster.ros.robot_process:main',
             'muster_inference = muster.ros.inference_process:main',
+        ],
+        'muster.skills': [
+            'go_to = muster.skills.go_to:GoTo',
+            'inspect = muster.skills.inspect:Inspect',
+            'hold = muster.skills.hold:Hold',
+            'open_door = muster.skills.open_door:OpenDoor',
+            'carry_parcel = muster.skills.carry_parcel:CarryParcel',
+            'carry_together = muster.skills.carry_together:CarryTogether',
+            'charge = muster.skills.charge:Charge',
+            'sit_down = muster.skills.sit_down:SitDown',
+            'stand_by = muster.skills.stand_by:StandBy',
         ],
     },
 )

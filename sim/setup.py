@@ -8,10 +8,10 @@ PACKAGE = 'muster_sim'
 setup(
     name=PACKAGE,
     version='0.1.0',
-    description='Simulated humanoids and their skills for muster, in PyBullet',
+    description='Simulated humanoids for muster, in PyBullet',
     license='Apache-2.0',
     packages=find_packages(include=[PACKAGE, f'{PACKAGE}.*']),
-    package_data={PACKAGE: ['py.typed', 'models/*.onnx', 'models/*.npz']},
+    package_data={PACKAGE: ['py.typed', 'skills/*.pyi', 'models/*.onnx', 'models/*.npz']},
     data_files=[
         ('share/ament_index/resource_index/packages', [f'resource/{PACKAGE}']),
         (f'share/{PACKAGE}', ['package.xml']),
@@ -21,12 +21,11 @@ setup(
         'setuptools',
         'muster',
         'click',
-        'networkx',
         'numpy',
         'onnxruntime',
         'scipy',
     ],
-    # For the world alone: a robot that only runs the skills needs no PyBullet.
+    # For the world alone: a robot that only runs the shipped models needs no PyBullet.
     extras_require={'physics': ['pybullet'], 'test': ['pytest']},
     zip_safe=True,
     entry_points={
@@ -35,16 +34,5 @@ setup(
             'gazebo_bodies = muster_sim.gazebo.main:main',
         ],
         'muster.commands': ['sim = muster_sim.commands:sim'],
-        'muster.skills': [
-            'go_to = muster.skills.go_to:GoTo',
-            'inspect = muster.skills.inspect:Inspect',
-            'hold = muster.skills.hold:Hold',
-            'open_door = muster.skills.open_door:OpenDoor',
-            'carry_parcel = muster.skills.carry_parcel:CarryParcel',
-            'carry_together = muster.skills.carry_together:CarryTogether',
-            'charge = muster.skills.charge:Charge',
-            'sit_down = muster.skills.sit_down:SitDown',
-            'stand_by = muster.skills.stand_by:StandBy',
-        ],
     },
 )

@@ -5,4 +5,6 @@
 
 Gazebo has no walking policy for these humanoids, so their bodies glide upright, at the velocity
 that they are told. Everything above the body is the same: coordinators, skills, topics.
+
+May import the rest of the simulator but its commands.
 """

@@ -7,6 +7,8 @@ Robot descriptions and walking policies belong to the packages `holosoma` and `h
 they are found in the installed packages and read, never imported. Smaller networks beside this
 file were made from them by `sim/training`. Another model
 is another module here, a line in `MODELS`, and its name in the team file's schema.
+
+May import the simulator's parts; not the world, `process` or `ros`.
 """
 
 from __future__ import annotations

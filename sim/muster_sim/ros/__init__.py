@@ -3,5 +3,5 @@
 
 """The simulator's ROS nodes, topics and services.
 
-May import everything else of the simulator but its commands.
+May import everything else of the simulator but `gazebo` and the commands.
 """

@@ -51,7 +51,8 @@ OF_COMPUTERS: Mapping[str, Fault] = {
         'clock_rate', lambda percent: 1 - percent / 100, 'clock_wrong', 'has not told of it yet'
     ),
 }
-"""By their names in `muster.runtime.faults.failures`. A robot has one fault of a field at a time."""
+"""By their names in `muster.runtime.faults.failures`. A robot has one fault of a field at a
+time."""
 
 
 @dataclass(frozen=True)

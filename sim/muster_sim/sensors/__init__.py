@@ -5,4 +5,6 @@
 
 A sensor is told what is the case and returns what it shows instead, for all robots at once.
 Another sensor is another module, and a line in `SENSORS` of suite.py.
+
+May import the simulator's parts; not the world, `process` or `ros`.
 """

@@ -9,7 +9,8 @@ import enum
 from dataclasses import dataclass
 
 CAMERA = 'camera'
-"""The sensor that is not among `muster.runtime.faults.failures.SENSORS`: it fails in one way only."""
+"""The sensor that is not among `muster.runtime.faults.failures.SENSORS`: it fails in one way
+only."""
 
 
 class Shows(enum.Enum):

@@ -3,7 +3,7 @@
 
 """`muster`: the operator's command line.
 
-Each command is a module of this package that holds a click command of the same name. It is
+Each command is a module of `commands` that holds a click command of the same name. It is
 imported when it is called for, and itself imports ROS, pydantic and matplotlib only inside the
 command, so that `--help` and completion answer at once. No error reaches a user as a traceback.
 """
@@ -68,7 +68,9 @@ class Commands(click.Group):
         if cmd_name not in COMMANDS:
             return _load(cmd_name)
         name = cmd_name.replace('-', '_') + ('_' if keyword.iskeyword(cmd_name) else '')
-        command: click.Command = getattr(importlib.import_module(f'muster.cli.{name}'), name)
+        command: click.Command = getattr(
+            importlib.import_module(f'muster.cli.commands.{name}'), name
+        )
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:

@@ -2,4 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Operator surfaces: they read what the team publishes, and show, record and draw it. They command
-nothing."""
+nothing.
+
+May import all of muster but `cli`.
+"""

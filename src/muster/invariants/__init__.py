@@ -6,6 +6,8 @@
 Pure functions from a history to verdicts with evidence. They rest on the words in
 `muster.core.types` alone, so that a run on ROS 2 and one in the deterministic team simulation are
 judged by the same code.
+
+May import `core`.
 """
 
 from muster.invariants.check import check_all

@@ -6,4 +6,6 @@
 JSON comes in and requests to the team come out; tasks and robots come in and the states that RMF's
 dashboards show come out. Nothing in here knows ROS or does I/O: `muster.cli.fleet` puts it on the
 topics of RMF.
+
+May import `core`.
 """

@@ -3,8 +3,8 @@
 
 """One robot of a run: a driver around the real machines, in virtual time.
 
-It does what `muster.ros.coordinator.coordinator_node` does on a robot: performs effects, brings events, ticks
-when asked to. Its clocks have an offset and a rate of their own.
+It does what `muster.ros.coordinator.coordinator_node` does on a robot: performs effects, brings
+events, ticks when asked to. Its clocks have an offset and a rate of their own.
 """
 
 from __future__ import annotations

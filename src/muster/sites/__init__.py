@@ -5,6 +5,8 @@
 
 `load_site` is the entry point. Each format has one module, which collects a `Draft`; `assemble`
 makes the draft walkable and returns a `Site`: the world, and what was left out of it.
+
+May import `runtime` and `core`.
 """
 
 from muster.sites.connectivity import connected_places

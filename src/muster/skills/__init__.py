@@ -6,4 +6,6 @@
 
 They know the world file, and what a `BodyView` tells; never the simulator. On a robot whose base
 follows velocity commands and is localised they run as they are.
+
+May import `runtime` and `core`.
 """

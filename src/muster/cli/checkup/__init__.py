@@ -2,4 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """What `muster doctor` examines. Each check is a function that gives a finding and never
-raises."""
+raises.
+
+May import the layers of `cli` below it; no command.
+"""

@@ -16,8 +16,7 @@ from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import json_option, print_json
 
 if TYPE_CHECKING:
-    from muster.runtime.files.team_file import Team
-    from muster.runtime.files.world_file import World
+    pass
 
 
 @click.command()
@@ -60,11 +59,3 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
             )
             click.echo(f'{click.format_filename(report.file)}: {", ".join(counts) or "ok"}')
     sys.exit(ExitCode.OK if is_ok else ExitCode.USAGE)
-
-
-def check_before_run(team: Team, world: World) -> None:
-    """Refuse a world that a simulated run cannot use, and warn of its lesser errors."""
-    from muster.sites.checking import require_runnable
-
-    for line in require_runnable(world, team.world):
-        click.echo(f'muster: warning: {line}', err=True)

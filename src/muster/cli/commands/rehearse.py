@@ -15,7 +15,7 @@ import click
 
 from muster.cli.arguments.seeds import Seeds
 from muster.cli.arguments.site_options import site_options
-from muster.cli.commands.check import check_before_run
+from muster.cli.runs.preflight import check_before_run
 from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import json_option
 from muster.cli.terminal.run_progress import RunProgress

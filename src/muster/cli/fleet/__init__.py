@@ -1,4 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What `muster open-rmf` does: a team on one side, the tools of Open-RMF on the other."""
+"""What `muster open-rmf` does: a team on one side, the tools of Open-RMF on the other.
+
+May import the layers of `cli` below it; no command.
+"""

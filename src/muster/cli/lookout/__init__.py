@@ -2,4 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """What `muster dashboard` does beside serving the page: it looks out for a team, follows it, and
-runs the page's errands."""
+runs the page's errands.
+
+May import `client`, `arguments` and `terminal`; no command.
+"""

@@ -1,4 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Plays a scenario to a team, and says afterwards what came of it."""
+"""Plays a scenario to a team, and says afterwards what came of it.
+
+May import `runs`, `lookout`, `client`, `arguments` and `terminal`; no command.
+"""

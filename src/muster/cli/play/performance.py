@@ -17,7 +17,6 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.cli.commands.check import check_before_run
 from muster.cli.lookout.address import shown_address
 from muster.cli.lookout.port import free_port
 from muster.cli.play.director import Director, random_kill
@@ -25,6 +24,7 @@ from muster.cli.play.judgement import judge_folder, plain
 from muster.cli.play.player import Player
 from muster.cli.play.report import report
 from muster.cli.play.summary import RunFacts, RunSummary, progress_bounds
+from muster.cli.runs.preflight import check_before_run
 from muster.cli.runs.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
 from muster.cli.terminal.exits import FailedError
 from muster.cli.terminal.output import print_json, print_rich

@@ -11,11 +11,11 @@ from pathlib import Path
 
 import click
 
-from muster.cli.commands.check import check_before_run
 from muster.cli.lookout.address import plain_address, shown_address
 from muster.cli.lookout.port import free_port
 from muster.cli.play.director import Director
 from muster.cli.play.player import Player
+from muster.cli.runs.preflight import check_before_run
 from muster.cli.runs.team_run import RunPlan, TeamRun, new_folder
 from muster.cli.terminal.exits import FailedError
 from muster.cli.terminal.output import print_json

@@ -5,4 +5,7 @@
 cheapest.
 
 What is needed of scipy is loaded when it is first used: commands of operators import this package
-for its types, and start sooner so."""
+for its types, and start sooner so.
+
+May import `core.types` and `core.site`.
+"""

@@ -5,4 +5,6 @@
 
 `Health` judges numbers by a fault tree and finds the robot's mode; `Handicaps` takes together what
 this and other sources say of one body.
+
+May import `core.types` and `core.site`.
 """

@@ -8,4 +8,6 @@ and at the end no model but a safe answer that costs nothing. The governor goes 
 the computer is too slow for the rung that it is on, or its answers cannot be trusted, and up again
 when there has been quiet for a while and a trial went well. Models are run by others
 (`muster.runtime.inference`); here are only times, verdicts and choices.
+
+May import `core.types` and `core.site`.
 """

@@ -26,6 +26,8 @@ longer reaches back to it (chapter 5).
 
 A proposal may be lost, or done without its proposer hearing of it. `Sessions` stands between the
 log and a state machine and makes commands safe to repeat (6.3); `SessionClient` is the other side.
+
+May import `core.types` and `core.site`.
 """
 
 from muster.core.raft.client import (

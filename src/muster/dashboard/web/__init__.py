@@ -5,4 +5,6 @@
 
 Nothing here speaks ROS. Whoever follows a team hands in what it has heard, and is a `Contact` for
 what the page asks.
+
+May import the rest of `dashboard` but `recording` and `report`.
 """

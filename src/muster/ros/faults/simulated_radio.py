@@ -6,7 +6,8 @@
 Everything that robots say to each other goes through it, envelopes as well as questions to each
 other's models, so for their processes this is a real network that is split, lossy or slow; what
 people see of the robots is not affected. A robot listens to the simulator's word
-(`muster.runtime.faults.links`) only while it follows simulated time: a real one cannot be cut off so.
+(`muster.runtime.faults.links`) only while it follows simulated time: a real one cannot be cut off
+so.
 """
 
 from __future__ import annotations

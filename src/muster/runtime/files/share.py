@@ -18,7 +18,7 @@ def share_folder() -> Path:
     A source checkout wins (editable installs and `colcon build --symlink-install`); otherwise the
     prefixes of `AMENT_PREFIX_PATH` are searched, as `ros2 launch` does.
     """
-    checkout = Path(__file__).resolve().parents[3]
+    checkout = Path(__file__).resolve().parents[4]
     if (checkout / 'config').is_dir() and (checkout / 'package.xml').is_file():
         return checkout
     prefixes = os.environ.get('AMENT_PREFIX_PATH', '').split(os.pathsep)

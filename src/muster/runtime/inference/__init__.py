@@ -8,4 +8,6 @@
 
 `ask` returns after the deadline of the ladder at the latest, whatever happens to a model or its
 process. Which model answers is decided by `muster.core.inference`.
+
+May import `core`, and the rest of `runtime`.
 """

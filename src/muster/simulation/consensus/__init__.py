@@ -10,4 +10,6 @@ sessions. Raft's properties are checked after every step, and at the end the gro
 together and all that clients saw must be linearizable.
 
 A run is a pure function of its seed.
+
+May import the rest of `simulation`, `invariants` and `core`.
 """

@@ -3,8 +3,8 @@
 
 """Watches a group and stops the run at the first broken promise.
 
-Beside the agreement of the members (see `muster.simulation.referees.agreement`) it checks what Raft's
-proofs rest on, and what Raft lets its users rely on:
+Beside the agreement of the members (see `muster.simulation.referees.agreement`) it checks what
+Raft's proofs rest on, and what Raft lets its users rely on:
 
 - *durable first*: what a member says about its term, vote and log is on its disk when it says it;
 - *quorum*: what a leader calls committed is on the disks of a majority of every set of voters;

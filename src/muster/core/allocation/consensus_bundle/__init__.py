@@ -24,6 +24,8 @@ each other, directly or over others, believe the same winners and bids; no task 
 and where the scores have diminishing marginal gains, it is what the central sequential greedy
 auction would have found. What it does not: before that moment, and in parts of the team that
 cannot talk, a task may be done twice. So it is for tasks that are not exclusive.
+
+May import `core.allocation`, `core.types` and `core.site`.
 """
 
 from muster.core.allocation.consensus_bundle.bundle import Price, PriceTasks

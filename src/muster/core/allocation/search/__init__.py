@@ -1,7 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Whole plans: construct one by auction, better it by trades, check it."""
+"""Whole plans: construct one by auction, better it by trades, check it.
+
+May import `core.allocation`, `core.types` and `core.site`.
+"""
 
 from muster.core.allocation.search.assignment import assign
 from muster.core.allocation.search.check import check

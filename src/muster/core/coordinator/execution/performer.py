@@ -29,13 +29,13 @@ from muster.core.coordinator.execution.bidding import Bidding
 from muster.core.coordinator.execution.charging import Prospect
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.right_of_way import RightOfWay
+from muster.core.coordinator.execution.step_aside import StepAside
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.way_ahead import WayAhead
 from muster.core.coordinator.execution.work_state import LEAVES, WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.leaderless.alone_prices import price_alone
 from muster.core.coordinator.peers.accord import Accord
-from muster.core.coordinator.step_aside import StepAside
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
     BeginTask,
@@ -57,6 +57,7 @@ from muster.core.types import (
     RobotId,
     RobotReport,
     Severity,
+    TaskId,
 )
 
 PAUSED = 'the team is paused'

@@ -8,4 +8,6 @@ Who asks has a `Caller`: it chooses a robot, a second one when the first takes u
 gives up at the deadline. Who answers has a `Counter`: questions wait there in the order of their
 deadlines, few enough that each can be answered in time; the others are turned away at once, so
 that they can be put elsewhere. Neither knows what is asked, nor how it travels.
+
+May import `core.inference`, `core.types` and `core.site`.
 """

@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Who lives: a failure detector without a centre, SWIM (Das, Gupta and Motivala, 2002) with the
-extensions of Lifeguard (Dadgar, Phillips and Currey, 2018)."""
+extensions of Lifeguard (Dadgar, Phillips and Currey, 2018).
+
+May import `core.membership`, `core.types` and `core.site`.
+"""
 
 from muster.core.membership.swim.config import SwimConfig
 from muster.core.membership.swim.directory import Member

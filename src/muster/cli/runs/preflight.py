@@ -1,0 +1,22 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks a world before a simulated run begins."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import click
+
+if TYPE_CHECKING:
+    from muster.runtime.files.team_file import Team
+    from muster.runtime.files.world_file import World
+
+
+def check_before_run(team: Team, world: World) -> None:
+    """Refuse a world that a simulated run cannot use, and warn of its lesser errors."""
+    from muster.sites.checking import require_runnable
+
+    for line in require_runnable(world, team.world):
+        click.echo(f'muster: warning: {line}', err=True)

@@ -1,0 +1,50 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Folders stay small, packages explain themselves, and released import paths keep working."""
+
+import ast
+import importlib
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from muster._moved import MOVED
+
+ROOT = Path(__file__).resolve().parents[2]
+PACKAGES = sorted(
+    path.parent
+    for top in ('src/muster', 'sim/muster_sim')
+    for path in (ROOT / top).rglob('__init__.py')
+)
+
+
+@pytest.mark.parametrize('package', PACKAGES, ids=lambda path: str(path.relative_to(ROOT)))
+def test_a_package_is_small_and_says_what_it_may_import(package):
+    modules = [path for path in package.glob('*.py') if path.name != '__init__.py']
+    assert len(modules) <= 25 or package == ROOT / 'src/muster/cli/commands'
+    assert 'import' in ast.get_docstring(ast.parse((package / '__init__.py').read_text())).lower()
+
+
+def test_every_old_path_gives_the_moved_module_itself():
+    for old, new in MOVED.items():
+        assert importlib.import_module(old) is importlib.import_module(new), old
+        assert sys.modules[new].__name__ == new
+
+
+@pytest.mark.parametrize(
+    'code',
+    [
+        'from muster.runtime import world_file; world_file.read_world',
+        'import muster.core.allocation.roadmap; muster.core.allocation.roadmap.Roadmap',
+        'from muster_sim.skills.go_to import GoTo',
+        (
+            'import sys, muster.skills.inspect, muster.skills.carry_parcel\n'
+            'assert "muster_sim" not in sys.modules'
+        ),
+    ],
+)
+def test_an_import_works_as_the_first_of_a_program(code):
+    subprocess.run([sys.executable, '-c', code], check=True)
