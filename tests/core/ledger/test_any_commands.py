@@ -45,6 +45,7 @@ from muster.core.ledger.commands import (
     LetGo,
     LoseRobot,
     MergeUnit,
+    NoteCargo,
     Order,
     PinMembership,
     ReadyForTask,
@@ -69,6 +70,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import LIFE, Task
 from muster.core.types import (
     Blocker,
+    Cargo,
     Duty,
     Outcome,
     Pause,
@@ -76,6 +78,7 @@ from muster.core.types import (
     ProtocolError,
     RobotProfile,
     Standing,
+    Stop,
     TaskSpec,
     TaskState,
 )
@@ -139,6 +142,9 @@ class Dice:
             FailTask: lambda: FailTask(task, attempt, why, at),
             RecallTask: lambda: RecallTask(task, attempt, why, at),
             ForgetTasks: lambda: ForgetTasks(number(0, 2), number(0, 20)),
+            NoteCargo: lambda: NoteCargo(
+                task, robot, Cargo('box', robot, attempt, Stop(), one(('', '1,2'))), at
+            ),
             CreditTask: lambda: CreditTask(task, robot, at),
             DismissRobot: lambda: DismissRobot(request, robot, at),
             AdmitRobot: lambda: AdmitRobot(robot, PROFILE, why, at),
