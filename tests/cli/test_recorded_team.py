@@ -28,6 +28,7 @@ def has_heard(folder, topic):
     return files_in(folder) and any(said.channel.topic == topic for said in said_in(folder))
 
 
+@pytest.mark.team
 @pytest.mark.slow
 def test_a_killed_recording_is_mended_and_played(start, elsewhere, tmp_path):
     muster = start()

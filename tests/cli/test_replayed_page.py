@@ -19,7 +19,7 @@ from muster.dashboard.recording.folder import Limits, Recording
 from muster.runtime.share import find_config
 
 aiohttp = pytest.importorskip('aiohttp')
-pytestmark = [pytest.mark.ros, pytest.mark.slow]
+pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 
 TERM = 3
 SECONDS = 6
