@@ -45,9 +45,17 @@ def test_no_robot_is_killed_where_the_rest_would_be_no_majority(tmp_path):
     assert not made(tmp_path / 'two', robots=2).scenario.faults
 
 
+def test_a_site_with_few_places_gets_more_for_its_robots(tmp_path):
+    stage = made(tmp_path / 'many', robots=8)
+    starts = [stage.team.start_pose(robot.name) for robot in stage.team.robots]
+    roadmap, ward = stage.world.roadmap(), stage.world.pose_of('ward')
+    assert len(set(starts)) == 8
+    assert all(roadmap.is_connected(start, ward) for start in starts)
+
+
 def test_more_robots_than_the_site_has_room_for_are_refused_without_output(tmp_path):
     with pytest.raises(ConfigurationError, match='--robots'):
-        made(tmp_path / 'crowd', robots=30)
+        made(tmp_path / 'crowd', robots=300)
     assert not list((tmp_path / 'crowd').iterdir())
 
 

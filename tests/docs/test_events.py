@@ -18,7 +18,7 @@ from muster.invariants import record
 from .pages import DOCS, REFERENCE, ROOT, table, unquoted
 
 PAGE = REFERENCE / 'events.md'
-KIND_ARGUMENT = {'Change': 0, 'Report': 0, 'report': 0, '_of': 1}
+KIND_ARGUMENT = {'Change': 0, 'Report': 0, 'report': 0, '_of': 1, '_change': 0}
 """Calls that name the kind of an event, and which argument it is."""
 RECORDS = (record, recorder, summary)
 

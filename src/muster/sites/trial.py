@@ -23,7 +23,7 @@ import yaml
 
 from muster.core.types import ConfigurationError, Pose2D, separation
 from muster.runtime.files.floor import BODY_M, floor_of
-from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Parcel, World
+from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Parcel, Place, World
 from muster.sites.connectivity import connected_places
 from muster.sites.writing import world_text, write_files
 
@@ -36,6 +36,9 @@ DOORWAY_M = 1.0
 """[m] from a door within which nobody is to stand."""
 PASSING_M = 1.2
 """[m] of clearance with which others can walk around a robot that stands."""
+FEWEST_GOALS = 2
+BESIDE_M = (2.5, 4.0)
+"""[m] from a place at which places are added to a site that has too few."""
 SKILLS = {
     'go_to': {'requires': ['walk'], 'stops': [1, 8]},
     'inspect': {'requires': ['walk', 'camera'], 'duration_s': 3.0, 'power_w': 10.0},
@@ -63,6 +66,9 @@ def write_trial(world: World, folder: Path, robots: int, tasks: int, seed: int) 
     """
     rng = random.Random(seed)
     spots = _spots(world, rng)
+    if len(spots) < robots + FEWEST_GOALS:
+        world = _with_more_places(world, robots + FEWEST_GOALS - len(spots))
+        spots = _spots(world, rng)
     starts = _starts(world, spots, robots)
     goals = _goals(world, [name for name in spots if name not in starts] or spots, 2 * tasks)
     arrivals, parcels = _tasks(world, goals, tasks)
@@ -106,6 +112,29 @@ def _spots(world: World, rng: random.Random) -> list[str]:
     spots = list(in_the_way)
     rng.shuffle(spots)
     return sorted(spots, key=in_the_way.__getitem__)
+
+
+def _with_more_places(world: World, count: int) -> World:
+    """The world with up to so many more places on free floor, each on a lane of its own."""
+    places, lanes, zones = dict(world.places), list(world.lanes), world.one_at_a_time()
+    taken = [world.pose_of(name) for name in places]
+    for metres, eighth, name in itertools.product(BESIDE_M, range(8), connected_places(world)):
+        at, angle = world.pose_of(name), eighth * math.tau / 8
+        x, y = round(at.x + metres * math.cos(angle), 2), round(at.y + metres * math.sin(angle), 2)
+        spot, floor = Pose2D(x, y, 0.0, at.level), floor_of(world, at.level)
+        is_apart = all(separation(spot, other) >= APART_M for other in taken)
+        has_room = floor.room_at(spot) >= ROOM_M and floor.is_clear(at, spot)
+        if (
+            len(places) < len(world.places) + count
+            and is_apart
+            and has_room
+            and not zones.at(spot)
+        ):
+            added = f'trial_place_{len(places) + 1}'
+            places[added] = Place(x=x, y=y, level=at.level)
+            lanes.append((name, added))
+            taken.append(spot)
+    return world.model_copy(update={'places': places, 'lanes': tuple(lanes)})
 
 
 def _starts(world: World, spots: Sequence[str], robots: int) -> list[str]:

@@ -57,8 +57,8 @@ def site_options(argument: str) -> Callable[[Callable[..., Any]], Callable[..., 
             loaded = load_site(site, **options)
             folder = _new_folder(given.get('runs'))
             trial = write_trial(loaded.world, folder, robots, tasks or 1, given.get('seed', 0))
-            found = ', '.join(f'{count} {kind}' for kind, count in loaded.found.items())
-            click.echo(f'{site.name}: {found}; the generated files are in {folder}', err=True)
+            found = ', '.join(f'{kind}: {count}' for kind, count in loaded.found.items())
+            click.echo(f'{site.name} has {found}; the generated files are in {folder}', err=True)
             if loaded.left_out:
                 click.echo('Parts of it were left out: `muster import` lists them.', err=True)
             if argument != 'team':

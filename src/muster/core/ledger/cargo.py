@@ -17,7 +17,7 @@ import msgspec
 from muster.core.ledger.commands import NoteCargo
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.types import Cargo, TaskSpec, TaskState
+from muster.core.types import Cargo, TaskId, TaskSpec, TaskState
 
 PARCEL = 'parcel'
 """The task parameter that names a parcel."""
@@ -70,10 +70,10 @@ def spec_for_attempt(state: LedgerState, task: Task) -> TaskSpec:
     return msgspec.structs.replace(spec, parameters=json.dumps(given | added))
 
 
-def recent_notes(state: LedgerState, now: float) -> tuple[NoteCargo, ...]:
+def recent_notes(state: LedgerState, now: float) -> tuple[tuple[TaskId, Cargo], ...]:
     """The records that the group above may lack; `now` is the team's time."""
     return tuple(
-        NoteCargo(task.id, task.cargo.robot, task.cargo)
+        (task.id, task.cargo)
         for task in state.tasks.values()
         if task.cargo is not None
         and task.state is not TaskState.DONE

@@ -16,10 +16,10 @@ from collections.abc import Collection, Mapping
 
 import msgspec
 
-from muster.core.ledger.commands import NoteCargo
 from muster.core.membership.admission import Admission
 from muster.core.types import (
     Blocker,
+    Cargo,
     Duty,
     Moment,
     Outcome,
@@ -147,7 +147,7 @@ class UnitReport(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """That the unit's own robots are, or have met."""
     blockers_known: int = 0
     """`fingerprint_of_blockers` of those of the whole team, as its ledger has them."""
-    cargo: tuple[NoteCargo, ...] = ()
+    cargo: tuple[tuple[TaskId, Cargo], ...] = ()
     """Parcels of its open tasks, and of those that were interrupted a short while ago."""
 
 

@@ -33,7 +33,7 @@ from muster.core.hierarchy.parent.seating import Seating
 from muster.core.hierarchy.parent.sizing import Sizing
 from muster.core.hierarchy.parent.turns import Turns
 from muster.core.ledger.cargo import is_news
-from muster.core.ledger.commands import BeginTask, EndTask
+from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.ledger.state import Homes
 from muster.core.membership.units import (
@@ -221,9 +221,9 @@ class Directorate(LeaderTerm):
             return
         if not self._replica.is_settled:
             return
-        for note in report.cargo:
-            if is_news(self._ledger.tasks.get(note.task_id), note.cargo):
-                self._replica.propose(f'cargo {note.task_id}', note)
+        for task_id, cargo in report.cargo:
+            if is_news(self._ledger.tasks.get(task_id), cargo):
+                self._replica.propose(f'cargo {task_id}', NoteCargo(task_id, cargo.robot, cargo))
         for news in report.news:
             self._note(unit, news, now)
         self._reports[unit] = report
