@@ -67,7 +67,7 @@ def _floor(document: Document) -> Iterator[Marker]:
     ]
     yield _lines('walls', 0, walls, DARK, 0.1)
     for number, box in enumerate(floor['boxes']):
-        x, y, z = _spot(floor, *box['at'][:2], box.get('level', ''))
+        x, y, z = _spot(floor, box['at'][0], box['at'][1], box.get('level', ''))
         marker = _marker('boxes', number, Marker.CUBE, GREY, _pose(x, y, z + 0.5, box['at'][2]))
         marker.scale = Vector3(x=float(box['size'][0]), y=float(box['size'][1]), z=1.0)
         yield marker
@@ -88,7 +88,7 @@ def _building(floor: Document, places: dict[str, Spot]) -> Iterator[Marker]:
                 (tip[0] + ARROW_M * math.cos(back), tip[1] + ARROW_M * math.sin(back), tip[2]),
             ]
     doors = [
-        _spot(floor, *door['posts'][at : at + 2], door.get('level', ''))
+        _spot(floor, door['posts'][at], door['posts'][at + 1], door.get('level', ''))
         for door in floor.get('doors', ())
         for at in (0, 2)
     ]

@@ -9,6 +9,7 @@ import math
 from pathlib import Path
 from typing import BinaryIO
 
+from matplotlib.artist import Artist
 from matplotlib.axes import Axes
 from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
@@ -41,7 +42,7 @@ def draw_paths(
         layout='constrained',
     )
     FigureCanvasAgg(figure)
-    legend = {}
+    legend: dict[str, Artist] = {}
     for level, axes in zip(levels, figure.subplots(len(levels), squeeze=False).flat, strict=True):
         _draw_world(axes, world, level)
         for index, robot in enumerate(robots):

@@ -15,9 +15,8 @@ from collections.abc import Callable
 from functools import partial
 from typing import TypeAlias, TypeVar
 
-from muster.core.coordinator.leader.blockers import OBSTACLE
 from muster.core.site.rules import Lane, lane
-from muster.core.types import Blocker, RobotId, separation
+from muster.core.types import OBSTACLE, Blocker, RobotId, separation
 from muster.runtime.faults.failures import MEND, Failure, severity_of
 from muster.runtime.files.scenario_file import Stage
 from muster.simulation.faults import BadWeather, Partition, ThinNetwork

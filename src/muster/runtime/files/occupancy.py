@@ -88,7 +88,7 @@ class DistanceField:
 
         free, self._corner = _cropped(decode_map(grid) >= LEAST_FREE)
         self._origin, self._resolution = grid.origin, grid.resolution
-        self._field = np.full(free.shape, -grid.resolution, dtype=np.float32)
+        self._field: NDArray[np.floating] = np.full(free.shape, -grid.resolution, dtype=np.float32)
         if not free.any():
             return
         nearest = ndimage.distance_transform_edt(
