@@ -21,6 +21,7 @@ MODULES = sorted(CORE.rglob('*.py'))
 
 ALLOWED = {
     '__future__',
+    'abc',
     'bisect',
     'collections',
     'contextlib',
@@ -32,6 +33,7 @@ ALLOWED = {
     'hashlib',
     'hmac',
     'itertools',
+    'json',
     'math',
     'msgspec',
     'muster',

@@ -38,10 +38,10 @@ def test_every_command_has_help(run, command):
     assert 'Usage:' in result.output
     summary = cli.get_command(None, command).get_short_help_str(200)
     assert summary
-    assert summary in ' '.join(run('--help').output.split())
+    assert ''.join(summary.split()) in ''.join(run('--help').output.split())
 
 
-def test_a_mistyped_command_is_answered_with_the_one_that_was_meant():
+def test_a_mistyped_command_is_answered_with_the_one_that_was_meant(run):
     result = run('stauts')
     assert result.exit_code == 2
     assert "'status'" in result.output

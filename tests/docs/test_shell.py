@@ -42,6 +42,15 @@ def folder(tmp_path: Path) -> Path:
     """Has the files that pages take for granted."""
     (tmp_path / 'config').symlink_to(ROOT / 'config')
     shutil.copy(ROOT / 'config/worlds/warehouse.yaml', tmp_path / 'lab.yaml')
+    samples = ROOT / 'tests/sites/samples'
+    for sample, name in {
+        'tower.building.yaml': 'office.building.yaml',
+        'rooms.geojson': 'depot_graph.geojson',
+        'rooms.yaml': 'depot.yaml',
+        'rooms.pgm': 'rooms.pgm',
+    }.items():
+        shutil.copy(samples / sample, tmp_path / name)
+    shutil.copy(ROOT / 'config/scenarios/warehouse.yaml', tmp_path / 'scenario.yaml')
     np.save(tmp_path / 'grasp_training.npy', np.random.default_rng(0).normal(size=(100, 3)))
     write_model(tmp_path).rename(tmp_path / 'detector.onnx')
     return tmp_path

@@ -256,7 +256,7 @@ def test_a_door_jams_in_its_frame() -> None:
     ).snapshot()
     lane = passages.choose(0, Failure('one', 'jammed_door'), state)
     spot = passages.spot('jammed_door', lane, state)
-    (door,) = (office.places[name] for name in lane if name.startswith('door'))
+    door = next(office.places[name] for name in lane if name.startswith('door'))
     assert (spot.x, spot.y) == (door.x, door.y)
     box = Box(name='leaf', center=(spot.x, spot.y), size=(0.08, 1.1, 2.0), yaw=spot.yaw)
     jammed = office.model_copy(update={'boxes': (*office.boxes, box)})

@@ -111,6 +111,9 @@ class Router:
                 middle = Pose2D((a.x + b.x) / 2, (a.y + b.y) / 2, 0.0, a.level)
                 penalties.append(Penalty(middle, ends, metres))
         route = roadmap.variant(penalties).route(start, goal)
+        is_open_floor = not self._world.lanes and gap(start, goal) <= self._world.access_m
+        if not route and is_open_floor and self._solid.is_clear(start, goal, 0.0):
+            return (goal,)
         # A robot that was pushed off the roadmap, or must stand off it, walks there in a line.
         return route or roadmap.variant(penalties, access_m=ANYWHERE_M).route(start, goal)
 

@@ -156,5 +156,6 @@ class LaneGraph:
 
 
 def _norms(vectors: Floats) -> Floats:
-    norms: Floats = np.sqrt(vectors[:, 0] ** 2 + vectors[:, 1] ** 2)
+    with np.errstate(over='ignore'):  # infinite: such a lane is never taken
+        norms: Floats = np.sqrt(vectors[:, 0] ** 2 + vectors[:, 1] ** 2)
     return norms
