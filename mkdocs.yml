@@ -72,6 +72,7 @@ nav:
   - Reference:
       - reference/cli.md
       - reference/files.md
+      - reference/limits.md
       - reference/topics.md
       - reference/services.md
       - reference/events.md

@@ -14,6 +14,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from muster.cli.arguments.quantities import Duration
+
 if TYPE_CHECKING:
     from muster.runtime.files.world_file import World
 
@@ -168,12 +170,15 @@ def gazebo(team: str, output: Path) -> None:
 @click.option(
     '--from',
     'from_s',
+    type=Duration(),
     default=0.0,
     show_default=True,
     metavar='SECONDS',
     help='Since the team was ready, as in the report.',
 )
-@click.option('--to', 'to_s', type=float, metavar='SECONDS', help='The end of the run by default.')
+@click.option(
+    '--to', 'to_s', type=Duration(), metavar='SECONDS', help='The end of the run by default.'
+)
 @click.option(
     '--speed',
     default=4.0,

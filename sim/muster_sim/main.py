@@ -12,6 +12,7 @@ from pathlib import Path
 
 import click
 
+from muster.cli.arguments.quantities import Duration
 from muster.core.types import ConfigurationError, MusterError
 
 NEEDED = {
@@ -41,7 +42,7 @@ NEEDED = {
     '--hoist-after',
     default=8.0,
     show_default=True,
-    type=click.FloatRange(min=0.0),
+    type=Duration(min=0.0),
     metavar='SECONDS',
     help='An assistant hoists a fallen robot upright after so long; 0 = never.',
 )

@@ -176,4 +176,4 @@ def _texts(parent: Xml.Element, **values: object) -> None:
 
 
 def _numbers(*values: float) -> str:
-    return ' '.join(f'{value:.4g}' for value in values)
+    return ' '.join(f'{value:.12g}' for value in values)

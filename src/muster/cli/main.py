@@ -14,7 +14,9 @@ import importlib
 import keyword
 import os
 import sys
-from collections.abc import Iterable
+import warnings
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from difflib import get_close_matches
 from importlib.metadata import EntryPoint, entry_points
 from typing import Any
@@ -22,7 +24,9 @@ from typing import Any
 import click
 
 from muster.cli.terminal.exits import ExitCode, code_of
+from muster.cli.terminal.output import echo
 from muster.core.types import ConfigurationError, MusterError
+from muster.runtime.files.text_file import InputWarning
 
 GROUPS = {
     'Try and simulate': ('demo', 'up', 'rehearse', 'simulate', 'inject'),
@@ -55,7 +59,7 @@ class CommandFailed(click.ClickException):
         return self._exit_code
 
     def show(self, file: Any = None) -> None:
-        click.echo(f'muster: {self.message}', err=True)
+        echo(f'muster: {self.message}', err=True)
 
 
 class Commands(click.Group):
@@ -100,7 +104,8 @@ class Commands(click.Group):
 
     def invoke(self, ctx: click.Context) -> Any:
         try:
-            return super().invoke(ctx)
+            with _plain_warnings():
+                return super().invoke(ctx)
         except MusterError as error:
             raise CommandFailed(str(error), code_of(error)) from error
         except KeyboardInterrupt:
@@ -115,6 +120,27 @@ class Commands(click.Group):
                 f'(set {DEBUG_VARIABLE}=1 for the traceback, and please report it)',
                 ExitCode.FAILED,
             ) from error
+
+
+@contextmanager
+def _plain_warnings() -> Iterator[None]:
+    """Print each warning about the user's input once, without Python's source location."""
+    with warnings.catch_warnings():
+        warnings.simplefilter('default', InputWarning)
+        show_other = warnings.showwarning
+        shown: set[str] = set()
+
+        def show(
+            message: Warning | str, category: type[Warning], *more: Any, **named: Any
+        ) -> None:
+            if not issubclass(category, InputWarning):
+                show_other(message, category, *more, **named)
+            elif str(message) not in shown:
+                shown.add(str(message))
+                echo(f'muster: warning: {message}', err=True)
+
+        warnings.showwarning = show
+        yield
 
 
 def _of_other_packages() -> Iterable[EntryPoint]:

@@ -22,6 +22,7 @@ from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.timeline import FAULT_MARKS
 from muster.invariants import History
 from muster.invariants.record import FAULT_INJECTED, RUN_READY
+from muster.runtime.charts import plain_text
 from muster.runtime.files.occupancy import solid_boxes
 from muster.runtime.files.world_file import Box, World
 
@@ -30,6 +31,7 @@ LEAP_M = 2.0
 """Farther than a robot walks between two records: it has lost or found its bearings."""
 
 
+@plain_text()
 def draw_paths(
     history: History, robots: tuple[RobotId, ...], world: World, file: Path | BinaryIO
 ) -> None:
@@ -58,7 +60,7 @@ def draw_paths(
         axes.set_aspect('equal')
         axes.set_xlabel('x [m]')
         axes.set_ylabel('y [m]')
-        axes.set_title(level, parse_math=False)
+        axes.set_title(level)
     if legend:
         figure.legend(
             legend.values(), legend, loc='outside upper center', ncols=len(legend), frameon=False

@@ -26,6 +26,7 @@ from muster.invariants.record import (
     ledger_of,
 )
 from muster.invariants.single_execution import executions
+from muster.runtime.charts import plain_text
 
 KIND_COLOURS = ('#4477aa', '#ccbb44', '#228833', '#aa3377', '#66ccee', '#ee6677')
 """Told apart by colour-blind people too (Paul Tol's bright scheme)."""
@@ -47,6 +48,7 @@ COMMAND_TIMEOUT_S = 0.5
 BAR_HEIGHT = 0.5
 
 
+@plain_text()
 def draw_timeline(
     history: History, robots: tuple[RobotId, ...], start: float, end: float, file: Path | BinaryIO
 ) -> None:

@@ -23,6 +23,7 @@ from rich.text import Text
 
 from muster.core.ledger.task import Task
 from muster.core.types import Severity
+from muster.dashboard.console import PlainConsole
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.tables import event_line, robots_table, tasks_table, team_line
 from muster.invariants.record import LEDGER_TASK, REQUEST_ANSWERED, REQUEST_SENT, Record
@@ -221,7 +222,7 @@ def view_of(
     """The view that suits the place that the output goes to."""
     if not is_wanted:
         return NoView()
-    console = Console(file=sys.stderr if to_stderr else sys.stdout, highlight=False)
+    console = PlainConsole(sys.stderr if to_stderr else sys.stdout)
     if console.is_terminal:
         return LiveView(board, console, is_full_screen=is_full_screen)
     return LineView(board, console)

@@ -17,6 +17,7 @@ from typing import Any, TypeAlias
 
 import msgspec
 
+from muster.core.formats import EVENT_LOG, FIELD, version_of
 from muster.core.types import UNREADABLE, ConfigurationError, RobotId, Severity, TaskId
 
 
@@ -102,11 +103,12 @@ class LedgerTask(msgspec.Struct, frozen=True, kw_only=True):
 
 _encoder = msgspec.json.Encoder()
 _decoder = msgspec.json.Decoder(Record)
+_LINE_END = f',"{FIELD}":{EVENT_LOG.version}}}\n'.encode()
 
 
 def encode_line(record: Record) -> bytes:
-    """One line of `events.jsonl`, with its newline."""
-    return _encoder.encode(record) + b'\n'
+    """One line of `events.jsonl`, with its newline. Each line states the format version."""
+    return _encoder.encode(record)[:-1] + _LINE_END
 
 
 def read_history(path: Path) -> list[Record]:
@@ -123,6 +125,8 @@ def read_history(path: Path) -> list[Record]:
         raise ConfigurationError(f'{path}: cannot be read ({error.strerror})') from error
     history = []
     for number, line in enumerate(lines, start=1):
+        if not line.endswith(_LINE_END):
+            EVENT_LOG.check(version_of(line), f'{path}: line {number}')
         try:
             history.append(_decoder.decode(line))
         except UNREADABLE as error:

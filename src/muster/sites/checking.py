@@ -8,6 +8,7 @@ Nothing is started. Checking goes on after an error wherever the rest can still 
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -19,6 +20,7 @@ from muster.runtime.files.health_file import read_health
 from muster.runtime.files.scenario_file import Scenario, read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team, read_team
+from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml
 from muster.sites.document import Element, read_document
@@ -51,6 +53,19 @@ class FileReport:
 
 def check_file(path: Path, **options: Any) -> FileReport:
     """Every problem that can be found in a file; `options` are those of `load_site`."""
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter('always', InputWarning)
+        report = _check(path, options)
+    messages = dict.fromkeys(str(one.message) for one in caught if one.category is InputWarning)
+    doubts = (
+        Finding(Severity.WARNING, 'doubtful_input', message, file)
+        for file, _, message in (one.partition(': ') for one in messages)
+        if not message.startswith('lanes[')  # `check_world` reports blocked lanes as errors
+    )
+    return replace(report, findings=(*report.findings, *doubts))
+
+
+def _check(path: Path, options: dict[str, Any]) -> FileReport:
     kind = _kind_of(path)
     findings: list[Finding] = []
     try:

@@ -21,22 +21,16 @@ from xml.etree.ElementTree import Element as XmlElement
 from xml.etree.ElementTree import TreeBuilder
 from xml.parsers import expat
 
-import yaml
-
 from muster.core.types import ConfigurationError
+from muster.runtime.files.limits import MAX_MISTAKES
+from muster.runtime.files.text_file import decode, read_bytes
+from muster.runtime.files.yaml_document import parse_yaml, repeated_keys
 
-MAX_BYTES = 200_000_000
-MAX_DEPTH = 64
 MAX_NUMBER = 1e12
 """No coordinate is larger in any unit, and products of such numbers stay finite."""
 NULLS = (None, '', '~', 'null', 'Null', 'NULL')
 FLAGS = {'true': True, 'yes': True, 'on': True, '1': True}
 FLAGS |= {'false': False, 'no': False, 'off': False, '0': False}
-YAML_REMEDIES = {
-    '\t': 'replace tabs by spaces',
-    '\xa0': 'replace the no-break space by an ordinary one',
-    '```': 'remove the Markdown fence',
-}
 SURROGATE = re.compile('[\ud800-\udfff]')
 
 
@@ -130,20 +124,14 @@ class Element:
 
 def read_document(path: Path) -> Element | XmlElement:
     """Parse a file as XML, JSON or YAML, according to its first character."""
-    try:
-        with path.open('rb') as file:
-            data = file.read(MAX_BYTES + 1)
-    except OSError as error:
-        raise ConfigurationError(f'cannot be read ({error.strerror}); check the name') from error
-    if len(data) > MAX_BYTES:
-        raise ConfigurationError(f'is larger than {MAX_BYTES // 10**6} MB; split the site')
+    data = read_bytes(path)
     if data.removeprefix(codecs.BOM_UTF8).lstrip().startswith(b'<'):
         return _xml(data.removeprefix(codecs.BOM_UTF8).lstrip())
     if data.startswith((b'\x89PNG', b'P5\n', b'P5\r', b'P2\n', b'P2\r')):
         raise ConfigurationError(
             'is an image, which has no scale; give the map YAML that names it'
         )
-    text = _decoded(data)
+    text = decode(data, str(path))
     if text.lstrip().startswith('<'):
         return _xml(text.lstrip())
     is_named_json = path.suffix.lower() in ('.json', '.geojson')
@@ -159,86 +147,22 @@ def read_document(path: Path) -> Element | XmlElement:
                 raise ConfigurationError(
                     f'line {error.lineno}, column {error.colno}: is not valid JSON: {error.msg}'
                 ) from error
-    try:
-        return Element(_yaml(text))
-    except yaml.YAMLError as error:
-        raise ConfigurationError(_yaml_problem(error, text)) from error
+    document = parse_yaml(text)
+    # Site editors write some keys twice with the same value, which is harmless.
+    if document.contradicts_itself:
+        raise ConfigurationError('\n'.join(repeated_keys(text)[:MAX_MISTAKES]))
+    return Element(document.value)
 
 
-def _yaml_problem(error: yaml.YAMLError, text: str) -> str:
-    """The line and the cause, with a remedy for characters that cannot be seen."""
-    mark = getattr(error, 'problem_mark', None)
-    if mark is None:
-        return f'is not valid YAML: {" ".join(str(error).split())}'
-    nearby = ''.join(text.splitlines()[max(mark.line - 1, 0) : mark.line + 1])
-    remedy = next((f'; {how}' for odd, how in YAML_REMEDIES.items() if odd in nearby), '')
-    problem = getattr(error, 'problem', '')
-    return f'line {mark.line + 1}, column {mark.column + 1}: is not valid YAML: {problem}{remedy}'
-
-
-def _decoded(data: bytes) -> str:
-    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    try:
-        return data.decode('utf-16' if is_utf16 else 'utf-8-sig')
-    except UnicodeDecodeError as error:
-        line = data.count(b'\n', 0, error.start) + 1
-        raise ConfigurationError(f'line {line}: is not UTF-8 text; save it as UTF-8') from error
-
-
-def _unique(pairs: Iterable[tuple[Any, Any]], where: str = '') -> dict[str, Any]:
+def _unique(pairs: Iterable[tuple[Any, Any]]) -> dict[str, Any]:
     fields: dict[str, Any] = {}
     for key, value in pairs:
         if not isinstance(key, str) or SURROGATE.search(key):
-            raise ConfigurationError(f'{where}the name of a field must be plain text')
+            raise ConfigurationError('the name of a field must be plain text')
         if key in fields and fields[key] != value:
-            raise ConfigurationError(f'{where}{key!r} is given twice; remove one')
+            raise ConfigurationError(f'{key!r} is given twice; remove one')
         fields[key] = value
     return fields
-
-
-def _yaml(text: str) -> Any:
-    """Built from parser events, because libyaml's composer overflows the stack on deep nesting."""
-    open_nodes: list[tuple[Any, list[Any]]] = [(None, [])]
-    anchors: dict[str, Any] = {}
-    for event in yaml.parse(text, getattr(yaml, 'CBaseLoader', yaml.BaseLoader)):
-        start: Any = event
-        if isinstance(event, yaml.CollectionStartEvent):
-            if len(open_nodes) > MAX_DEPTH:
-                raise ConfigurationError(f'{_line(event)}is nested too deeply to be a site')
-            open_nodes.append((event, []))
-            continue
-        if isinstance(event, yaml.CollectionEndEvent):
-            start, items = open_nodes.pop()
-            is_mapping = isinstance(event, yaml.MappingEndEvent)
-            value: Any = _mapping(items, _line(start)) if is_mapping else items
-        elif isinstance(event, yaml.ScalarEvent):
-            value = event.value
-        elif isinstance(event, yaml.AliasEvent):
-            if event.anchor not in anchors:
-                raise ConfigurationError(f'{_line(event)}*{event.anchor} names no anchor; add it')
-            value = anchors[event.anchor]
-        else:
-            continue
-        if start.anchor:
-            anchors[start.anchor] = value
-        open_nodes[-1][1].append(value)
-    documents = [one for one in open_nodes[0][1] if one != '']
-    if len(documents) > 1:
-        raise ConfigurationError('holds several YAML documents; keep one per file')
-    return documents[0] if documents else None
-
-
-def _mapping(items: list[Any], where: str) -> dict[str, Any]:
-    fields = _unique(zip(items[::2], items[1::2], strict=True), where)
-    merged = fields.pop('<<', [])
-    for other in merged if isinstance(merged, list) else [merged]:
-        if isinstance(other, dict):
-            fields = other | fields
-    return fields
-
-
-def _line(event: Any) -> str:
-    return f'line {event.start_mark.line + 1}: '
 
 
 def _xml(data: bytes | str) -> XmlElement:

@@ -7,9 +7,7 @@ from __future__ import annotations
 
 import io
 import math
-import warnings
 
-import matplotlib
 import numpy as np
 from matplotlib.axes import Axes
 from matplotlib.collections import LineCollection
@@ -17,6 +15,7 @@ from matplotlib.figure import Figure
 from matplotlib.patches import Rectangle
 from matplotlib.transforms import Affine2D
 
+from muster.runtime.charts import plain_text
 from muster.runtime.files.occupancy import decode_map
 from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, Point, World
 
@@ -42,8 +41,7 @@ def world_picture(world: World, image_format: str = 'png') -> bytes:
     rows = math.ceil(len(levels) / columns)
     inches = min(PANEL_INCHES, 60 / max(rows, columns))
     buffer = io.BytesIO()
-    with matplotlib.rc_context({'text.parse_math': False}), warnings.catch_warnings():
-        warnings.filterwarnings('ignore', 'Glyph .* missing from')
+    with plain_text():
         figure = Figure(figsize=(columns * inches, rows * (inches * aspect + 1)))
         for number, level in enumerate(levels, start=1):
             axes = figure.add_subplot(rows, columns, number)

@@ -15,6 +15,8 @@ from typing import Any
 
 import click
 
+from muster.cli.arguments.quantities import Duration
+
 ANSWER_S = 15.0
 """[s] in which a team that lost its leader has a new one and answers."""
 
@@ -23,7 +25,7 @@ def timeout_option(help_text: str) -> Callable[[Any], Any]:
     """`--timeout SECONDS`, with its own explanation."""
     return click.option(
         '--timeout',
-        type=click.FloatRange(min=0.1),
+        type=Duration(min=0.1),
         default=ANSWER_S,
         show_default=True,
         metavar='SECONDS',

@@ -6,12 +6,20 @@
 from __future__ import annotations
 
 import math
+import re
 from typing import TYPE_CHECKING, Any
 
 import click
 
+from muster.cli.arguments.quantities import read_angle
+
 if TYPE_CHECKING:
     from muster.core.types import Stop
+
+PLACE_PREFIX = 'place:'
+"""Marks a name that looks like coordinates or like an option."""
+_NUMBER = r'\s*[-+]?(?:[\d._]+(?:e[-+]?\d+)?|nan|inf(?:inity)?)\s*'
+_COORDINATES = re.compile(rf'{_NUMBER},(?:{_NUMBER})?(?:[,@]|$)', re.IGNORECASE)
 
 
 class StopType(click.ParamType):
@@ -27,18 +35,26 @@ class StopType(click.ParamType):
 
         if not isinstance(value, str):
             return Stop() if value is None else value
-        if ',' not in value:
+        if value.startswith(PLACE_PREFIX):
+            return Stop(place=value.removeprefix(PLACE_PREFIX))
+        if not _COORDINATES.match(value):
             if value.startswith('-'):
                 # Negative coordinates look like options, so the parser lets unknown options
                 # through.
                 raise click.NoSuchOption(value, ctx=ctx)
             return Stop(place=value)
         coordinates, _, level = value.partition(LEVEL_MARK)
+        x, y, *yaw = coordinates.split(',')
         try:
-            numbers = [float(part) for part in coordinates.split(',')]
+            numbers = [float(x), float(y), *map(read_angle, yaw)]
         except ValueError:
             numbers = []
         if len(numbers) not in (2, 3) or not all(map(math.isfinite, numbers)):
-            self.fail(f'{value!r} is neither the name of a place nor x,y or x,y,yaw', param, ctx)
-        x, y, yaw = (*numbers, 0.0)[:3]
-        return Stop(pose=Pose2D(x, y, yaw, level))
+            self.fail(
+                f'{value!r} is neither the name of a place nor x,y or x,y,yaw; if it is a name, '
+                f'write {PLACE_PREFIX}{value}',
+                param,
+                ctx,
+            )
+        east, north, heading = (*numbers, 0.0)[:3]
+        return Stop(pose=Pose2D(east, north, heading, level))

@@ -18,6 +18,7 @@ from typing import Any
 import click
 
 from muster.cli.arguments.demands import AMOUNT, ROLE
+from muster.cli.arguments.quantities import Duration, Moment
 
 
 def _json_object(ctx: click.Context, param: click.Parameter, value: str | None) -> str | None:
@@ -42,15 +43,16 @@ _OPTIONS = (
     ),
     click.option(
         '--deadline',
-        type=click.FloatRange(min=0, min_open=True),
-        metavar='SECONDS',
-        help='From now, on the clock of the team; no robot takes the task that cannot make it.',
+        type=Moment(),
+        metavar='WHEN',
+        help='Time from now (90, 5m, 1h30m) or a moment (2027-03-01T17:00); no robot takes the '
+        'task that cannot make it.',
     ),
     click.option(
         '--soft-deadline',
-        type=click.FloatRange(min=0, min_open=True),
-        metavar='SECONDS',
-        help='From now; may be missed, at --late-cost.',
+        type=Moment(),
+        metavar='WHEN',
+        help='Like --deadline, but may be missed, at --late-cost.',
     ),
     click.option(
         '--late-cost',
@@ -60,19 +62,19 @@ _OPTIONS = (
     ),
     click.option(
         '--not-before',
-        type=click.FloatRange(min=0, min_open=True),
-        metavar='SECONDS',
-        help='From now, on the clock of the team; its robot goes there earlier, and waits.',
+        type=Moment(may_be_past=True),
+        metavar='WHEN',
+        help='Time from now, or a moment; its robot goes there earlier, and waits.',
     ),
     click.option(
         '--duration',
-        type=click.FloatRange(min=0),
+        type=Duration(min=0),
         metavar='SECONDS',
         help='Of work at the stops, if it is not the usual for this kind.',
     ),
     click.option(
         '--spread',
-        type=click.FloatRange(min=0),
+        type=Duration(min=0),
         metavar='SECONDS',
         help='Standard deviation of that work; robots then plan with more than the mean.',
     ),

@@ -11,6 +11,7 @@ from dataclasses import fields
 import click
 
 from muster.cli.arguments.options import timeout_option
+from muster.cli.arguments.quantities import Angle, Duration
 from muster.cli.terminal.exits import FailedError, OutcomeUnknownError, RefusedError
 from muster.cli.terminal.output import json_option, print_json
 from muster.core.types import ConfigurationError
@@ -71,10 +72,12 @@ def _show_list(context: click.Context, parameter: click.Parameter, is_wanted: bo
     help='Say what can be broken, and how badly, and do nothing.',
 )
 @click.option('--severity', type=float, default=0.0, help='How bad; as usual if not given.')
-@click.option('--direction', type=float, default=0.0, help='Radians in the map frame.')
+@click.option(
+    '--direction', type=Angle(), default=0.0, help='Radians in the map frame, or such as 90deg.'
+)
 @click.option(
     '--duration',
-    type=float,
+    type=Duration(),
     default=0.0,
     metavar='SECONDS',
     help='How long it lasts; until it is mended if not given.',

@@ -10,6 +10,7 @@ from pathlib import Path
 import click
 
 from muster.cli.arguments.options import dashboard_option
+from muster.cli.arguments.quantities import Duration
 from muster.cli.terminal.output import json_option
 
 
@@ -25,7 +26,7 @@ from muster.cli.terminal.output import json_option
 @click.option(
     '--from',
     'skipped_s',
-    type=click.FloatRange(min=0),
+    type=Duration(min=0),
     default=0.0,
     metavar='SECONDS',
     help='Begin so long after the beginning.',

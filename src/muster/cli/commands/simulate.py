@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from muster.cli.arguments.quantities import Duration
 from muster.cli.arguments.seeds import Seeds
 from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import json_option
@@ -77,7 +78,7 @@ RANDOM_SEEDS = 10**9
 )
 @click.option(
     '--seconds',
-    type=click.FloatRange(10.0),
+    type=Duration(10.0),
     default=None,
     help='Virtual time of a run. Faults come in the first 60 % for a team, all the time for a '
     'group, which then gets more time to come together.  [default: 60; for consensus 20]',

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.options import new_request_id
+from muster.cli.arguments.quantities import Duration
 from muster.cli.terminal.exits import FailedError, LeftAloneError
 from muster.cli.terminal.output import json_option, print_json, print_rich
 
@@ -24,7 +25,7 @@ if TYPE_CHECKING:
 @click.option('--faults', is_flag=True, help="Have the team's simulator inject the faults, too.")
 @click.option(
     '--wait-for-robots',
-    type=click.FloatRange(min=0.1),
+    type=Duration(min=0.1),
     metavar='SECONDS',
     help="Begin only when all robots of the scenario's team are fit; wait so long at most.",
 )
@@ -52,13 +53,14 @@ def submit_all(scenario: str, faults: bool, wait_for_robots: float | None, as_js
     from muster.runtime.files.share import find_config
 
     stage = read_scenario(find_config(scenario, 'scenarios'))
-    work = stage.scenario if faults else stage.scenario.model_copy(update={'faults': ()})
     with TeamLink(team_environment()) as link:
         if wait_for_robots:
             link.find_robots({robot.name for robot in stage.team.robots}, wait_for_robots)
         team = link.find_team()
         if team.team != stage.team.team:
             click.echo(f'{scenario} is for the team {stage.team.team}, not {team.team}', err=True)
+        stage = read_scenario(stage.scenario_file)  # its moments count from now
+        work = stage.scenario if faults else stage.scenario.model_copy(update={'faults': ()})
         director = Director(work, new_request_id(), random.Random(0))
         guest = Guest(link, director, lambda line: click.echo(line, err=True))
         try:

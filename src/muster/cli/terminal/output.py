@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from muster.core.text import printable
+
 if TYPE_CHECKING:
     from rich.console import RenderableType
 
@@ -21,6 +23,11 @@ json_option = click.option(
 )
 
 
+def echo(text: object = '', *, err: bool = False, nl: bool = True) -> None:
+    """`click.echo`, with control characters shown as symbols."""
+    click.echo(printable(str(text)), err=err, nl=nl)
+
+
 def print_json(value: Any) -> None:
     """One JSON document on one line; msgspec structs become objects."""
     import msgspec
@@ -30,9 +37,9 @@ def print_json(value: Any) -> None:
 
 def print_rich(*parts: RenderableType, to_stderr: bool = False) -> None:
     """Tables and text for people; plain and wide when nobody sits at a terminal."""
-    from rich.console import Console
+    from muster.dashboard.console import PlainConsole
 
     stream = sys.stderr if to_stderr else sys.stdout
-    console = Console(file=stream, width=None if stream.isatty() else WIDTH, highlight=False)
+    console = PlainConsole(stream, width=None if stream.isatty() else WIDTH)
     for part in parts:
         console.print(part)

@@ -17,6 +17,7 @@ from typing import Any
 
 import msgspec
 
+from muster.core.formats import SNAPSHOT, version_of
 from muster.core.ledger import (
     blockers,
     cargo,
@@ -99,8 +100,9 @@ class Ledger(LedgerState):
         Raises
         ------
         ProtocolError
-            `data` is no such thing; nothing was changed.
+            `data` is no such thing, or is of a newer release; nothing was changed.
         """
+        SNAPSHOT.check(version_of(data, 'msgpack'), 'the snapshot', ProtocolError)
         try:
             contents = _DECODER.decode(data)
         except UNREADABLE as error:

@@ -17,6 +17,7 @@ from typing import Any
 
 import msgspec
 
+from muster.core.formats import SNAPSHOT
 from muster.core.ledger.commands import RecoverTeam
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.types import (
@@ -173,6 +174,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     overtaken: dict[int, int] | msgspec.UnsetType = msgspec.UNSET
     forgotten: Forgotten | msgspec.UnsetType = msgspec.UNSET
     blockers: tuple[Blocker, ...] | msgspec.UnsetType = msgspec.UNSET
+    format_version: int = SNAPSHOT.version
 
 
 class LedgerState:

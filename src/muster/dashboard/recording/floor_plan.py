@@ -12,6 +12,7 @@ import yaml
 
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.files.text_file import decode, read_bytes
 
 TEAM_FILE = 'team.yaml'
 WORLD_FILE = 'recorded_world.yaml'
@@ -29,8 +30,15 @@ def keep_plan(team_file: Path, folder: Path) -> None:
     shutil.copyfile(
         find_config(team.world, 'worlds', beside=team_file.parent), folder / WORLD_FILE
     )
-    content = yaml.safe_load(team_file.read_text(encoding='utf-8')) | {'world': WORLD_FILE}
-    (folder / TEAM_FILE).write_text(yaml.safe_dump(content, sort_keys=False), encoding='utf-8')
+    # Nodes keep every scalar as it was typed, which loading and dumping would not.
+    document = yaml.compose(decode(read_bytes(team_file), str(team_file)), yaml.SafeLoader)
+    document.value = [pair for pair in document.value if pair[0].value != 'world']
+    document.value.append((_text_node('world'), _text_node(WORLD_FILE)))
+    (folder / TEAM_FILE).write_text(yaml.serialize(document, allow_unicode=True), encoding='utf-8')
+
+
+def _text_node(text: str) -> yaml.ScalarNode:
+    return yaml.ScalarNode('tag:yaml.org,2002:str', text)
 
 
 def kept_plan(recording: Path) -> Path | None:

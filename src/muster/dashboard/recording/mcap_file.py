@@ -22,14 +22,17 @@ import yaml
 import zstandard
 from mcap.exceptions import EndOfFile, McapError
 from mcap.records import Channel as ChannelRecord
-from mcap.records import DataEnd, McapRecord, Message, Schema
+from mcap.records import DataEnd, McapRecord, Message, Metadata, Schema
 from mcap.stream_reader import StreamReader
 from mcap.writer import MCAP0_MAGIC, CompressionType, Writer
 
+from muster.core.formats import FIELD, RECORDING
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.channel import Channel, offered
 from muster.dashboard.recording.definitions import definition
 
+METADATA = 'muster'
+"""Name of the metadata record that states the format version."""
 FRAME = 9
 """Bytes before the content of a record: one for its kind, eight for its length."""
 
@@ -194,6 +197,7 @@ def mend(path: Path) -> None:
 def _writer(file: BinaryIO) -> Writer:
     writer = Writer(file, compression=CompressionType.ZSTD)
     writer.start(profile='ros2', library='muster')
+    writer.add_metadata(METADATA, {FIELD: str(RECORDING.version)})
     return writer
 
 
@@ -212,6 +216,8 @@ def _records(path: Path) -> Iterator[McapRecord]:
             for record in StreamReader(_WholeRecords(file), validate_crcs=True).records:
                 if isinstance(record, DataEnd):
                     return
+                if isinstance(record, Metadata) and record.name == METADATA:
+                    RECORDING.check(int(record.metadata[FIELD]), path)
                 yield record
         except EndOfFile:
             return

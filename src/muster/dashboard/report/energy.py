@@ -15,8 +15,10 @@ from muster.core.types import RobotId
 from muster.dashboard.palette import ROBOT_COLOURS
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.invariants import History
+from muster.runtime.charts import plain_text
 
 
+@plain_text()
 def draw_energy(
     history: History, robots: tuple[RobotId, ...], start: float, end: float, file: Path | BinaryIO
 ) -> None:

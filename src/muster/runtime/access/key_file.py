@@ -15,6 +15,7 @@ from pathlib import Path
 
 import msgspec
 
+from muster.core import formats
 from muster.core.trust.keys import TeamKeys
 from muster.core.types import UNREADABLE, ConfigurationError
 
@@ -43,6 +44,7 @@ def read_keys(path: Path) -> TeamKeys:
             f'{path}: others may read the keys (mode {mode:o}): `chmod 600 {path}`, and '
             '`muster keys rotate` if somebody has'
         )
+    formats.KEYS.check(formats.version_of(content), path)
     try:
         return msgspec.json.decode(content, type=TeamKeys)
     except UNREADABLE as error:
@@ -57,7 +59,8 @@ def write_keys(path: Path, keys: TeamKeys) -> None:
     ConfigurationError
         it cannot be written.
     """
-    content = msgspec.json.format(msgspec.json.encode(keys)) + b'\n'
+    fields = {formats.FIELD: formats.KEYS.version, **msgspec.structs.asdict(keys)}
+    content = msgspec.json.format(msgspec.json.encode(fields)) + b'\n'
     fresh = path.with_name(f'{path.name}.new')
     try:
         fresh.unlink(missing_ok=True)

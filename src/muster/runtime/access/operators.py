@@ -23,6 +23,7 @@ from pathlib import Path
 
 import msgspec
 
+from muster.core.formats import OPERATORS, version_of
 from muster.core.types import UNREADABLE, ConfigurationError
 
 NAME = re.compile(r'[a-z][a-z0-9_-]{0,31}')
@@ -50,6 +51,11 @@ class Operator(msgspec.Struct, frozen=True):
     """[s] since the epoch."""
 
 
+class _Contents(msgspec.Struct):
+    format_version: int
+    operators: dict[str, Operator]
+
+
 class OperatorsFile:
     """The operators in a file, which need not exist.
 
@@ -75,8 +81,7 @@ class OperatorsFile:
             found = self.path.stat()
             version = (found.st_mtime_ns, found.st_ino)
             if version != self._read_at:
-                kind = dict[str, Operator]
-                self._operators = msgspec.json.decode(self.path.read_bytes(), type=kind)
+                self._operators = _decode(self.path)
                 self._read_at = version
         except FileNotFoundError:
             self._read_at, self._operators = None, {}
@@ -144,9 +149,19 @@ class OperatorsFile:
                 fcntl.flock(lock, fcntl.LOCK_EX)
                 operators = dict(self.all())
                 yield operators
-                _write_secret(self.path, msgspec.json.format(msgspec.json.encode(operators)))
+                content = msgspec.json.encode(_Contents(OPERATORS.version, operators))
+                _write_secret(self.path, msgspec.json.format(content))
         except OSError as error:
             raise ConfigurationError(f'{self.path} cannot be written: {error.strerror}') from error
+
+
+def _decode(path: Path) -> dict[str, Operator]:
+    content = path.read_bytes()
+    version = version_of(content)
+    OPERATORS.check(version, path)
+    if version == 1:
+        return msgspec.json.decode(content, type=dict[str, Operator])
+    return msgspec.json.decode(content, type=_Contents).operators
 
 
 def _write_secret(path: Path, content: bytes) -> None:

@@ -15,7 +15,7 @@ from pydantic import Field, model_validator
 from muster.core.health.fault_tree import FaultTree, Mode, Provision
 from muster.core.health.faults import Fault, Gate, Limit, Silence
 from muster.core.types import ConfigurationError
-from muster.runtime.files.yaml_file import Strict, read_yaml
+from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 
 
 class FaultEntry(Strict):
@@ -103,7 +103,7 @@ def read_health(path: Path, capabilities: Collection[str]) -> FaultTree:
     try:
         return FaultTree(faults, tuple(_provision(one, capabilities) for one in file.modes))
     except ConfigurationError as error:
-        raise ConfigurationError(f'{path.name}: {error}') from error
+        raise file_error(path, [str(error)]) from error
 
 
 def misspelt(tree: FaultTree, known: Collection[str]) -> str:

@@ -11,19 +11,23 @@ from the moment at which the team is ready (a leader, and every robot heard), on
 from __future__ import annotations
 
 import json
+import time
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path
 from typing import Annotated, Any
 
 from pydantic import BeforeValidator, Field, model_validator
 
-from muster.core.types import ConfigurationError, Pose2D, RobotId, Role, Stop, TaskSpec
+from muster.core.types import Pose2D, RobotId, Role, Stop, TaskSpec
 from muster.runtime.faults.failures import Failure, offences
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Amounts, Team, read_team
 from muster.runtime.files.world_file import World
-from muster.runtime.files.yaml_file import Strict, read_yaml
+from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
+from muster.runtime.files.yaml_values import Angle, Time
 
 LEADER = 'leader'
 """Whoever leads when the fault is due."""
@@ -34,12 +38,32 @@ RANDOM = 'random'
 """Any robot."""
 TARGET_WORDS = (LEADER, FOLLOWER, RANDOM)
 
-StopEntry = str | tuple[float, float] | tuple[float, float, float]
+StopEntry = str | tuple[float, float] | tuple[float, float, Angle]
 """A place by name, or x [m], y [m] and perhaps yaw [rad] in the map frame."""
 
 
 def _as_tuple(value: Any) -> Any:
     return tuple(value) if isinstance(value, list) else value
+
+
+class _Timed(Strict):
+    """An entry whose `at` and `deadline_s` may be moments, which count from when it is read."""
+
+    @model_validator(mode='before')
+    @classmethod
+    def _moments_become_seconds(cls, given: Any) -> Any:
+        if not isinstance(given, dict):
+            return given
+        at, deadline = given.get('at'), given.get('deadline_s')
+        if isinstance(at, datetime):
+            at = max(at.timestamp() - time.time(), 0.0)
+            given = given | {'at': at}
+        if isinstance(deadline, datetime):
+            left_s = deadline.timestamp() - time.time() - (at if isinstance(at, float) else 0.0)
+            if left_s <= 0:
+                raise ValueError(f'deadline_s is {deadline}, before the task arrives; postpone it')
+            given = given | {'deadline_s': left_s}
+        return given
 
 
 class RoleEntry(Strict):
@@ -50,17 +74,17 @@ class RoleEntry(Strict):
     quantities: Amounts = Field(default_factory=dict)
 
 
-class Arrival(Strict):
+class Arrival(_Timed):
     """A task that somebody asks for."""
 
     name: str = Field(pattern=r'^[a-z0-9][a-z0-9_-]{0,60}$')
     """Becomes part of the request id; unique in the scenario."""
-    at: float = Field(ge=0)
+    at: Time = Field(ge=0)
     """[s]"""
     kind: str
     stops: tuple[Annotated[StopEntry, BeforeValidator(_as_tuple)], ...]
     priority: int = Field(default=100, ge=0, le=255)
-    deadline_s: float = Field(default=0.0, ge=0)
+    deadline_s: Time = Field(default=0.0, ge=0)
     """[s] after its arrival; 0 = none."""
     deadline_is_soft: bool = False
     late_cost: float = Field(default=1.0, ge=0, allow_inf_nan=False)
@@ -111,10 +135,10 @@ class Arrival(Strict):
         )
 
 
-class Fault(Strict):
+class Fault(_Timed):
     """Something that is broken on purpose."""
 
-    at: float = Field(ge=0)
+    at: Time = Field(ge=0)
     """[s]"""
     target: str
     """A robot's name, or one of `leader`, `follower`, `random`."""
@@ -122,7 +146,7 @@ class Fault(Strict):
     """A name in `muster.runtime.faults.failures`, where the next fields are explained."""
     severity: float = 0.0
     """0 = as usual."""
-    direction: float = 0.0
+    direction: Angle = 0.0
     duration_s: float = 0.0
     joints: tuple[str, ...] = ()
     companions: int = Field(default=0, ge=0)
@@ -165,8 +189,8 @@ class Scenario(Strict):
 
     @model_validator(mode='after')
     def _names_are_unique(self) -> Scenario:
-        names = [task.name for task in self.tasks]
-        twice = sorted({name for name in names if names.count(name) > 1})
+        counts = Counter(task.name for task in self.tasks)
+        twice = sorted(name for name, count in counts.items() if count > 1)
         if twice:
             raise ValueError(f'tasks: the names {", ".join(twice)} occur more than once')
         return self
@@ -196,7 +220,7 @@ def read_scenario(path: Path) -> Stage:
     team, world = read_team(team_file)
     offences = [*_task_offences(scenario, team, world), *_fault_offences(scenario, team, world)]
     if offences:
-        raise ConfigurationError('\n'.join(f'{path.name}: {offence}' for offence in offences))
+        raise file_error(path, offences)
     return Stage(scenario, path, team, team_file, world)
 
 

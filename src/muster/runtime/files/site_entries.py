@@ -8,6 +8,7 @@ from __future__ import annotations
 from pydantic import ConfigDict, Field
 
 from muster.runtime.files.yaml_file import Strict
+from muster.runtime.files.yaml_values import Angle
 
 
 class Level(Strict):
@@ -54,7 +55,7 @@ class OccupancyMap(Strict):
     level: str = ''
     resolution: float = Field(gt=0)
     """[m] per cell."""
-    origin: tuple[float, float, float]
+    origin: tuple[float, float, Angle]
     """x [m], y [m] and yaw [rad] of the image's lower left corner, as in Nav2's maps."""
     png: str = Field(repr=False)
     """The image in base64: white is free, black is occupied, grey is unknown. It is embedded so

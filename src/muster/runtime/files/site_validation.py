@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Checks that the levels, lifts, one-way lanes and speed limits of a world refer to each other."""
+"""Checks that the entries of a world refer to places, lanes and levels that it has."""
 
 from __future__ import annotations
 
@@ -11,9 +11,28 @@ from typing import Any
 
 def site_mistakes(world: Any) -> Iterator[str]:
     """Every broken reference in a `World`, each with its remedy."""
+    yield from _unknown_places(world)
     yield from _unknown_levels(world)
     yield from _lane_mistakes(world)
     yield from _lift_mistakes(world)
+
+
+def _unknown_places(world: Any) -> Iterator[str]:
+    for index, lane in enumerate(world.lanes):
+        for name in lane:
+            if name not in world.places:
+                yield f'lanes[{index}] names {name!r}, which is not in places'
+    for index, parcel in enumerate(world.parcels):
+        if parcel.place not in world.places:
+            yield f'parcels[{index}].place is {parcel.place!r}, which is not in places'
+    lanes = {frozenset(lane) for lane in world.lanes} if world.doors else set()
+    for index, door in enumerate(world.doors):
+        if door.lane and frozenset(door.lane) not in lanes:
+            yield f'doors[{index}].lane: there is no lane between {" and ".join(door.lane)}'
+    for index, person in enumerate(world.people):
+        for name in person.places:
+            if name not in world.places:
+                yield f'people[{index}] names {name!r}, which is not in places'
 
 
 def _unknown_levels(world: Any) -> Iterator[str]:
@@ -31,6 +50,8 @@ def _unknown_levels(world: Any) -> Iterator[str]:
 
 def _lane_mistakes(world: Any) -> Iterator[str]:
     for index, (a, b) in enumerate(world.lanes if world.levels else ()):
+        if a not in world.places or b not in world.places:
+            continue
         first, second = (world.level_of(world.places[name].level) for name in (a, b))
         if first != second:
             yield (

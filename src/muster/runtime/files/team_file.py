@@ -10,21 +10,24 @@ else.
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Iterator
 from dataclasses import asdict
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-import numpy as np
 from pydantic import ConfigDict, Field, model_validator
 
 from muster.core.hierarchy.base.plan import MOST_UNITS
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
-from muster.runtime.files.floor import floor_of
+from muster.runtime.files.obstructions import blocked_lanes, blocked_places
 from muster.runtime.files.share import find_config
+from muster.runtime.files.text_file import warn
 from muster.runtime.files.world_file import World, read_world
-from muster.runtime.files.yaml_file import Strict, read_yaml
+from muster.runtime.files.yaml_file import Strict, file_error, read_yaml, with_lines
+from muster.runtime.files.yaml_values import Angle
 
 RobotName = Field(pattern=r'^[a-z][a-z0-9_]{0,30}$')
 Amounts = dict[str, Annotated[float, Field(gt=0, allow_inf_nan=False)]]
@@ -72,7 +75,7 @@ class RobotEntry(Strict):
     model: Literal['unitree_g1', 'booster_t1'] = 'unitree_g1'
     squad: str = Field(default='', pattern=r'^([a-z][a-z0-9_]{0,30})?$')
     """Left out, muster forms squads of those that name none."""
-    start: tuple[float, float, float]
+    start: tuple[float, float, Angle]
     """x [m], y [m], yaw [rad] at the start, map frame."""
     level: str = ''
     """On which it starts; left out, the world's first."""
@@ -222,43 +225,31 @@ class Team(Strict):
     """The team's own costs: names of entry points in the group `muster.costs`."""
 
     @model_validator(mode='after')
-    def _names_are_unique(self) -> Team:
-        names = [robot.name for robot in self.robots]
-        twice = sorted({name for name in names if names.count(name) > 1})
-        if twice:
-            raise ValueError(f'robots: the names {", ".join(twice)} occur more than once')
+    def _entries_go_together(self) -> Team:
+        if mistakes := list(self._mistakes()):
+            raise ValueError('\n'.join(mistakes))
         return self
 
-    @model_validator(mode='after')
-    def _motions_go_together(self) -> Team:
-        motions = {'motion': self.motion}
-        motions |= {
-            f'robots[{n}].motion': self.motion_of(one) for n, one in enumerate(self.robots)
-        }
-        for place, motion in motions.items():
-            if motion.flaw:
-                raise ValueError(f'{place}: {motion.flaw}')
-        return self
-
-    @model_validator(mode='after')
-    def _tools_are_there(self) -> Team:
-        for kind, skill in self.skills.items():
-            for tool in skill.tools:
-                if tool not in self.tools:
-                    raise ValueError(
-                        f'skills.{kind}.tools names {tool!r}, which is not in tools; add it there'
-                    )
-        return self
-
-    @model_validator(mode='after')
-    def _squads_are_not_named_like_groups(self) -> Team:
+    def _mistakes(self) -> Iterator[str]:
+        counts = Counter(robot.name for robot in self.robots)
+        if twice := sorted(name for name, count in counts.items() if count > 1):
+            yield f'robots: the names {", ".join(twice)} occur more than once'
+        if self.motion.flaw:
+            yield f'motion: {self.motion.flaw}'
         for number, robot in enumerate(self.robots):
+            if robot.motion is not None and (flaw := self.motion_of(robot).flaw):
+                yield f'robots[{number}].motion: {flaw}'
             if robot.squad == self.team or robot.squad.startswith(f'{self.team}_'):
-                raise ValueError(
+                yield (
                     f'robots[{number}].squad is {robot.squad!r}, but {self.team!r} and names that '
                     f'begin with {self.team}_ are for groups above the squads; choose another'
                 )
-        return self
+        for kind, skill in self.skills.items():
+            for tool in skill.tools:
+                if tool not in self.tools:
+                    yield (
+                        f'skills.{kind}.tools names {tool!r}, which is not in tools; add it there'
+                    )
 
     def robot(self, name: str) -> RobotEntry:
         """The entry of one robot; KeyError when the team has none of that name."""
@@ -293,18 +284,10 @@ class Team(Strict):
 def read_team(path: Path) -> tuple[Team, World]:
     """Read a team file and the world file it names; ConfigurationError lists every mistake."""
     team = _with_squads(read_yaml(path, Team))
-    world = read_world(find_config(team.world, 'worlds', beside=path.parent))
-    for number, robot in enumerate(team.robots):
-        if robot.home and robot.home not in world.places:
-            raise ConfigurationError(
-                f'{path}: robots[{number}].home is {robot.home!r}, which is no place of the world '
-                f'{team.world}; name one of its places, or leave it out'
-            )
-        if robot.level and robot.level not in world.levels:
-            raise ConfigurationError(
-                f'{path}: robots[{number}].level is {robot.level!r}, but the levels of the world '
-                f'{team.world} are {", ".join(world.levels) or "none"}; name one, or leave it out'
-            )
+    world_file = find_config(team.world, 'worlds', beside=path.parent)
+    world = read_world(world_file)
+    if mistakes := list(_unknown_to_the_world(team, world)):
+        raise file_error(path, mistakes)
     if len(world.places) > 1 and not (world.lanes or world.lifts):
         raise ConfigurationError(
             f'{team.world}: lanes: there are none, so nobody gets from one place to another; '
@@ -312,21 +295,25 @@ def read_team(path: Path) -> tuple[Team, World]:
         )
     if world.speed_limits or world.lifts:
         world = world.model_copy(update={'planning_speed': team.motion.speed})
-    _check_places_are_free(team, world)
+    if mistakes := list(blocked_places(world)):
+        raise file_error(world_file, mistakes)
+    for message in with_lines(world_file, blocked_lanes(world)):
+        warn(message)
     robots = (one.model_copy(update={'level': world.level_of(one.level)}) for one in team.robots)
     return team.model_copy(update={'robots': tuple(robots)}) if world.levels else team, world
 
 
-def _check_places_are_free(team: Team, world: World) -> None:
-    for level in world.levels or ('',):
-        names = [name for name, at in world.places.items() if world.level_of(at.level) == level]
-        points = np.array([(world.places[name].x, world.places[name].y) for name in names])
-        floor = floor_of(world, level)
-        for index in np.flatnonzero(floor.clearance(points) < 0.0) if names else ():
-            at = world.pose_of(names[index])
-            raise ConfigurationError(
-                f'{team.world}: places.{names[index]} is ({at.x:g}, {at.y:g}), but there is '
-                f'{floor.obstacle_at(at, room_m=0.0)}'
+def _unknown_to_the_world(team: Team, world: World) -> Iterator[str]:
+    for number, robot in enumerate(team.robots):
+        if robot.home and robot.home not in world.places:
+            yield (
+                f'robots[{number}].home is {robot.home!r}, which is no place of the world '
+                f'{team.world}; name one of its places, or leave it out'
+            )
+        if robot.level and robot.level not in world.levels:
+            yield (
+                f'robots[{number}].level is {robot.level!r}, but the levels of the world '
+                f'{team.world} are {", ".join(world.levels) or "none"}; name one, or leave it out'
             )
 
 

@@ -13,7 +13,7 @@ import math
 from pathlib import Path
 from typing import Any
 
-from pydantic import Field, model_validator
+from pydantic import Field, field_validator, model_validator
 
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import LiftShaft, SiteRules
@@ -22,6 +22,7 @@ from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.site_entries import Level, Lift, OccupancyMap, SpeedLimit
 from muster.runtime.files.site_validation import site_mistakes
 from muster.runtime.files.yaml_file import Strict, read_yaml
+from muster.runtime.files.yaml_values import Angle
 
 Point = tuple[float, float]
 MOST_KG = 4.0
@@ -63,7 +64,7 @@ class Box(Strict):
     center: Point
     size: tuple[float, float, float]
     """Along its own x, y, and up."""
-    yaw: float = 0.0
+    yaw: Angle = 0.0
     level: str = ''
 
 
@@ -103,11 +104,17 @@ class Place(Strict):
 
     x: float
     y: float
-    yaw: float = 0.0
+    yaw: Angle = 0.0
     kind: str = WAYPOINT
     """dock: one robot at a time can charge there. seat: robots can sit down there. waypoint,
     station, shelf, ...: for display and for people."""
     level: str = ''
+
+    @field_validator('kind')
+    @classmethod
+    def _known_kinds_ignore_case(cls, kind: str) -> str:
+        plain = kind.strip().lower()
+        return plain if plain in (DOCK, SEAT, WAYPOINT, PARKING) else kind
 
 
 class ZoneEntry(Strict):
@@ -163,7 +170,7 @@ class Stairs(Strict):
     center: Point
     size: tuple[float, float]
     """[m] along the way over them, and across."""
-    yaw: float = 0.0
+    yaw: Angle = 0.0
     steps: int = Field(default=3, ge=1, le=20)
     """Up, and down again."""
     rise: float = Field(default=0.04, gt=0, le=MOST_RISE_M)
@@ -263,31 +270,9 @@ class World(Strict):
             return given  # there are none, or the fields themselves report what is wrong
 
     @model_validator(mode='after')
-    def _names_exist(self) -> World:
-        for index, lane in enumerate(self.lanes):
-            for name in lane:
-                if name not in self.places:
-                    raise ValueError(f'lanes[{index}] names {name!r}, which is not in places')
-        for index, parcel in enumerate(self.parcels):
-            if parcel.place not in self.places:
-                raise ValueError(
-                    f'parcels[{index}].place is {parcel.place!r}, which is not in places'
-                )
-        lanes = {frozenset(lane) for lane in self.lanes}
-        for index, door in enumerate(self.doors):
-            if door.lane and frozenset(door.lane) not in lanes:
-                between = ' and '.join(door.lane)
-                raise ValueError(f'doors[{index}].lane: there is no lane between {between}')
-        for index, person in enumerate(self.people):
-            for name in person.places:
-                if name not in self.places:
-                    raise ValueError(f'people[{index}] names {name!r}, which is not in places')
-        return self
-
-    @model_validator(mode='after')
     def _site_is_consistent(self) -> World:
         if mistakes := list(site_mistakes(self)):
-            raise ValueError('; '.join(mistakes))
+            raise ValueError('\n'.join(mistakes))
         return self
 
     @model_validator(mode='after')

@@ -1,31 +1,37 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Reading what people write: YAML files checked against a pydantic model, all mistakes told at
-once."""
+"""Reads a YAML file into its pydantic model, and reports its mistakes with their lines."""
 
 from __future__ import annotations
 
-from difflib import get_close_matches
+import gc
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
-from typing import Any, TypeVar, get_args
+from typing import Any, TypeVar
 
 import yaml
 from pydantic import BaseModel, ConfigDict, ValidationError
-from pydantic_core import ErrorDetails
 
+from muster.core import formats
 from muster.core.types import ConfigurationError
-from muster.runtime.files.yaml_document import load_document
+from muster.runtime.files.limits import MAX_DEPTH, MAX_ITEMS, MAX_MISTAKES
+from muster.runtime.files.model_messages import mistakes_of
+from muster.runtime.files.text_file import decode, read_bytes, warn
+from muster.runtime.files.yaml_document import (
+    Document,
+    Location,
+    dotted,
+    lines_of,
+    parse_yaml,
+    repeated_keys,
+    too_many,
+)
+from muster.runtime.files.yaml_values import Notes, typed
 
 NOT_YAML = (yaml.YAMLError, ValueError, LookupError, AttributeError, RecursionError)
-"""PyYAML lets others than its own through where a value does not fit its tag: `!!bool maybe`."""
-
-WORDS = {
-    'missing': 'is missing',
-    'model_type': 'must have fields, such as `name: value`',
-    'tuple_type': 'must be a list',
-}
-"""For what pydantic says in terms of Python."""
+"""What PyYAML's own loaders raise for a bad text."""
 
 
 class Strict(BaseModel):
@@ -33,61 +39,119 @@ class Strict(BaseModel):
 
     model_config = ConfigDict(extra='forbid', frozen=True)
 
+    @classmethod
+    def model_validate(cls: type[Model], obj: Any, **options: Any) -> Model:
+        with _collector_paused():
+            return super().model_validate(obj, **options)  # type: ignore[misc, no-any-return]
+
+
+@contextmanager
+def _collector_paused() -> Iterator[None]:
+    """Large files make many objects and no cycles, and collections would double the time."""
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
+
 
 Model = TypeVar('Model', bound=BaseModel)
 
 
+@_collector_paused()
 def read_yaml(path: Path, model: type[Model]) -> Model:
     """Read one YAML file into its model.
 
-    Raises ------ ConfigurationError if the file is missing, is not YAML, or breaks the model:
-    every offence is listed with its path in the file, e.g. `team.yaml: robots[2].squad: ...`.
+    Raises
+    ------
+    ConfigurationError
+        the file cannot be read, or breaks the model. Each mistake has a line of the message:
+        `team.yaml: robots[2].squad: ... (line 9)`.
     """
+    notes = Notes()
     try:
-        document = load_document(path.read_text(encoding='utf-8'))
-    except OSError as error:
+        document = _parse(path)
+        given = typed(_without_version(document.value), model, notes)
+    except ConfigurationError as error:
+        raise ConfigurationError(f'{path}: {error}') from error
+    except RecursionError:
         raise ConfigurationError(
-            f'{path}: cannot be read ({error.strerror}); check the name'
-        ) from error
-    except NOT_YAML as error:
-        raise ConfigurationError(f'{path}: is not valid YAML: {error}') from error
+            f'{path}: aliases nest it deeper than the limit of {MAX_DEPTH} levels'
+        ) from None
+    formats.YAML.check(_version(path, document.value), path)
+    repeated = repeated_keys(document.text) if document.repeats_keys else []
     try:
-        return model.model_validate(document)
+        result = model.model_validate(given)
     except ValidationError as error:
-        offences = {one['loc']: _words(one, model) for one in error.errors()}
-        # A list whose items are wrong is also said to be too short.
-        above = {place[:depth] for place in offences for depth in range(1, len(place))}
-        lines = (
-            f'{path.name}: {_dotted(place)}: {words}'
-            for place, words in offences.items()
-            if place not in above
-        )
-        raise ConfigurationError('\n'.join(lines)) from error
+        mistakes = mistakes_of(error, given, model) | notes.mistakes
+    else:
+        mistakes = notes.mistakes
+    if repeated or mistakes:
+        lines = _listed(path, _sentences(mistakes), document.text)
+        raise ConfigurationError('\n'.join([*_listed(path, repeated, ''), *lines]))
+    for line in _listed(path, _sentences(notes.warnings), document.text):
+        warn(line)
+    return result
 
 
-def _words(offence: ErrorDetails, model: type[BaseModel]) -> str:
-    if offence['type'] != 'extra_forbidden':
-        return WORDS.get(offence['type'], offence['msg'].removeprefix('Value error, '))
-    *place, name = offence['loc']
-    for step in place:
-        if step in model.model_fields:
-            model = _entry(model.model_fields[str(step)].annotation) or model
-    alike = get_close_matches(str(name), model.model_fields, n=1)
-    return (
-        f'there is no such field; did you mean {alike[0]}?' if alike else 'there is no such field'
+def file_error(path: Path, mistakes: Iterable[str]) -> ConfigurationError:
+    """An error about a file that was read. Mistakes that begin with a location get its line."""
+    return ConfigurationError('\n'.join(with_lines(path, mistakes)))
+
+
+def with_lines(path: Path, messages: Iterable[str]) -> list[str]:
+    """Messages about a file that was read, each with the file's name and its line."""
+    messages = list(messages)
+    try:
+        return _listed(path, messages, _parse(path).text if messages else '')
+    except ConfigurationError:  # it has changed since
+        return _listed(path, messages, '')
+
+
+def _parse(path: Path) -> Document:
+    document = parse_yaml(decode(read_bytes(path), str(path)))
+    for name, most in MAX_ITEMS.items() if isinstance(document.value, dict) else ():
+        items = document.value.get(name)
+        if isinstance(items, (list, dict)) and len(items) > most:
+            raise ConfigurationError(too_many(name))
+    return document
+
+
+def _version(path: Path, value: Any) -> int:
+    version = value.get(formats.FIELD, '1') if isinstance(value, dict) else '1'
+    if not (isinstance(version, str) and version.isdecimal() and len(version) < 10):
+        raise file_error(path, [f'{formats.FIELD}: must be a whole number; write 1, or remove it'])
+    return int(version)
+
+
+def _without_version(value: Any) -> Any:
+    if not isinstance(value, dict):
+        return value
+    return {key: one for key, one in value.items() if key != formats.FIELD}
+
+
+def _sentences(messages: dict[Location, str]) -> list[str]:
+    """A check of the whole file names its locations itself, and may have several lines."""
+    return [
+        f'{dotted(location)}: {line}' if location or line.startswith('must') else line
+        for location, message in messages.items()
+        for line in (message.split('\n') if not location else [message])
+    ]
+
+
+def _listed(path: Path, messages: list[str], text: str) -> list[str]:
+    lines = lines_of(text) if messages else {}
+    listed = [f'{path.name}: {one}{_line_of(one, lines)}' for one in messages[:MAX_MISTAKES]]
+    if len(messages) > MAX_MISTAKES:
+        listed.append(f'{path.name}: and {len(messages) - MAX_MISTAKES} more like these')
+    return listed
+
+
+def _line_of(message: str, lines: dict[str, int]) -> str:
+    """The line of the longest location with which a message begins."""
+    ends = (
+        end for end in range(min(len(message), 500), 0, -1) if message[end : end + 1] in ':.[ '
     )
-
-
-def _entry(annotation: Any) -> type[BaseModel] | None:
-    """The model in it: `Part`, for `tuple[Part, ...] | None`."""
-    if isinstance(annotation, type) and issubclass(annotation, BaseModel):
-        return annotation
-    return next(filter(None, map(_entry, get_args(annotation))), None)
-
-
-def _dotted(location: tuple[int | str, ...]) -> str:
-    """`('robots', 2, 'squad')` as people write it: `robots[2].squad`."""
-    text = ''
-    for part in location:
-        text += f'[{part}]' if isinstance(part, int) else f'.{part}' if text else part
-    return text or 'the file'
+    return next((f' (line {lines[message[:end]]})' for end in ends if message[:end] in lines), '')

@@ -38,7 +38,7 @@ from muster.runtime.storage.wal_files import (
     write_all,
     write_segment,
 )
-from muster.runtime.storage.wal_format import SegmentHeader, encode_frame
+from muster.runtime.storage.wal_format import FORMAT_VERSION, SegmentHeader, encode_frame
 from muster.runtime.storage.wal_survey import Survey, TornTail, survey
 
 SEGMENT_BYTES = 8 << 20
@@ -257,7 +257,8 @@ class WriteAheadLog:
         self._records, self._next_frame, self.torn = found.records, found.next_frame, found.torn
         if found.segments:
             self._resume(found)
-        else:
+        # The new segment's header also keeps an older release from reading what follows.
+        if not found.segments or found.segments[-1].header.version < FORMAT_VERSION:
             self._begin_segment()
         self._calls.sync_folder(self.folder)
 

@@ -23,7 +23,11 @@ from dataclasses import dataclass
 
 from google_crc32c import extend
 
-FORMAT_VERSION = 2
+from muster.core.formats import LOG
+
+FORMAT_VERSION = LOG.version
+OLDEST_VERSION = 2
+"""The oldest format that is read. Opening such a log continues it in a new segment."""
 
 _SEGMENT_MAGIC = b'muster-wal'
 _CHECKPOINT_MAGIC = b'muster-ckp'

@@ -20,6 +20,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from muster.core.formats import LOG
 from muster.core.types import StorageError
 from muster.runtime.storage.system_calls import SystemCalls
 from muster.runtime.storage.wal_files import (
@@ -30,8 +31,8 @@ from muster.runtime.storage.wal_files import (
     unfinished,
 )
 from muster.runtime.storage.wal_format import (
-    FORMAT_VERSION,
     FRAME_BYTES,
+    OLDEST_VERSION,
     RECORD_BYTES,
     Frame,
     SegmentHeader,
@@ -165,9 +166,12 @@ def records_behind(calls: SystemCalls, found: Survey) -> list[bytes]:
 
 def _header(calls: SystemCalls, path: Path) -> SegmentHeader | None:
     header = read_header(read_start(calls, path))
-    if header is not None and header.version != FORMAT_VERSION:
+    if header is None:
+        return None
+    LOG.check(header.version, path, StorageError)
+    if header.version < OLDEST_VERSION:
         raise StorageError(
-            f'{path}: has format {header.version}, but this muster reads format {FORMAT_VERSION}: '
+            f'{path}: has format {header.version}, but this muster reads format {OLDEST_VERSION}: '
             'start the version of muster that wrote it'
         )
     return header

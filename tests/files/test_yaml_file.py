@@ -28,17 +28,17 @@ class Cart(Strict):
 @pytest.mark.parametrize(
     ('text', 'words'),
     [
-        ('nam: a', 'name: is missing|nam: there is no such field; did you mean name?'),
-        ('{name: a, xyz: 1}', 'xyz: there is no such field'),
+        ('nam: a', 'name: is missing|nam: there is no such field; did you mean name? (line 1)'),
+        ('name: a\n\nxyz: 1', 'xyz: there is no such field (line 3)'),
         (
             '{name: a, wheels: [{radius_m: 1, driven: true}]}',
-            'wheels[0].driven: there is no such field; did you mean is_driven?',
+            'wheels[0].driven: there is no such field; did you mean is_driven? (line 1)',
         ),
         (
             '{name: a, spares: {left: {radius: 1, radius_m: 1}}}',
-            'spares.left.radius: there is no such field; did you mean radius_m?',
+            'spares.left.radius: there is no such field; did you mean radius_m? (line 1)',
         ),
-        ('{name: a, wheels: 4}', 'wheels: must be a list'),
+        ('{name: a, wheels: 4}', 'wheels: must be a list (line 1)'),
         ('', 'the file: must have fields, such as `name: value`'),
     ],
 )

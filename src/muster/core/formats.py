@@ -1,0 +1,67 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The version of every format that muster stores, and the refusal of newer data.
+
+Data without a version was written by release 0.1.0 and has version 1. To change a format, raise
+its version here, migrate older data in its reader, and add a sample to `tests/formats/samples`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+import msgspec
+
+from muster.core.types import UNREADABLE, ConfigurationError, MusterError
+
+FIELD = 'format_version'
+
+
+@dataclass(frozen=True)
+class Format:
+    """A stored format, and the version of it that this release writes."""
+
+    name: str
+    version: int
+
+    def check(
+        self, found: int, where: object, error: type[MusterError] = ConfigurationError
+    ) -> None:
+        """Raise `error` if the data at `where` has a newer version than this release reads."""
+        if found > self.version:
+            raise error(
+                f'{where}: has {self.name} format {found}, but this muster reads up to format '
+                f'{self.version}. It was written by a newer release: install that release'
+            )
+
+
+LOG = Format('log', 3)
+"""Version 3 has the framing of version 2, and records that release 0.1.0 would misread."""
+SNAPSHOT = Format('ledger snapshot', 2)
+"""Snapshots also travel between robots. Write a new version only once every member can read it."""
+KEYS = Format('key file', 1)
+OPERATORS = Format('operators file', 2)
+RECORDING = Format('recording', 1)
+EVENT_LOG = Format('event log', 1)
+YAML = Format('YAML file', 1)
+
+
+class _Versioned(msgspec.Struct):
+    format_version: Any = 1
+
+
+_DECODERS = {
+    'json': msgspec.json.Decoder(_Versioned).decode,
+    'msgpack': msgspec.msgpack.Decoder(_Versioned).decode,
+}
+
+
+def version_of(data: bytes, encoding: str = 'json') -> int:
+    """The version that an encoded mapping states, whatever else it holds; 1 if it states none."""
+    try:
+        version = _DECODERS[encoding](data).format_version
+    except UNREADABLE:
+        return 1
+    return version if isinstance(version, int) else 1

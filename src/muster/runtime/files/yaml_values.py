@@ -1,0 +1,186 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Gives the text of a YAML document the types that a model asks for.
+
+So `007` is a name in a name's field and 7 in a number's, and `no` is false only for a switch.
+Fields whose name ends in `_s` take durations. Only where the model allows anything (a skill's
+parameters) does a scalar's look decide, by the core schema of YAML 1.2.
+"""
+
+from __future__ import annotations
+
+import functools
+import re
+import types
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Annotated, Any, Literal, Union, get_args, get_origin
+
+from pydantic import BaseModel
+
+from muster.core.types import ConfigurationError
+from muster.runtime.files.limits import MAX_DEPTH
+from muster.runtime.files.units import parse_angle, parse_duration, parse_number, parse_time
+from muster.runtime.files.yaml_document import Location
+
+Angle = Annotated[float, 'angle']
+"""[rad]; files may also give degrees."""
+Time = Annotated[float, 'time']
+"""[s]; files may also give a moment, which the model receives as a datetime."""
+
+_NULLS = frozenset(('', '~', 'null', 'Null', 'NULL'))
+_BOOLEANS = {one: one[0] in 'tT' for one in ('true', 'True', 'TRUE', 'false', 'False', 'FALSE')}
+_OLD_BOOLEANS = {'yes': True, 'on': True, 'no': False, 'off': False}
+"""Of YAML 1.1."""
+_INTEGER = re.compile(r'[-+]?([0-9]{1,300}|[0-9]{1,3}(_[0-9]{3}){1,9})')
+_PREFIXED = re.compile(r'0o[0-7]{1,300}|0x[0-9a-fA-F]{1,200}')
+_FLOAT = re.compile(r'[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?|[-+]?\.(inf|Inf|INF)')
+
+
+@dataclass
+class Notes:
+    """What was noticed about values, by their location."""
+
+    mistakes: dict[Location, str] = field(default_factory=dict)
+    warnings: dict[Location, str] = field(default_factory=dict)
+
+
+Converter = Callable[[Any, Location, Notes], Any]
+
+
+def typed(value: Any, model: type[BaseModel], notes: Notes) -> Any:
+    """A parsed document as input for the model. What does not fit is left for it to refuse."""
+    return _for_model(model)(value, (), notes)
+
+
+@functools.cache
+def _for_model(model: type[BaseModel]) -> Converter:
+    fields = {
+        name: _converter(info.rebuild_annotation(), 'duration' if name.endswith('_s') else '')
+        for name, info in model.model_fields.items()
+    }
+
+    def convert(value: Any, at: Location, notes: Notes) -> Any:
+        if type(value) is not dict:
+            return _text(value, at, notes)
+        return {
+            str(key): fields.get(key, _text)(one, (*at, key), notes) for key, one in value.items()
+        }
+
+    return convert
+
+
+def _converter(annotation: Any, unit: str) -> Converter:
+    origin, arguments = get_origin(annotation), get_args(annotation)
+    if origin is Annotated:
+        marks = (one for one in arguments[1:] if isinstance(one, str))
+        return _converter(arguments[0], next(marks, unit))
+    if origin in (Union, types.UnionType):
+        return _for_union([one for one in arguments if one is not type(None)], unit)
+    if origin is tuple:
+        return _for_list([_converter(one, unit) for one in arguments if one is not ...])
+    if origin is dict:
+        return _for_mapping(_converter(arguments[1], unit))
+    if origin is Literal:
+        return _for_choice(arguments)
+    if annotation in (int, float):
+        return _for_number(unit, is_whole=annotation is int)
+    if isinstance(annotation, type) and issubclass(annotation, BaseModel):
+        return _for_model(annotation)
+    return _anything if annotation is Any else _text
+
+
+def _for_union(members: list[Any], unit: str) -> Converter:
+    """A list is read as the longest tuple among the members, a scalar as the first other one."""
+    lists = [one for one in members if get_origin(one) is tuple] or members
+    others = [one for one in members if get_origin(one) is not tuple] or members
+    for_list = _converter(max(lists, key=lambda one: len(get_args(one))), unit)
+    for_other = _converter(others[0], unit)
+    return lambda value, at, notes: (for_list if type(value) is list else for_other)(
+        value, at, notes
+    )
+
+
+def _for_list(items: list[Converter]) -> Converter:
+    last = items[-1] if items else _text
+
+    def convert(value: Any, at: Location, notes: Notes) -> Any:
+        if type(value) is not list:
+            return _text(value, at, notes)
+        return [
+            (items[index] if index < len(items) else last)(one, (*at, index), notes)
+            for index, one in enumerate(value)
+        ]
+
+    return convert
+
+
+def _for_mapping(item: Converter) -> Converter:
+    def convert(value: Any, at: Location, notes: Notes) -> Any:
+        if type(value) is not dict:
+            return _text(value, at, notes)
+        return {str(key): item(one, (*at, key), notes) for key, one in value.items()}
+
+    return convert
+
+
+def _for_choice(choices: tuple[Any, ...]) -> Converter:
+    known = {str(one).lower(): one for one in choices}
+
+    def convert(value: Any, at: Location, notes: Notes) -> Any:
+        is_known = isinstance(value, str) and value.lower() in known
+        return known[value.lower()] if is_known else _text(value, at, notes)
+
+    return convert
+
+
+def _for_number(unit: str, is_whole: bool) -> Converter:
+    parsers: dict[str, Callable[[str], Any]] = {'duration': parse_duration, 'time': parse_time}
+    parse = parsers.get(unit, parse_number)
+
+    def convert(value: Any, at: Location, notes: Notes) -> Any:
+        if not isinstance(value, str) or value in _NULLS:
+            return _text(value, at, notes)
+        try:
+            if unit != 'angle':
+                return int(value) if is_whole and _INTEGER.fullmatch(value) else parse(value)
+            angle, warning = parse_angle(value)
+        except ValueError as error:
+            notes.mistakes[at] = f'is {value[:40]!r}, but {error}'
+            return None
+        if warning:
+            notes.warnings[at] = warning
+        return angle
+
+    return convert
+
+
+def _text(value: Any, at: Location, notes: Notes) -> Any:
+    if type(value) is str:
+        return None if value in _NULLS else value
+    return str(value) if isinstance(value, str) else value
+
+
+def _anything(value: Any, at: Location, notes: Notes) -> Any:
+    if len(at) > MAX_DEPTH:
+        raise ConfigurationError(f'aliases nest it deeper than the limit of {MAX_DEPTH} levels')
+    if isinstance(value, dict):
+        return {str(key): _anything(one, (*at, key), notes) for key, one in value.items()}
+    if isinstance(value, list):
+        return [_anything(one, (*at, index), notes) for index, one in enumerate(value)]
+    if type(value) is not str:
+        return str(value)
+    if value in _BOOLEANS:
+        return _BOOLEANS[value]
+    if value.lower() in _OLD_BOOLEANS:
+        # Files written for YAML 1.1 keep their switches; NO and ON are more likely codes.
+        meaning = _OLD_BOOLEANS[value.lower()] if value.islower() or value.istitle() else value
+        read_as = 'text' if meaning == value else str(meaning).lower()
+        notes.warnings[at] = f'{value} is read as {read_as}; write true or false, or "{value}"'
+        return meaning
+    if _INTEGER.fullmatch(value):
+        return int(value)
+    if _PREFIXED.fullmatch(value):
+        return int(value, 0)
+    return parse_number(value) if _FLOAT.fullmatch(value) else _text(value, at, notes)

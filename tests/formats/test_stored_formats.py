@@ -1,0 +1,140 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What each release stored still opens, and what a newer one stores is refused untouched.
+
+`samples/VERSION` holds files as that release wrote them. Their keys and tokens are throw-away.
+"""
+
+import json
+import tarfile
+from pathlib import Path
+
+import msgspec
+import pytest
+from mcap.writer import Writer
+
+from muster.core import formats
+from muster.core.ledger.ledger import Ledger
+from muster.core.types import ConfigurationError, ProtocolError, StorageError
+from muster.dashboard.recording import mcap_file
+from muster.invariants import Record, encode_line, read_history
+from muster.runtime.access.key_file import read_keys, write_keys
+from muster.runtime.access.operators import OperatorsFile, Right
+from muster.runtime.files.team_file import read_team
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal import WriteAheadLog
+from muster.runtime.storage.wal_format import SegmentHeader, read_header
+from muster.runtime.storage.wal_recover import foresee
+
+SAMPLES = Path(__file__).parent / 'samples'
+ALICE = 'alice.ZmEIHMl0G_BrS47hDshnameN_mgzK6qPkD7zF0TnZaE'
+LOG = 'trio_checkpoint/data/g1_1/log'
+OWNER = 'trio/g1_1'
+NEWER = 'newer release'
+
+
+@pytest.fixture(params=sorted(one.name for one in SAMPLES.iterdir()))
+def stored(request, tmp_path):
+    for archive in (SAMPLES / request.param).glob('*.tar.gz'):
+        with tarfile.open(archive) as tar:
+            tar.extractall(tmp_path, filter='data')
+    return tmp_path
+
+
+def versions(folder):
+    return [read_header(one.read_bytes()).version for one in sorted(folder.glob('*.wal'))]
+
+
+def open_tasks(folder):
+    return [one.id for one in foresee(SystemCalls(), folder, ('g1_1', 'g1_2')).open_tasks]
+
+
+def test_a_log_goes_on_in_the_current_format_with_all_that_it_held(stored):
+    assert open_tasks(stored / LOG) == ['task_0005', 'task_0006', 'task_0007']
+    with WriteAheadLog(stored / LOG, OWNER) as log:
+        records = log.read()
+    assert versions(stored / LOG)[-1] == formats.LOG.version
+    with WriteAheadLog(stored / LOG, OWNER) as log:
+        assert log.read() == records
+    assert open_tasks(stored / LOG) == ['task_0005', 'task_0006', 'task_0007']
+
+
+def test_keys_survive_being_written_again(stored):
+    path = stored / 'keys/trio.keys'
+    keys = read_keys(path)
+    assert [key.revoked for key in keys.keys] == [('g1_9',), ()]
+    write_keys(path, keys)
+    assert read_keys(path) == keys
+    assert formats.FIELD in json.loads(path.read_text())
+
+
+def test_operators_keep_their_tokens_when_the_file_is_changed(stored):
+    path = stored / 'config/muster/operators.json'
+    OperatorsFile(path).add('format_version', Right.OBSERVER, 1.0)
+    assert formats.version_of(path.read_bytes()) == formats.OPERATORS.version
+    assert list(OperatorsFile(path).all()) == ['alice', 'olga', 'format_version']
+    assert OperatorsFile(path).holder(ALICE) == 'alice'
+
+
+def test_event_logs_recordings_and_team_files_open(stored):
+    events = stored / 'run/events.jsonl'
+    assert len(read_history(events)) == len(events.read_bytes().splitlines()) > 50
+    topics = {one.channel.topic for one in mcap_file.read(stored / 'recording/000001.mcap')}
+    assert '/team/events' in topics
+    team, world = read_team(stored / 'trio_checkpoint/team.yaml')
+    assert (len(team.robots), len(world.places)) == (3, 24)
+
+
+@pytest.mark.parametrize(
+    ('name', 'read'),
+    [
+        ('keys', read_keys),
+        ('operators.json', lambda path: OperatorsFile(path).add('bob', Right.OBSERVER, 1.0)),
+        ('events.jsonl', read_history),
+        ('team.yaml', read_team),
+    ],
+)
+def test_a_newer_file_is_refused_whatever_else_it_holds(tmp_path, name, read):
+    path = tmp_path / name
+    text = json.dumps({'team': [], 'format_version': 99}) + '\n'
+    path.write_text(text)
+    path.chmod(0o600)
+    with pytest.raises(ConfigurationError, match=NEWER):
+        read(path)
+    assert path.read_text() == text
+
+
+def test_a_newer_log_is_refused(tmp_path):
+    header = SegmentHeader(1, 1, OWNER, formats.LOG.version + 1).encode()
+    (tmp_path / '00000001.wal').write_bytes(header)
+    with pytest.raises(StorageError, match=NEWER):
+        WriteAheadLog(tmp_path, OWNER)
+    assert [one.read_bytes() for one in tmp_path.glob('*.wal')] == [header]
+
+
+def test_a_newer_snapshot_is_refused():
+    fields = msgspec.msgpack.decode(Ledger().encode())
+    assert fields[formats.FIELD] == formats.SNAPSHOT.version
+    fields[formats.FIELD] += 1
+    with pytest.raises(ProtocolError, match=NEWER):
+        Ledger().restore(msgspec.msgpack.encode(fields))
+
+
+@pytest.mark.parametrize('use', [mcap_file.mend, lambda path: list(mcap_file.read(path))])
+def test_a_newer_recording_is_refused(tmp_path, use):
+    path = tmp_path / 'new.mcap'
+    with path.open('wb') as file:
+        writer = Writer(file)
+        writer.start()
+        writer.add_metadata(mcap_file.METADATA, {formats.FIELD: '99'})
+        writer.finish()
+    before = path.read_bytes()
+    with pytest.raises(ConfigurationError, match=NEWER):
+        use(path)
+    assert path.read_bytes() == before
+
+
+def test_each_line_of_an_event_log_states_its_version():
+    line = json.loads(encode_line(Record(at=1.0, steady=2.0, kind='fall')))
+    assert line == {'at': 1.0, 'steady': 2.0, 'kind': 'fall', 'format_version': 1}
