@@ -73,7 +73,7 @@ def test_names_stay_text_in_the_report_and_the_picture(tmp_path: Path) -> None:
         (BUILDING, '[6, 7,', '[6, 70,', 'levels.ground.lanes[0][1]: names vertex 70'),
         (BUILDING, '[20, 50,', '[.nan, 50,', "levels.ground.vertices[6][0]: is '.nan'"),
         (BUILDING, 'measurements', 'notes', 'the size of a pixel is unknown'),
-        (BUILDING, '  upper:', '  ground:', "'ground' is given twice"),
+        (BUILDING, '  upper:', '  ground:', 'levels.ground: is given twice, in lines 5 and 42'),
         (BUILDING, 'upper: [west', 'roof: [west', 'level_doors.roof: there is no such level'),
         (BUILDING, '  upper:', '\tupper:', 'replace tabs by spaces'),
         (NAV_GRAPH, '[1, 0,', '[-1, 0,', 'levels.L2.lanes[1][0]: names vertex -1'),

@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import os
 import tempfile
+import warnings
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import dataclass
@@ -64,6 +65,7 @@ from muster.runtime.files.health_file import read_health
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import share_folder
 from muster.runtime.files.team_file import read_team
+from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import read_world
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.storage.wal_format import (
@@ -266,7 +268,9 @@ def file(read: Callable[[Path], object], name: str) -> Callable[[bytes], object]
     def taken(data: bytes) -> object:
         path.write_bytes(data)
         path.chmod(0o600)
-        return read(path)
+        with warnings.catch_warnings():
+            warnings.simplefilter('ignore', InputWarning)
+            return read(path)
 
     return taken
 
