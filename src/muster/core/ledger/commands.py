@@ -413,6 +413,15 @@ class JoinRobot(msgspec.Struct, frozen=True, tag='join'):
     robot: RobotId
     incarnation: int
     at: float
+    features: int = 0
+    """Bits of `Feature` that its release has; of a squad, that all its robots have."""
+
+
+class EnableFeatures(msgspec.Struct, frozen=True, tag='features'):
+    """Every robot of the team has these ledger features: they are in use from this entry on."""
+
+    features: int
+    at: float
 
 
 class LoseRobot(msgspec.Struct, frozen=True, tag='lose'):
@@ -511,6 +520,7 @@ Command: TypeAlias = (
     | AdmitRobot
     | ForgetRobot
     | JoinRobot
+    | EnableFeatures
     | LoseRobot
     | DissolveUnit
     | MergeUnit

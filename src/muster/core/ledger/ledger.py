@@ -72,6 +72,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.AdmitRobot: robots.admit,
     commands.ForgetRobot: robots.forget,
     commands.JoinRobot: robots.join,
+    commands.EnableFeatures: robots.enable_features,
     commands.LoseRobot: robots.lose,
     commands.DissolveUnit: robots.dissolve,
     commands.MergeUnit: homes.merge,

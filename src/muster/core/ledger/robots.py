@@ -11,12 +11,14 @@ from muster.core.ledger.commands import (
     AdmitRobot,
     DescribeRobot,
     DissolveUnit,
+    EnableFeatures,
     ForgetRobot,
     FoundGroup,
     JoinRobot,
     LoseRobot,
     RecoverTeam,
 )
+from muster.core.ledger.features import names
 from muster.core.ledger.homes import forget_squad
 from muster.core.ledger.resources import free_all
 from muster.core.ledger.state import (
@@ -75,6 +77,7 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
         return Applied()
     del state.members[robot]
     state.tickets.pop(robot, None)
+    state.features.pop(robot, None)
     state.leaving -= {robot}
     if robot in state.moving:  # to another squad; the group above says who waits at home
         state.moving = {one: step for one, step in state.moving.items() if one != robot}
@@ -107,6 +110,10 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
     known = state.roster.get(robot)
     if known is not None and command.incarnation < known.incarnation:
         return Applied()
+    if command.features:
+        state.features[robot] = command.features
+    else:
+        state.features.pop(robot, None)
     if known == RosterEntry(command.incarnation, True):
         return Applied()
     changes = [Change('robot_joined', robot=robot, data={'incarnation': command.incarnation})]
@@ -116,6 +123,13 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
     state.roster[robot] = RosterEntry(command.incarnation, True)
     state.tickets.pop(robot, None)
     return Applied(tuple(changes))
+
+
+def enable_features(state: LedgerState, command: EnableFeatures) -> Applied:
+    """Use more features from now on. None is ever disabled."""
+    added = command.features & ~state.enabled
+    state.enabled |= added
+    return Applied((Change('features_enabled', detail=names(added)),) if added else ())
 
 
 def lose(state: LedgerState, command: LoseRobot) -> Applied:

@@ -18,6 +18,7 @@ from typing import Any
 import msgspec
 
 from muster.core.ledger.commands import RecoverTeam
+from muster.core.ledger.features import Feature
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.types import (
     Blocker,
@@ -173,6 +174,8 @@ class LedgerContents(msgspec.Struct, frozen=True):
     overtaken: dict[int, int] | msgspec.UnsetType = msgspec.UNSET
     forgotten: Forgotten | msgspec.UnsetType = msgspec.UNSET
     blockers: tuple[Blocker, ...] | msgspec.UnsetType = msgspec.UNSET
+    features: dict[RobotId, int] | msgspec.UnsetType = msgspec.UNSET
+    enabled: int | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -189,6 +192,11 @@ class LedgerState:
         self.tasks: dict[TaskId, Task] = {}
         self.requests: dict[RequestId, Response] = {}
         self.roster: dict[RobotId, RosterEntry] = {}
+        self.features: dict[RobotId, int] = {}
+        """Bits of `Feature` by member. A snapshot of release 0.1 drops them, so replicas may
+        differ here until a leader records them again: no rule may depend on them."""
+        self.enabled = 0
+        """Bits of `Feature` that are in use."""
         self.members: dict[RobotId, RobotProfile] = {}
         """Who belongs to the group, present or not, in the order of joining; empty until a first
         leader has founded it."""
@@ -251,6 +259,8 @@ class LedgerState:
             dict(self.overtaken) or msgspec.UNSET,
             self.forgotten if self.forgotten.newest else msgspec.UNSET,
             self.blockers or msgspec.UNSET,
+            dict(sorted(self.features.items())) or msgspec.UNSET,
+            self.enabled or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -258,6 +268,8 @@ class LedgerState:
         self.tasks = {}
         self.requests = {answer.request_id: answer for answer in contents.requests}
         self.roster = dict(contents.roster)
+        self.features = dict(contents.features or {})
+        self.enabled = contents.enabled or 0
         self.paths = dict(contents.paths)
         self.docks_above = dict(contents.docks_above)
         self.closed_lanes = frozenset(contents.closed_lanes)
@@ -285,6 +297,10 @@ class LedgerState:
             self.enter(task)
 
     # What others ask
+
+    def all_have(self, feature: Feature) -> bool:
+        """Whether a feature may be used: every robot of the team, in any squad, has it."""
+        return self.enabled & feature == feature
 
     def count_tasks(self) -> Counter[TaskState]:
         """How many there are in each state, of all that there ever were."""

@@ -23,6 +23,8 @@ class JoinAsked(msgspec.Struct, frozen=True, kw_only=True):
     turns: int = 0
     """That had been given out there: its body knows some by their numbers, and does nothing under
     a number that is not later."""
+    features: int = 0
+    """The ledger features that its release has, as bits."""
 
 
 class Admission(msgspec.Struct, frozen=True, kw_only=True):

@@ -25,6 +25,8 @@ class Heartbeat(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     to refuse work that it does not tell here."""
     began_at: float = 0.0
     """[s] the sender's steady clock when its process started: no other process has the same."""
+    features: int = 0
+    """The ledger features that the sender's release has, as bits."""
 
 
 class Grant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):

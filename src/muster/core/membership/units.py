@@ -149,6 +149,8 @@ class UnitReport(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """`fingerprint_of_blockers` of those of the whole team, as its ledger has them."""
     cargo: tuple[tuple[TaskId, Cargo], ...] = ()
     """Parcels of its open tasks, and of those that were interrupted a short while ago."""
+    features: int = 0
+    """The ledger features that all its robots have, as bits."""
 
 
 class OrderGiven(msgspec.Struct, frozen=True, array_like=True):
@@ -206,6 +208,8 @@ class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """[s] the team's time: the leader of the unit goes by it, and tells its members."""
     blockers: tuple[Blocker, ...] | None = None
     """Of the whole team; None when the unit knows them."""
+    features: int = 0
+    """The ledger features that the team has enabled, as bits."""
 
 
 class AskThere(msgspec.Struct, frozen=True, array_like=True):

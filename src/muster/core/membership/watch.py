@@ -35,6 +35,7 @@ class Sighting(msgspec.Struct, frozen=True):
     slowdown: float = 1.0
     is_predictable: bool = False
     began_at: float = 0.0
+    features: int = 0
 
 
 class Watch:
@@ -66,6 +67,7 @@ class Watch:
             beat.slowdown,
             beat.is_predictable,
             beat.began_at,
+            beat.features,
         )
         return True
 

@@ -26,6 +26,7 @@ from muster.core.ledger.commands import (
     ReadyForTask,
     ReserveResources,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task, wants_credit
 from muster.core.types import RobotId, TaskId, TaskState
@@ -79,7 +80,9 @@ class Claims:
         if leader and now >= self._due:
             self._due = now + REPEAT_S
             for claim in self._open.values():
-                self._outbox.send(leader, ClaimMade(claim))
+                # A leader without the feature would drop the whole envelope, heartbeat included.
+                if not isinstance(claim, NoteCargo) or self._ledger.all_have(Feature.CARGO):
+                    self._outbox.send(leader, ClaimMade(claim))
 
     def next_tick(self) -> float:
         return self._due if self._open else math.inf

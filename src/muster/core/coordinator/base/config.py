@@ -13,6 +13,7 @@ from functools import cached_property
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
 from muster.core.allocation.custom import Cost
+from muster.core.ledger.features import SUPPORTED
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
@@ -74,6 +75,8 @@ class CoordinatorConfig:
     """Where this robot waits when it is sent home; None: where it happens to be."""
     obstacle_at: Callable[[Pose2D], str] = _nothing
     """What leaves no room to stand at a pose; empty where there is room."""
+    features: int = SUPPORTED
+    """The ledger features that this robot offers; fewer only to simulate an earlier release."""
 
     def __post_init__(self) -> None:
         if self.home is not None and (zone := self.zones.at(self.home)):

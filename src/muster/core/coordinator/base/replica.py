@@ -161,7 +161,7 @@ def begin_squad(
     ledger.roster = {me: RosterEntry(incarnation, False)}
     ledger.turns_taken = before.turns_taken
     ledger.closed_lanes, ledger.seats_above = before.closed_lanes, before.seats_above
-    ledger.duty = before.duty
+    ledger.duty, ledger.enabled = before.duty, before.enabled
     group = Snapshot(1, 1, Membership((me,), ()), ledger.encode())
     return encode_records((Boot(incarnation, has.squad), group, HardState(1, '')))
 

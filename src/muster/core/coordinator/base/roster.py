@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.ledger.features import common
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId, RobotProfile
 
@@ -42,6 +43,11 @@ class Roster(Mapping[RobotId, RobotProfile]):
         """Those that do not leave."""
         leaving = self._ledger.leaving
         return {robot: has for robot, has in self._present().items() if robot not in leaving}
+
+    def common_features(self) -> int:
+        """The ledger features that all members have, present or not."""
+        ledger = self._ledger
+        return ledger.enabled | common(ledger.features.get(robot, 0) for robot in self)
 
     def _present(self) -> Mapping[RobotId, RobotProfile]:
         return self._ledger.members or self._founders

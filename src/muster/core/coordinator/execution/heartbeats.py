@@ -86,6 +86,7 @@ class Heartbeats:
             slowdown=slowdown,
             is_predictable=self._is_predictable(now),
             began_at=self._began_at,
+            features=self._config.features,
         )
         self._beats.append(beat.sent_at)
         # The leader's next sign of life is answered within that time.

@@ -23,7 +23,8 @@ from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.planning.hopeless import hopeless
 from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
-from muster.core.ledger.commands import SetBlockers
+from muster.core.ledger.commands import EnableFeatures, SetBlockers
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.types import Blocker, Instant, Pose2D, Request, RobotId, Severity
 
@@ -111,15 +112,22 @@ class LeaderTerm(abc.ABC):
         self._allocate(now)
 
     def _keep_house_for_the_team(self, now: Instant) -> None:
+        if added := self.common_features() & ~self._ledger.enabled:
+            self._replica.propose('features', EnableFeatures(added, now.node))
         if self._rescue is not None:
             fallen = self.fallen(now)
             standing = set(self._heard_robots(now)) - fallen.keys()
             for key, command in self._rescue.due(fallen, standing, now):
                 self._replica.propose(key, command)
-        if (blockers := self.blockers(now)) != self._ledger.blockers:
+        blockers = self.blockers(now)
+        if blockers != self._ledger.blockers and self._ledger.all_have(Feature.BLOCKERS):
             self._replica.propose('blockers', SetBlockers(blockers, now.node))
         if old := self._oblivion.due(now):
             self._replica.propose('forget tasks', old)
+
+    @abc.abstractmethod
+    def common_features(self) -> int:
+        """The ledger features that all the group's robots have, by the roster."""
 
     @abc.abstractmethod
     def fallen(self, now: Instant) -> Mapping[RobotId, Pose2D]:

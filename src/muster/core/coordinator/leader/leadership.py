@@ -207,6 +207,9 @@ class Leadership(LeaderTerm):
         if result.changes:
             self._wake()
 
+    def common_features(self) -> int:
+        return self._roster.common_features()
+
     def fallen(self, now: Instant) -> dict[RobotId, Pose2D]:
         return fallen_among(self._roster, self.watch, now)
 

@@ -60,6 +60,7 @@ class Applicant:
             terms=terms_of(config),
             lives=lives,
             turns=turns,
+            features=config.features,
         )
         self._outbox = Outbox(config.me)
         self._answered_at = now.steady

@@ -24,6 +24,7 @@ from muster.core.ledger.commands import (
     LetGo,
     LoseRobot,
 )
+from muster.core.ledger.features import names
 from muster.core.ledger.ledger import RosterEntry
 from muster.core.ledger.state import Parting
 from muster.core.membership.admission import Admission, JoinAnswered, JoinAsked
@@ -72,6 +73,12 @@ class Registrar:
         if application.profile.squad != ours:
             return self._sent_on(application, now)
         if reason := difference(application.terms, terms_of(self._config)):
+            return JoinAnswered(ticket=ticket, reason=reason)
+        if lacking := ledger.enabled & ~application.features:
+            reason = (
+                f'its release of muster lacks features that the team uses ({names(lacking)}): '
+                'install the release of the other robots'
+            )
             return JoinAnswered(ticket=ticket, reason=reason)
         if ledger.tickets.get(robot) == ticket:
             admission = Admission(
@@ -134,8 +141,10 @@ class Registrar:
         entry = self._ledger.roster.get(robot)
         seen = self._watch.sighting(robot)
         if seen is not None and self._watch.is_alive(robot, now.steady):
-            if entry is None or not entry.is_present or entry.incarnation < seen.incarnation:
-                join = JoinRobot(robot, seen.incarnation, now.node)
+            is_new = entry is None or not entry.is_present or entry.incarnation < seen.incarnation
+            is_unrecorded = self._ledger.features.get(robot, 0) != seen.features
+            if is_new or (is_unrecorded and self.is_at_work(robot, seen.incarnation)):
+                join = JoinRobot(robot, seen.incarnation, now.node, seen.features)
                 self._replica.propose(f'join {robot} {seen.incarnation}', join)
         elif (
             entry is not None

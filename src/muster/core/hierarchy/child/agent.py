@@ -26,6 +26,7 @@ from muster.core.hierarchy.base.unit import Unit
 from muster.core.hierarchy.child.wishes import Wishes
 from muster.core.ledger.cargo import recent_notes
 from muster.core.ledger.commands import (
+    EnableFeatures,
     FollowDuty,
     FollowHomes,
     FollowLanes,
@@ -36,6 +37,7 @@ from muster.core.ledger.commands import (
     SetBlockers,
     TakeOrders,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task, first_attempt
 from muster.core.membership.units import (
@@ -147,7 +149,10 @@ class Agent:
         if grant.lanes is not None:
             lanes = FollowLanes(grant.lanes, now.node)
             self.unit.replica.propose(f'lanes {fingerprint(grant.lanes)}', lanes)
-        if grant.blockers is not None:
+        ledger = self.unit.replica.ledger
+        if added := grant.features & self.unit.common_features() & ~ledger.enabled:
+            self.unit.replica.propose('features', EnableFeatures(added, now.node))
+        if grant.blockers is not None and ledger.all_have(Feature.BLOCKERS):
             blockers = SetBlockers(grant.blockers, now.node, is_from_above=True)
             self.unit.replica.propose('blockers', blockers)
         if grant.duty is not None:
@@ -272,6 +277,7 @@ class Agent:
             blockers=self.unit.blockers(now),
             blockers_known=fingerprint_of_blockers(ledger.blockers),
             cargo=recent_notes(ledger, now.node)[:MOST_NEWS],
+            features=self.unit.common_features(),
         )
         self._outbox.send(self.contact, report)
 

@@ -12,6 +12,7 @@ from __future__ import annotations
 from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.commands import JoinRobot, LoseRobot
+from muster.core.ledger.features import common
 from muster.core.ledger.ledger import RosterEntry
 from muster.core.membership.messages import Heartbeat
 from muster.core.membership.units import Summary, UnitReport
@@ -40,7 +41,7 @@ class Attendance:
 
     def heard(self, sender: RobotId, report: UnitReport, now: Instant) -> bool:
         """Take a report; returns False for one that is late, doubled or of a former leader."""
-        beat = Heartbeat(sent_at=report.sent_at, report=RobotReport())
+        beat = Heartbeat(sent_at=report.sent_at, report=RobotReport(), features=report.features)
         if not self._watch.heard(report.unit, report.term, beat, now.steady):
             return False
         self.summaries[report.unit] = report.summary
@@ -54,6 +55,12 @@ class Attendance:
             for unit in self.units
             if self._replica.ledger.is_present(unit) and self._watch.is_alive(unit, now.steady)
         )
+
+    def common_features(self) -> int:
+        """The ledger features that all robots of all units have, by the roster."""
+        ledger = self._replica.ledger
+        units = (unit for unit in self.units if not ledger.is_dissolved(unit))
+        return ledger.enabled | common(ledger.features.get(unit, 0) for unit in units)
 
     def is_alive(self, unit: GroupId, now: Instant) -> bool:
         return self._watch.is_alive(unit, now.steady)
@@ -77,9 +84,11 @@ class Attendance:
             if self._replica.ledger.is_dissolved(unit):
                 continue
             is_present = self._replica.ledger.is_present(unit)
-            if self.is_alive(unit, now):
-                if not is_present:
-                    self._replica.propose(f'join {unit}', JoinRobot(unit, 1, now.node))
+            seen = self._watch.sighting(unit)
+            if seen is not None and self.is_alive(unit, now):
+                if not is_present or self._replica.ledger.features.get(unit, 0) != seen.features:
+                    join = JoinRobot(unit, 1, now.node, seen.features)
+                    self._replica.propose(f'join {unit}', join)
             elif may_lose and is_present and self._watch.may_be_released(unit, now.steady):
                 reason = f'not heard for {self._watch.silence(unit, now.steady):.1f} s'
                 self._replica.propose(_lose_key(unit), LoseRobot(unit, 1, reason, now.node))

@@ -34,6 +34,7 @@ from muster.core.hierarchy.parent.sizing import Sizing
 from muster.core.hierarchy.parent.turns import Turns
 from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.ledger.state import Homes
 from muster.core.membership.units import (
@@ -73,7 +74,7 @@ TOLD_AT_THE_TOP = frozenset(
         *('task_submitted', 'task_failed', 'task_cancelled', 'task_amended', 'task_taken_back'),
         *('request_refused', 'lane_closed', 'lane_opened', 'lane_blocked', 'lane_cleared'),
         *('membership_pinned', 'membership_unpinned', 'robot_sent_home', 'robot_called_back'),
-        *('team_paused', 'team_resumed', 'team_recovered'),
+        *('team_paused', 'team_resumed', 'team_recovered', 'features_enabled'),
     }
 )
 """What concerns operators. That a task is done, its squad has told."""
@@ -160,6 +161,9 @@ class Directorate(LeaderTerm):
             found.update({unit: {}} if lost else self._crews.get(unit, {}))
         return found
 
+    def common_features(self) -> int:
+        return self.attendance.common_features()
+
     def headcount(self, now: Instant) -> None:
         """The group keeps its squads in size itself."""
 
@@ -221,7 +225,7 @@ class Directorate(LeaderTerm):
             return
         if not self._replica.is_settled:
             return
-        for task_id, cargo in report.cargo:
+        for task_id, cargo in report.cargo if self._ledger.all_have(Feature.CARGO) else ():
             if is_news(self._ledger.tasks.get(task_id), cargo):
                 self._replica.propose(f'cargo {task_id}', NoteCargo(task_id, cargo.robot, cargo))
         for news in report.news:
@@ -342,6 +346,7 @@ class Directorate(LeaderTerm):
             pins=None if report.pins == fingerprint(pins.items()) else pins,
             duty=None if knows_duty else duty,
             blockers=None if knows_blockers else blockers,
+            features=self._ledger.enabled,
         )
         self._outbox.send(self.attendance.contacts[unit], grant)
 

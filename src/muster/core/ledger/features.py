@@ -1,0 +1,40 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Names the ledger features of this release. A team enables each once all its robots have it.
+
+To add a command or change a rule of the ledger, append a member to `Feature` and ask
+`LedgerState.all_have` before proposing the command or applying the rule. The answer changes at one
+entry of the log, on every replica alike, and never back. docs/membership.md has the reasoning.
+"""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Iterable
+
+
+class Feature(enum.IntFlag):
+    """Stored and sent as bits: append members, and never reorder or remove one."""
+
+    BLOCKERS = enum.auto()
+    """The command `SetBlockers`."""
+    CARGO = enum.auto()
+    """The command `NoteCargo`."""
+
+
+SUPPORTED = sum(Feature)
+"""The features of this release."""
+
+
+def common(features: Iterable[int]) -> int:
+    """The features of this release that are in every one of the sets."""
+    shared = SUPPORTED
+    for one in features:
+        shared &= one
+    return shared
+
+
+def names(features: int) -> str:
+    """A set of features as people read it."""
+    return ', '.join(str(one.name).lower() for one in Feature if one & features)
