@@ -377,6 +377,7 @@ def test_what_a_driver_measures_may_put_the_robot_into_another_mode(stage: Stage
     stage.walk()
     hot_until(lambda: stage.skills.report().speed_factor == 0.5, '85')
     assert stage.skills.report().lost_capabilities == ('arms',)
+    assert stage.skills.report().is_limping
     stage.until(lambda: told[-1].message == 'LIMP: left knee/temperature is 85, above 80')
     assert [one.key for one in told[-1].values] == ['limp/hot_knee']
     assert Walk.seen is not None

@@ -400,11 +400,13 @@ class RobotReport(_Sparse, frozen=True, kw_only=True):
     """[0..1] of its configured speed in its present mode."""
     obstacles: tuple[Pose2D, ...] = ()
     """Points on lanes at which it has recently found no way past."""
+    is_limping: bool = False
+    """It finishes its current task, returns the rest and takes no other."""
 
     @property
     def mode(self) -> tuple[object, ...]:
         """What it can do: equal for reports between which only time has passed."""
-        return (self.is_fit, self.lost_capabilities, self.limits, self.speed_factor)
+        return self.is_fit, self.lost_capabilities, self.limits, self.speed_factor, self.is_limping
 
 
 class Outlook(msgspec.Struct, frozen=True, array_like=True):

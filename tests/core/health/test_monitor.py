@@ -13,7 +13,7 @@ import pytest
 
 from muster.core.health.fault_tree import FaultTree, Mode, Provision
 from muster.core.health.faults import Fault, Gate, Limit, Silence
-from muster.core.health.handicaps import Handicap
+from muster.core.health.handicaps import Handicap, Handicaps
 from muster.core.health.monitor import STALE_S, Condition, Health
 from muster.core.types import ConfigurationError
 
@@ -164,3 +164,23 @@ def test_a_tree_that_makes_no_sense_is_refused(
     with pytest.raises(ConfigurationError) as refusal:
         FaultTree(faults, (Provision(Mode.LIMP, (when,)),))
     assert str(refusal.value).startswith(words)
+
+
+@pytest.mark.parametrize(
+    ('provision', 'speed_factor', 'is_limping'),
+    [
+        (Provision(Mode.SAFE_HOLD, ('empty',)), 0.0, False),
+        (Provision(Mode.SAFE_HOLD, ('empty',), 0.5), 0.0, False),
+        (Provision(Mode.LIMP, ('empty',)), 1.0, True),
+        (Provision(Mode.REDUCED, ('empty',), 0.5), 0.5, False),
+    ],
+)
+def test_a_mode_has_its_effect_whatever_the_file_leaves_out(
+    provision: Provision, speed_factor: float, is_limping: bool
+) -> None:
+    condition = told(Health(FaultTree({'empty': EMPTY}, (provision,))), 'battery', {1.0: 0.05})
+    assert condition.mode is provision.mode
+    handicaps = Handicaps()
+    handicaps.note('health', condition.handicap, 1.0)
+    handicap = handicaps.together(1.0)
+    assert (handicap.speed_factor, handicap.is_limping) == (speed_factor, is_limping)

@@ -23,6 +23,8 @@ class Handicap:
     """[0..1] of its usual speed that the robot may use; 0: it must stand."""
     lost_capabilities: frozenset[str] = frozenset()
     reason: str = ''
+    is_limping: bool = False
+    """The robot finishes its current task and takes no other."""
 
 
 class Handicaps:
@@ -43,7 +45,7 @@ class Handicaps:
             for source, (said_at, one) in tuple(self._by_source.items())
             if source != without
             and now - said_at <= SILENCE_S
-            and (one.speed_factor < 1.0 or one.lost_capabilities)
+            and (one.speed_factor < 1.0 or one.lost_capabilities or one.is_limping)
         ]
         if not present:
             return Handicap()
@@ -51,4 +53,5 @@ class Handicaps:
             speed_factor=min(one.speed_factor for one in present),
             lost_capabilities=frozenset().union(*(one.lost_capabilities for one in present)),
             reason='; '.join(sorted({one.reason for one in present if one.reason})),
+            is_limping=any(one.is_limping for one in present),
         )

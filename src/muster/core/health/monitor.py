@@ -109,10 +109,12 @@ class Health:
             }
         )
         mode = max((one.mode for one in present), default=Mode.NOMINAL)
+        speed_factor = min((one.speed_factor for one in present), default=1.0)
         handicap = Handicap(
-            speed_factor=min((one.speed_factor for one in present), default=1.0),
+            speed_factor=0.0 if mode is Mode.SAFE_HOLD else speed_factor,
             lost_capabilities=frozenset().union(*(one.loses for one in present)),
             reason='; '.join(causes),
+            is_limping=mode is Mode.LIMP,
         )
         return Condition(mode, handicap, findings)
 

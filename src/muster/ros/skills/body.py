@@ -171,6 +171,7 @@ class Body:
             lost_capabilities=tuple(sorted(handicap.lost_capabilities)),
             speed_factor=handicap.speed_factor or 1.0,
             obstacles=self.obstacles.points,
+            is_limping=handicap.is_limping,
         )
 
     def flaw(self, sensing_timeout_s: float, least_battery: float) -> str:

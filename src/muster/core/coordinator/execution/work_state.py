@@ -30,6 +30,7 @@ from muster.core.types import (
 
 LEAVES = 'it is about to leave'
 SENT_HOME = 'an operator has sent it home'
+LIMPS = 'it is in the health mode LIMP'
 NOT_SENSED = 'nothing has been heard from its body yet'
 
 
@@ -70,6 +71,8 @@ class WorkState:
         """Why others are to do all that this robot has not begun; empty when it works."""
         if self.is_leaving():
             return LEAVES
+        if self.report.is_limping:
+            return LIMPS
         return SENT_HOME if self.way_home.is_wanted else self._accord.trouble
 
     def is_leaving(self) -> bool:

@@ -204,6 +204,8 @@ class Auctioneer:
                 passed_over[robot] = 'is sent home'
             elif not seen.report.is_fit:
                 passed_over[robot] = seen.report.unfit_reason or 'is not fit'
+            elif seen.report.is_limping:
+                passed_over[robot] = 'is in the health mode LIMP'
             elif self._ledger.count_held(robot) > capacity:  # one under way, the rest to come
                 passed_over[robot] = REFUSALS[Reason.MAX_TASKS]
         return passed_over

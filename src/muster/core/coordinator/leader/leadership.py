@@ -335,7 +335,7 @@ class Leadership(LeaderTerm):
         has = self._roster[robot].capabilities if robot in self._roster else ()
         if has and set(has) <= set(seen.report.lost_capabilities):
             return 'has lost all that it could do'
-        return ''
+        return 'is in the health mode LIMP' if seen.report.is_limping else ''
 
     # Requests
 

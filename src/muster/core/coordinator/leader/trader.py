@@ -169,6 +169,7 @@ class Trader:
             if (
                 seen is not None
                 and seen.report.is_fit
+                and not seen.report.is_limping
                 and robot not in self._ledger.duty.at_home
                 and self._ledger.is_present(robot)
                 and self._watch.is_alive(robot, now.steady)

@@ -153,6 +153,7 @@ class Squad:
         return (
             seen is not None
             and seen.report.is_fit
+            and not seen.report.is_limping
             and robot not in ledger.leaving
             and robot not in ledger.duty.at_home
             and self._is_heard(robot, now)
