@@ -530,7 +530,9 @@ def test_the_work_of_a_scenario(start, tmp_path):
     result = start()('submit-all', str(work), '--json')
     assert result.returncode == 0, result.stderr
     assert [task['state'] for task in json.loads(result.stdout)] == ['DONE', 'DONE']
-    warning, *answers = result.stderr.splitlines()
+    warning, repeat, *answers = result.stderr.splitlines()
+    assert repeat.startswith('warning: running this again would do every task again')
+    assert '--json --request-id ' in repeat
     assert warning.endswith('shift.yaml is for the team warehouse, not fake')
     assert answers == ['look: task_0001', 'walk: task_0002']
 

@@ -50,3 +50,15 @@ def test_listeners_hear_every_record(recorder):
 def test_a_record_is_never_overwritten(recorder, tmp_path):
     with pytest.raises(FileExistsError), Recorder(tmp_path / 'events.jsonl', lambda: 0.0):
         pass
+
+
+def test_a_run_without_an_end_rotates_its_file_and_keeps_nothing_in_memory(tmp_path):
+    path = tmp_path / 'events.jsonl'
+    with Recorder(path, lambda: 1.0, rotate_bytes=200) as recorder:
+        for number in range(100):
+            recorder.note('run_ready', data={'number': number})
+    assert not recorder.history
+    files = sorted(tmp_path.iterdir(), reverse=True)
+    assert [one.suffix for one in files] == ['.4', '.3', '.2', '.1', '.jsonl']
+    numbers = [record.data['number'] for one in files for record in read_history(one)]
+    assert numbers == list(range(100 - len(numbers), 100))

@@ -27,6 +27,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'coordination': team_file.Coordination,
     'between_squads': team_file.BetweenSquads,
     'allocation': team_file.Allocation,
+    'retention': team_file.Retention,
     'World files': world_file.World,
     'levels': site_entries.Level,
     'lifts': site_entries.Lift,

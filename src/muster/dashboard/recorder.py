@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Mapping
+from itertools import pairwise
 from pathlib import Path
 from types import TracebackType
 from typing import Any, BinaryIO
@@ -22,6 +23,8 @@ from muster.invariants.record import LEDGER_TASK, LedgerTask, Record, encode_lin
 
 ROBOT_POSE = 'robot_pose'
 """subject = robot; data: x, y [m], yaw [rad], battery [0..1], task_id, is_fit."""
+ROTATED_FILES = 4
+"""Older parts that a rotating recorder keeps: `events.jsonl.1` is the newest of them."""
 
 
 class Recorder:
@@ -31,9 +34,12 @@ class Recorder:
     ----------
     path : the file, which must not exist yet.
     node_clock : [s] the team's node clock, for what the recorder itself has to tell.
+    rotate_bytes : for runs without an end. If not 0, a new file is begun at this size, and
+        `history` stays empty.
     """
 
-    def __init__(self, path: Path, node_clock: Callable[[], float]) -> None:
+    def __init__(self, path: Path, node_clock: Callable[[], float], rotate_bytes: int = 0) -> None:
+        self._rotate_bytes = rotate_bytes
         self.history: list[Record] = []
         self._path = path
         self._node_clock = node_clock
@@ -59,11 +65,22 @@ class Recorder:
 
     def add(self, record: Record) -> None:
         """Write one record."""
-        self.history.append(record)
+        if not self._rotate_bytes:
+            self.history.append(record)
+        elif self._file is not None and self._file.tell() >= self._rotate_bytes:
+            self._file.close()
+            self._file = self._rotated()
         if self._file is not None:
             self._file.write(encode_line(record))
         for listener in self._listeners:
             listener(record)
+
+    def _rotated(self) -> BinaryIO:
+        older = (Path(f'{self._path}.{number}') for number in range(1, ROTATED_FILES + 1))
+        for source, target in reversed(list(pairwise((self._path, *older)))):
+            if source.exists():
+                source.replace(target)
+        return self._path.open('xb', buffering=0)
 
     def note(self, kind: str, *, data: Mapping[str, Any] | None = None, **fields: Any) -> None:
         """Write something that the recorder saw itself, stamped now."""

@@ -22,6 +22,8 @@ from muster.runtime.files.floor import floor_of
 from muster.runtime.files.team_file import Allocation, Coordination, Motion, SkillEntry, Team
 from muster.runtime.files.world_file import World
 
+DAY_S = 86400.0
+
 
 def coordinator_config(
     team: Team, world: World, robot: RobotId, contacts: Sequence[RobotId] = ()
@@ -73,6 +75,8 @@ def coordinator_config(
         costs=costs,
         home=_home(team, world, robot),
         obstacle_at=partial(_obstacle_at, world),
+        request_memory_s=team.retention.request_days * DAY_S,
+        archive_s=team.retention.archive_days * DAY_S,
     )
 
 

@@ -24,6 +24,10 @@ STEERED = 0.3
 SENT = 0.5
 """Share of the runs of several squads in which robots are sent to another one."""
 
+MISTAKEN = 0.25
+"""Share of the runs in which robots get other files, and of those in which an id is reused."""
+FILE_CHANGES = ('skill', 'requirement', 'place', 'tool', 'dock', 'capability', 'cost')
+
 
 class Crash(msgspec.Struct, frozen=True, tag='crash'):
     """Processes die in the same instant, losing what their disks had not synced; they restart
@@ -172,6 +176,23 @@ class Pinning(msgspec.Struct, frozen=True, tag='pinning'):
     squad: GroupId = ''
 
 
+class OtherFiles(msgspec.Struct, frozen=True, tag='other_files'):
+    """Robots are restarted with edited files, and `lasts_s` later with the original ones."""
+
+    at: float
+    lasts_s: float
+    robots: tuple[RobotId, ...]
+    change: str
+    """One of `FILE_CHANGES`."""
+
+
+class ReusedId(msgspec.Struct, frozen=True, tag='reused_id'):
+    """An operator submits a task, and `lasts_s` after its answer other work under the same id."""
+
+    at: float
+    lasts_s: float
+
+
 Fault: TypeAlias = (
     Crash
     | Partition
@@ -188,6 +209,8 @@ Fault: TypeAlias = (
     | TeamPause
     | HomeStay
     | Pinning
+    | OtherFiles
+    | ReusedId
 )
 
 
@@ -248,7 +271,23 @@ def draw_schedule(
         faults.append(Pinning(at, lasts_s, name))
     if squads > 1 and rng.random() < SENT:
         faults += _draw_moves(rng, robots, squads, quiet_from_s)
+    faults += _draw_mistakes(rng, robots, quiet_from_s)
     return (*faults, *absences)
+
+
+def _draw_mistakes(
+    rng: random.Random, robots: tuple[RobotId, ...], quiet_from_s: float
+) -> list[Fault]:
+    """Operators edit the files of some robots or of all, and reuse a request id."""
+    faults: list[Fault] = []
+    at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
+    lasts_s = round(rng.uniform(0.1, 0.3) * quiet_from_s, 3)
+    if rng.random() < MISTAKEN:
+        some = tuple(sorted(rng.sample(robots, rng.randint(1, len(robots)))))
+        faults.append(OtherFiles(at, lasts_s, some, rng.choice(FILE_CHANGES)))
+    if rng.random() < MISTAKEN:
+        faults.append(ReusedId(at, lasts_s))
+    return faults
 
 
 def _draw_loss_of_squad(

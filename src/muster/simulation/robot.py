@@ -75,6 +75,8 @@ class Surroundings:
     sent: int = 0
     """Envelopes, by all robots."""
     sent_bytes: int = 0
+    edited_files: int = 0
+    """Edits of robots' files that are not undone yet: tasks may wait for that."""
 
     def replicas(self, group: GroupId) -> list[Replica]:
         """The copies of one group's ledger, on all robots that are up."""
@@ -316,8 +318,8 @@ class SimulatedRobot:
                     self.shared.on_report(self.name, effect)
                 case Search():
                     self._search(effect)
-                case Warn():
-                    pass
+                case Warn(code='files_differ' | 'unknown_work' as code, is_active=True):
+                    self.shared.bites[f'alerts: {code}'] += 1
         self.shared.referee.observe(self.name)
 
     def _search(self, effect: Search) -> None:

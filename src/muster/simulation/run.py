@@ -46,9 +46,11 @@ from muster.simulation.faults import (
     DiskFailure,
     Fault,
     HomeStay,
+    OtherFiles,
     Partition,
     Pinning,
     Replacement,
+    ReusedId,
     Revocation,
     SlowDisk,
     Stall,
@@ -59,6 +61,7 @@ from muster.simulation.faults import (
 )
 from muster.simulation.foreman import Foreman
 from muster.simulation.locksmith import Locksmith
+from muster.simulation.mistakes import Mistakes
 from muster.simulation.network import Network
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.progress import ProgressReferee
@@ -208,6 +211,7 @@ class TeamRun:
             self._locksmith = Locksmith(self.robots, self._stream('keys'))
         self._turnover = Turnover(self.agenda, self.robots, self.bites, self._newest)
         self._foreman = Foreman(self.agenda, self.robots, self.bites)
+        self._mistakes = Mistakes(self.shared)
         self.progress = self._progress_referees()
         asking = self._stream('operators')
         starts = self._stream('starts')
@@ -438,6 +442,10 @@ class TeamRun:
                 self._foreman.send_home(fault)
             case Pinning():
                 self._foreman.pin(fault)
+            case OtherFiles():
+                self._later(fault, self._mistakes.edit_files(fault))
+            case ReusedId():
+                self._mistakes.reuse_id(fault)
             case Revocation(robot=robot):
                 assert self._locksmith is not None
                 self._locksmith.shut_out(robot)
@@ -496,6 +504,7 @@ class TeamRun:
         self.operators.answered(response)
         self._turnover.answered(response)
         self._foreman.answered(response)
+        self._mistakes.answered(response)
 
     def _on_report(self, robot: RobotId, report: Report) -> None:
         self._elections += report.kind == 'leader_elected'

@@ -1,7 +1,6 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-
 """A robot in LIMP finishes its task and returns the rest, also if it loses no capability."""
 
 from __future__ import annotations

@@ -157,7 +157,7 @@ def test_a_refusal_is_definite_even_when_the_reason_is_gone() -> None:
         team.boot(name)
     team.kill(team.leader)
     team.run(4.0)
-    team.submit('q1')
+    team.submit('q1', deadline_s=WALL_S + 500.0)
     team.run(0.5)
     assert len(team.replies('q1')) >= 2
     assert 'deadline_s' in team.reply('q1').reason

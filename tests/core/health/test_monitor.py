@@ -145,7 +145,10 @@ def test_of_several_modes_the_worst_counts_and_all_that_they_take() -> None:
     condition = told(one, 'battery', {4.0: 0.05})
     assert condition.mode is Mode.LIMP
     assert condition.handicap == Handicap(
-        0.5, frozenset({'arms', 'camera'}), 'battery is 0.05, below 0.1; computer is 90, above 85'
+        0.5,
+        frozenset({'arms', 'camera'}),
+        'battery is 0.05, below 0.1; computer is 90, above 85',
+        is_limping=True,
     )
 
 

@@ -38,7 +38,8 @@ SILENT_S = 30.0
     '--request-id',
     default='',
     metavar='ID',
-    help='Asking twice with the same id makes one task; made up if not given.',
+    help='Asking twice with the same id makes one task, and other work under it is refused; '
+    'made up if not given.',
 )
 @click.option(
     '--wait', is_flag=True, help='Wait until the task has ended; status 1 unless it is done.'
@@ -110,7 +111,13 @@ def _spec(stops: tuple[Stop, ...], options: dict[str, Any], now: float) -> TaskS
 
 def _wait(link: TeamLink, task_id: str) -> Task:
     """Until the task has ended, for as long as it takes and somebody leads."""
+    from muster.cli.client.archive_reader import archived_tasks, has_left_ledger
+
     while link.silence < SILENT_S:
+        if has_left_ledger(task_id, link.observer.tasks):
+            for task in archived_tasks(link, [task_id]):
+                return task
+            raise FailedError(f'{task_id} ended long ago, and no archive tells how')
         for task in link.observer.tasks:
             if task.id == task_id and task.state.is_final:
                 return task

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from muster.cli.arguments.options import new_request_id
+from muster.cli.arguments.options import asked_again, new_request_id
 from muster.cli.terminal.exits import FailedError, LeftAloneError
 from muster.cli.terminal.output import json_option, print_json, print_rich
 
@@ -28,8 +28,16 @@ if TYPE_CHECKING:
     metavar='SECONDS',
     help="Begin only when all robots of the scenario's team are fit; wait so long at most.",
 )
+@click.option(
+    '--request-id',
+    default='',
+    metavar='ID',
+    help='Names this batch: a second run with the same id submits only the tasks that are new.',
+)
 @json_option
-def submit_all(scenario: str, faults: bool, wait_for_robots: float | None, as_json: bool) -> None:
+def submit_all(
+    scenario: str, faults: bool, wait_for_robots: float | None, request_id: str, as_json: bool
+) -> None:
     """Ask a running team for the tasks of a scenario, each at its time.
 
     SCENARIO is a file, or the name of one in config/scenarios. For teams in Gazebo and on real
@@ -43,7 +51,7 @@ def submit_all(scenario: str, faults: bool, wait_for_robots: float | None, as_js
     Examples:
       muster submit-all warehouse
       muster submit-all partition --faults
-      muster submit-all my_shift.yaml --json
+      muster submit-all my_shift.yaml --request-id monday_early --json
     """
     from muster.cli.client.team_link import TeamLink, team_environment
     from muster.cli.play.director import Director
@@ -59,8 +67,16 @@ def submit_all(scenario: str, faults: bool, wait_for_robots: float | None, as_js
         team = link.find_team()
         if team.team != stage.team.team:
             click.echo(f'{scenario} is for the team {stage.team.team}, not {team.team}', err=True)
-        director = Director(work, new_request_id(), random.Random(0))
+        batch = request_id or new_request_id()
+        # Not a slash: the part of an id before its last slash is taken for the operator's name.
+        director = Director(work, batch, random.Random(0), separator=':')
         guest = Guest(link, director, lambda line: click.echo(line, err=True))
+        if not request_id:
+            click.echo(
+                'warning: running this again would do every task again. To repeat it safely: '
+                + asked_again(batch),
+                err=True,
+            )
         try:
             tasks = guest.play()
         except KeyboardInterrupt:

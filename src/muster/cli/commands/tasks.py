@@ -1,40 +1,126 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""`muster tasks`: the ledger's tasks."""
+"""`muster tasks`: the tasks of the ledger and of the robots' archives."""
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 import click
 
+from muster.cli.terminal.exits import RefusedError
 from muster.cli.terminal.output import json_option, print_json, print_rich
 
+if TYPE_CHECKING:
+    from muster.cli.client.team_link import TeamLink
+    from muster.core.ledger.history import Action
+    from muster.core.ledger.task import Task
+
 STATES = ('pending', 'awarded', 'executing', 'done', 'failed', 'cancelled')
+YEAR_2001_S = 1e9
+"""Smaller team times are simulated, and no dates."""
 
 
 @click.command()
+@click.argument('task_ids', nargs=-1, metavar='[TASK]...')
 @click.option(
     '--state', 'states', type=click.Choice(STATES), multiple=True, help='Only those; repeatable.'
 )
+@click.option('--archived', is_flag=True, help="Also older tasks, from the robots' archives.")
+@click.option('--actions', is_flag=True, help='List who asked for what and when, instead.')
+@click.option(
+    '--limit',
+    type=click.IntRange(1, 1_000_000),
+    default=1000,
+    show_default=True,
+    metavar='NUMBER',
+    help='Read only the newest so many records of the archives.',
+)
 @json_option
-def tasks(states: tuple[str, ...], as_json: bool) -> None:
+def tasks(
+    task_ids: tuple[str, ...],
+    states: tuple[str, ...],
+    archived: bool,
+    actions: bool,
+    limit: int,
+    as_json: bool,
+) -> None:
     """List the tasks of the team.
 
-    For each: its state, robot and attempts, how long it waited and took, and why that robot.
+    For each: its state, robot and attempts, how long it waited and took, and why that robot. A
+    TASK that has left the ledger is looked up in the robots' archives.
     """
+    if actions and states:
+        raise click.UsageError('--state selects tasks, and --actions lists none: give one of them')
+    from muster.cli.client.archive_reader import archived_actions
     from muster.cli.client.team_link import TeamLink, team_environment
     from muster.cli.terminal.listing import task_fields
+    from muster.core.coordinator.leader.oblivion import KEPT
     from muster.dashboard.tables import tasks_table
 
     with TeamLink(team_environment()) as link:
-        link.find_team()
-        shown = [
-            task for task in link.observer.tasks if not states or task.state.name.lower() in states
-        ]
+        team = link.find_team()
+        if actions:
+            _show_actions(archived_actions(link, task_ids, limit), as_json)
+            return
+        shown = _find(link, task_ids, states, limit if archived else 0)
+        listed = sum(task.state.is_final for task in link.observer.tasks)
         now = link.now
     if as_json:
         print_json([task_fields(task) for task in shown])
-    elif not shown:
+        return
+    if not shown:
         click.echo('no tasks' if not states else f'no tasks are {" or ".join(states)}')
     else:
         print_rich(tasks_table(shown, now))
+    older = team.tasks_done + team.tasks_failed + team.tasks_cancelled - listed
+    if older > 0 and listed >= KEPT and not (archived or task_ids):
+        click.echo(f'{older} older tasks have left the ledger: see --archived', err=True)
+
+
+def _find(
+    link: TeamLink, task_ids: tuple[str, ...], states: tuple[str, ...], limit: int
+) -> list[Task]:
+    """The matching tasks, oldest first; without ids, with the newest `limit` archived ones."""
+    from muster.cli.client.archive_reader import archived_tasks, has_left_ledger
+    from muster.core.ledger.receipts import task_number
+    from muster.core.types import TaskState
+
+    wanted = [TaskState[state.upper()] for state in states]
+    listed = link.observer.tasks
+    older: list[Task] = []
+    if gone := [one for one in task_ids if task_number(one) and has_left_ledger(one, listed)]:
+        older = archived_tasks(link, gone)
+    elif limit and not task_ids:
+        older = archived_tasks(link, states=wanted, limit=limit)
+    found = {task.id: task for task in (*older, *listed)}
+    if missing := [one for one in task_ids if one not in found]:
+        raise RefusedError(f'there is no task {missing[0]!r} in the ledger or in any archive')
+    chosen = (found[one] for one in dict.fromkeys(task_ids or found))
+    matching = [task for task in chosen if not wanted or task.state in wanted]
+    return sorted(matching, key=lambda task: task_number(task.id)) if older else matching
+
+
+def _show_actions(actions: list[Action], as_json: bool) -> None:
+    from datetime import UTC, datetime
+
+    from rich.table import Table
+    from rich.text import Text
+
+    if as_json:
+        print_json(actions)
+        return
+    table = Table('when', 'who', 'request', 'task', 'result', box=None)
+    for one in actions:
+        when = f'{one.at:.1f} s'
+        if one.at > YEAR_2001_S:
+            when = f'{datetime.fromtimestamp(one.at, UTC):%Y-%m-%d %H:%M:%S} UTC'
+        given = {name: value for name, value in one.arguments.items() if name != 'task_id'}
+        kind = given.pop('spec', {}).get('kind', '')
+        words = (one.operation, kind, *(f'{name}={value}' for name, value in given.items()))
+        result = 'accepted' if one.accepted else f'refused: {one.reason}'
+        table.add_row(
+            *map(Text, (when, one.by, ' '.join(filter(None, words)), one.task_id, result))
+        )
+    print_rich(table)

@@ -83,11 +83,13 @@ class Director:
     Parameters
     ----------
     run_id : makes the request ids of this run unique.
+    separator : between `run_id` and a task's name in its request id.
     """
 
     scenario: Scenario
     run_id: str
     rng: random.Random
+    separator: str = '/'
     _agenda: list[tuple[float, int, Arrival | Fault | Restart]] = field(default_factory=list)
     _tickets: Iterator[int] = field(default_factory=itertools.count)
     _asked: dict[str, Submit] = field(default_factory=dict)
@@ -101,6 +103,11 @@ class Director:
                 self._plan(arrival.at + delay, arrival)
         for fault in self.scenario.faults:
             self._plan(fault.at, fault)
+
+    @property
+    def id_prefix(self) -> str:
+        """Begins the id of every request; the name of the task follows."""
+        return self.run_id + self.separator
 
     @property
     def is_over(self) -> bool:
@@ -151,7 +158,7 @@ class Director:
     def _submit(self, arrival: Arrival, scene: Scene) -> Submit:
         if arrival.name not in self._asked:
             spec = arrival.spec(scene.node_time)
-            self._asked[arrival.name] = Submit(f'{self.run_id}/{arrival.name}', spec)
+            self._asked[arrival.name] = Submit(self.id_prefix + arrival.name, spec)
         return self._asked[arrival.name]
 
     def _working_target(self, fault: Fault, scene: Scene, late_s: float) -> RobotId | None:

@@ -13,13 +13,15 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
+from muster.cli.client.archive_reader import archived_tasks, has_left_ledger
 from muster.cli.client.requester import Bite
 from muster.cli.client.team_link import TeamLink
 from muster.cli.play.director import Ask, Break, Director, Scene
 from muster.cli.play.simulated_time import SimulatedTime
 from muster.cli.terminal.exits import FailedError, NoTeamError
+from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
-from muster.core.types import RobotId
+from muster.core.types import RobotId, TaskId
 
 SILENT_S = 30.0
 """[s] without word of the time after which waiting is given up."""
@@ -63,12 +65,17 @@ class Guest:
             at the time limit of a scenario with faults, whose targets might never turn up.
         """
         link, scenario = self._link, self._director.scenario
+        ended: dict[TaskId, Task] = {}
         while min(link.silence, self._time.silence) < SILENT_S:
             self._step()
             mine = {answer.task_id for answer in link.desk.answers.values() if answer.accepted}
-            ended = [one for one in link.observer.tasks if one.id in mine and one.state.is_final]
-            if self._director.is_over and link.desk.is_clear and len(ended) == len(mine):
-                return ended
+            listed = link.observer.tasks
+            ended |= {one.id: one for one in listed if one.id in mine and one.state.is_final}
+            if self._director.is_over and link.desk.is_clear:
+                missing = mine - ended.keys()
+                if all(has_left_ledger(one, listed) for one in missing):
+                    tasks = (*ended.values(), *self._from_archive(missing))
+                    return sorted(tasks, key=lambda task: task_number(task.id))
             if scenario.faults and self._played_s > scenario.time_limit_s:
                 raise FailedError(
                     f'not over at its time limit of {scenario.time_limit_s:g} s; the team goes on '
@@ -78,6 +85,13 @@ class Guest:
             f'no leader has been heard for {SILENT_S:.0f} s; what was accepted stays in the '
             'ledger: see `muster tasks` when the team is back'
         )
+
+    def _from_archive(self, task_ids: set[TaskId]) -> list[Task]:
+        """Tasks of an earlier run under the same ids, which have left the ledger since."""
+        tasks = archived_tasks(self._link, task_ids) if task_ids else []
+        if lost := sorted(task_ids - {task.id for task in tasks}):
+            raise FailedError(f'{", ".join(lost)} ended long ago, and no archive tells how')
+        return tasks
 
     @property
     def _played_s(self) -> float:
@@ -99,7 +113,7 @@ class Guest:
         link.session.spin(PERIOD_S)
         for answer in list(link.desk.answers.values())[self._told :]:
             self._told += 1
-            name = answer.request_id.rpartition('/')[2]
+            name = answer.request_id.removeprefix(self._director.id_prefix)
             self._tell(f'{name}: {answer.task_id or f"refused: {answer.reason}"}')
 
     def _scene(self) -> Scene:

@@ -16,7 +16,9 @@ from muster.cli.play.rehearsal_faults import FALLS, STOPS
 from muster.runtime.files.scenario_file import Stage
 
 HONOURED: Mapping[str, str] = {
-    'Team': 'team world robots skills motion coordination between_squads allocation tools costs',
+    'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
+    'retention',
+    'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery',
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
     'SkillEntry': 'requires stops duration_s power_w needs tools',
@@ -53,6 +55,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'health': 'bodies have no temperatures or computers',
         'keys': 'messages are not signed',
     },
+    'Retention': {'archive_days': 'nothing is archived'},
     'RobotEntry': {'model': _NO_PHYSICS, 'tier': _NO_PHYSICS},
     'World': {
         'stairs': 'they are walked like level floor',

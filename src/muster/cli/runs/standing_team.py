@@ -26,6 +26,9 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import RestartPolicy, SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
 
+ROTATE_BYTES = 50_000_000
+"""Size of one file of the event log."""
+
 
 def run_until_stopped(
     team_name: str,
@@ -58,6 +61,7 @@ def run_until_stopped(
         SimulatorOptions(seed, has_window, rate),
         RestartPolicy(),
         free_port() if has_dashboard else None,
+        ROTATE_BYTES,
     )
     director = None
     if work is not None:

@@ -55,6 +55,8 @@ class RunPlan:
     restart: RestartPolicy
     dashboard_port: int | None = None
     """Where to serve the operators' page; None: nowhere."""
+    rotate_bytes: int = 0
+    """Size at which the event log is rotated; 0: it is kept whole, also in memory."""
 
 
 def new_folder(parent: Path = Path('runs')) -> Path:
@@ -131,7 +133,7 @@ class TeamRun:
             RosSession('muster_recorder', self.live.environment, use_sim_time=True)
         )
         self.recorder = self._cleanup.enter_context(
-            Recorder(plan.folder / 'events.jsonl', self.session.now)
+            Recorder(plan.folder / 'events.jsonl', self.session.now, plan.rotate_bytes)
         )
         self.observer = TeamObserver(self.session.node, names, hears_past=True)
         self.observer.hear_records(self.recorder.add)

@@ -223,7 +223,9 @@ def formulate(
     fields.update(_of_robots(team, robots, places, now))
     fields.update(_of_tasks(team, works, slots, number, robots, places, now))
     holder = fields['holder'].astype(np.int64)  # type: ignore[attr-defined]
-    fields['private'], fields['eligible'] = _of_pairs(team, robots, works, slots, holder, now)
+    private, eligible = _of_pairs(team, robots, works, slots, holder, now)
+    eligible[:, (np.asarray(fields.pop('is_known')) == 0.0) & (holder < 0)] = False
+    fields['private'], fields['eligible'] = private, eligible
     auction = team.auction
     problem = make_problem(
         places.matrix(),
@@ -362,6 +364,7 @@ def _of_tasks(
                 holder,
                 outside,
                 work.is_plain and outline.can_wait,
+                outline.is_known,
                 *work.terms,
             )
         )
@@ -379,7 +382,7 @@ def _of_tasks(
 _TERMS = ('start', 'deadline', 'is_hard', 'late_rate', 'weight')
 _COLUMNS = (
     *('entry', 'exit', 'inner_m', 'work_s', 'work_j'),
-    *('group', 'holder', 'outside', 'is_awaited'),
+    *('group', 'holder', 'outside', 'is_awaited', 'is_known'),
     *_TERMS,
 )
 

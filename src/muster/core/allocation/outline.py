@@ -20,6 +20,8 @@ from muster.core.types import Pose2D, TaskSpec
 
 REMEMBERED = 4096
 """Outlines that are kept."""
+UNKNOWN_SKILL = SkillProfile()
+"""Stands in for a skill that the files lack, in plans with tasks that other robots hold."""
 
 
 class Outline(NamedTuple):
@@ -33,6 +35,8 @@ class Outline(NamedTuple):
     work_j: float
     can_wait: bool
     """Whoever comes too early can wait at the entry."""
+    is_known: bool = True
+    """The files have its skill and its stops. If not, the numbers above leave those out."""
 
 
 class Outlines:
@@ -70,7 +74,7 @@ class Outlines:
         return known
 
     def _work_out(self, spec: TaskSpec) -> Outline:
-        skill = self._skills[spec.kind]
+        skill = self._skills.get(spec.kind, UNKNOWN_SKILL)
         poses = [pose for pose in map(self._roadmap.pose_of, spec.stops) if pose is not None]
         work_s = planned_s(spec, skill, self._spread)
         return Outline(
@@ -80,7 +84,23 @@ class Outlines:
             work_s,
             work_s * skill.power_w + spec.energy_j,
             bool(poses) and self._can_wait_at(poses[0]),
+            not unknown_in(spec, self._skills, self._roadmap),
         )
+
+
+def unknown_in(spec: TaskSpec, skills: Mapping[str, SkillProfile], roadmap: Roadmap) -> str:
+    """The skill, place or level of a task that the files lack; empty if they have all."""
+    skill = skills.get(spec.kind)
+    if skill is None:
+        return f'skill {spec.kind!r}'
+    if spec.stops and not skill.min_stops <= len(spec.stops) <= skill.max_stops:
+        return f'skill {spec.kind!r} with {len(spec.stops)} stops'
+    for stop in spec.stops:
+        if stop.place and stop.place not in roadmap.places:
+            return f'place {stop.place!r}'
+        if not stop.place and stop.pose.level and stop.pose.level not in roadmap.levels:
+            return f'level {stop.pose.level!r}'
+    return ''
 
 
 def planned_s(spec: TaskSpec, skill: SkillProfile, deviations: float) -> float:

@@ -58,12 +58,15 @@ from muster.core.coordinator.execution.position_alert import PositionAlert
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.peers.file_check import FileCheck
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.name_watch import NameWatch
 from muster.core.coordinator.peers.registrar import later_life
 from muster.core.coordinator.peers.terms import terms_of
+from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
+from muster.core.ledger.history import history_of
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.ledger.task import Task
 from muster.core.membership.accrual import LinkView
@@ -151,6 +154,7 @@ class Coordinator:
         )
         self._roster = Roster(config, self._replica.ledger)
         self._accord = Accord(terms, self._replica.ledger, self._outbox)
+        self.file_check = FileCheck(config, self._replica.ledger, self._outbox)
         self._performer = Performer(config, self._replica, self._outbox, now.steady, self._accord)
         self._name_watch = NameWatch(config.me, now.steady, self._replica, self._outbox)
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)
@@ -277,6 +281,8 @@ class Coordinator:
         self._lookout.tick(self.watch, self.slowdown, now.steady)
         self._name_watch.tick(now.steady)
         self._watch_for_leader(now)
+        if self._leader:
+            self.file_check.tick(now.steady)
         return self._finish()
 
     def next_tick(self) -> float:
@@ -344,7 +350,11 @@ class Coordinator:
         """Why a task is with those who have it, or why nobody has it; None when there is no such
         task."""
         unplaced = self._leadership.unplaced(task_id) if self._leadership is not None else None
-        return explain(self.ledger, task_id, self.time.now.node, unplaced)
+        task, missing = self.ledger.tasks.get(task_id), ''
+        if task is not None:
+            missing = self.file_check.unknown.of(task)
+            missing = missing or missing_capability(task.spec, self.config, self.ledger)
+        return explain(self.ledger, task_id, self.time.now.node, unplaced, missing)
 
     # Events
 
@@ -471,6 +481,8 @@ class Coordinator:
         self._follow_lanes()
         self._role.applied(result, is_news)
         self._part_if_told(result)
+        if self.config.archive_s:
+            self._outbox.archive(history_of(self.ledger, result, not self.config.levels))
 
     def _follow_lanes(self) -> None:
         """Have bids and the body's routes honour the ledger's closed and blocked lanes."""

@@ -196,6 +196,7 @@ class Host:
         if not self._floors:
             return self.coordinator.tick(now)
         effects = self._residence.leave_if_due(now)
+        self.coordinator.file_check.ledgers_above = [one.ledger for one in self.stations.values()]
         return self._finish(effects + self._residence.tick(now), now)
 
     def next_tick(self) -> float:

@@ -111,6 +111,8 @@ class RefuseRequest(msgspec.Struct, frozen=True, tag='refuse'):
     request_id: RequestId
     reason: str
     at: float
+    work: int = 0
+    """Digest of what was asked for (`receipts.work_digest`); 0 if it is not known."""
 
 
 # Orders of the group above
@@ -345,6 +347,8 @@ class DescribeRobot(msgspec.Struct, frozen=True, tag='describe'):
     robot: RobotId
     profile: RobotProfile
     at: float = 0.0
+    files: dict[str, int] = {}
+    """Digests of the skills, tools, docks and costs in its files."""
 
 
 # What the leader sees
@@ -373,6 +377,10 @@ class ForgetTasks(msgspec.Struct, frozen=True, tag='forget_tasks'):
     """The newest of those that have ended stay, however old."""
     before: float
     """[s] node time at which the others had ended."""
+    at: float = 0.0
+    remember_s: float = 0.0
+    """[s] for which answers that are dropped leave a receipt. 0: the rule of release 0.1, which
+    keeps neither receipts nor the outcomes of dropped tasks."""
 
 
 class RecallTask(msgspec.Struct, frozen=True, tag='recall'):

@@ -21,6 +21,10 @@ class Feature(enum.IntFlag):
     """The command `SetBlockers`."""
     CARGO = enum.auto()
     """The command `NoteCargo`."""
+    FILES = enum.auto()
+    """`DescribeRobot.files`."""
+    RECEIPTS = enum.auto()
+    """`ForgetTasks.remember_s`."""
 
 
 SUPPORTED = sum(Feature)

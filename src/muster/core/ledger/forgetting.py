@@ -12,22 +12,48 @@ from __future__ import annotations
 from itertools import islice
 
 from muster.core.ledger.commands import ForgetTasks
-from muster.core.ledger.state import Applied, LedgerState
+from muster.core.ledger.receipts import task_number
+from muster.core.ledger.state import Applied, LedgerState, Outcomes
 from muster.core.ledger.task import Task
+from muster.core.types import Response, TaskState
 
 ANSWERS = 10
-"""To requests, that are remembered for each task that is. They are small, and whoever repeats a
-request whose answer is forgotten asks for something new."""
+"""Full answers to requests that are kept for each task that is; older ones become receipts."""
+MOST_UNDONE = 20_000
+"""Failed and cancelled tasks whose outcome is remembered after they are dropped."""
 
 
 def forget(state: LedgerState, command: ForgetTasks) -> Applied:
     """Drop tasks that have been over for long, and the oldest answers to requests."""
-    state.drop([task.id for task in long_over(state, command.keep, command.before)])
+    keeps_receipts = command.remember_s > 0
+    old = long_over(state, command.keep, command.before)
+    state.outcomes = _with_outcomes(state, old) if keeps_receipts else None
+    state.drop([task.id for task in old])
+
+    def may_go(answer: Response) -> bool:
+        task = state.tasks.get(answer.task_id)
+        return task is None or (keeps_receipts and task.request_id != answer.request_id)
+
     surplus = max(len(state.requests) - ANSWERS * command.keep, 0)
-    of_none = (one.request_id for one in state.requests.values() if one.task_id not in state.tasks)
-    for request_id in list(islice(of_none, surplus)):
-        del state.requests[request_id]
+    for answer in list(islice(filter(may_go, state.requests.values()), surplus)):
+        del state.requests[answer.request_id]
+        work = state.work_digests.pop(answer.request_id, 0)
+        if keeps_receipts:
+            state.receipts.add(answer, work, command.at)
+    if keeps_receipts:
+        state.receipts.expire(command.at - command.remember_s)
     return Applied()
+
+
+def _with_outcomes(state: LedgerState, old: list[Task]) -> Outcomes:
+    """The outcomes of dropped tasks, with those that are about to be dropped."""
+    known = state.outcomes or Outcomes(task_number(state.forgotten.newest))
+    undone = known.undone | {
+        task_number(task.id): task.state for task in old if task.state is not TaskState.DONE
+    }
+    numbers = sorted(undone)
+    after = max((known.after, *numbers[:-MOST_UNDONE]))
+    return Outcomes(after, {number: undone[number] for number in numbers if number > after})
 
 
 def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:

@@ -29,6 +29,7 @@ from muster.core.ledger import (
     robots,
     work,
 )
+from muster.core.ledger.receipts import work_digest
 from muster.core.ledger.state import Applied, Change, LedgerContents, LedgerState, RosterEntry
 from muster.core.types import UNREADABLE, ProtocolError
 
@@ -88,7 +89,11 @@ class Ledger(LedgerState):
 
     def apply(self, command: commands.Command) -> Applied:
         """Change the state by one committed command."""
-        return _EFFECTS[type(command)](self, command)
+        answers = len(self.requests)
+        result = _EFFECTS[type(command)](self, command)
+        if result.response is not None and len(self.requests) > answers:
+            self.work_digests[result.response.request_id] = work_digest(command)
+        return result
 
     def encode(self) -> bytes:
         """All that the ledger holds, as a snapshot."""

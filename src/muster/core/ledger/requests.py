@@ -22,6 +22,7 @@ from muster.core.ledger.commands import (
     SubmitTask,
     TakeBackTask,
 )
+from muster.core.ledger.receipts import task_name
 from muster.core.ledger.state import Applied, Change, LedgerState, lane
 from muster.core.ledger.task import Task
 from muster.core.types import (
@@ -52,15 +53,15 @@ class _AboutTask(Protocol):
 
 def submit(state: LedgerState, command: SubmitTask) -> Applied:
     """Make a task of a specification."""
-    known = state.requests.get(command.request_id)
+    known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     if lost := _forgotten(state, command.spec):
         return _refuse(state, command.request_id, lost)
     task = Task(
-        id=f'task_{state.tasks_made + 1:04d}',
+        id=task_name(state.tasks_made + 1),
         request_id=command.request_id,
-        spec=command.spec,
+        spec=_without_dropped(state, command.spec),
         submitted_at=command.at,
     )
     state.enter(task)
@@ -102,13 +103,14 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
     task = state.tasks[command.task_id]
     if lost := _forgotten(state, command.spec):
         return _refuse(state, command.request_id, lost, task.id)
+    spec = _without_dropped(state, command.spec)
     if task.is_held:
         trouble = task.trouble or 'an operator has changed the task'
-        state.move(task, task.state, amended=command.spec, trouble=trouble)
+        state.move(task, task.state, amended=spec, trouble=trouble)
     else:
         # An award that is on its way is one of the task as it was: it must not count any more.
         attempt = task.attempt + 1
-        state.move(task, task.state, spec=command.spec, attempt=attempt, backup='')
+        state.move(task, task.state, spec=spec, attempt=attempt, backup='')
     change = Change('task_amended', task.id, task.attempt, task.robot)
     return _accept(state, command.request_id, task.id, change)
 
@@ -131,7 +133,7 @@ def take_back(state: LedgerState, command: TakeBackTask) -> Applied:
 
 def set_lane(state: LedgerState, command: SetLane) -> Applied:
     """Close or open the way between two neighbouring places."""
-    known = state.requests.get(command.request_id)
+    known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     between = lane(command.a, command.b)
@@ -148,7 +150,7 @@ def set_lane(state: LedgerState, command: SetLane) -> Applied:
 
 def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
     """Have a robot leave the group when it has no work left."""
-    known = state.requests.get(command.request_id)
+    known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     robot = command.robot
@@ -164,7 +166,7 @@ def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
 
 def pin(state: LedgerState, command: PinMembership) -> Applied:
     """Fix to which squad a robot belongs, or who belongs to a squad; or let that be."""
-    known = state.requests.get(command.request_id)
+    known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     name = command.name
@@ -186,7 +188,7 @@ def pin(state: LedgerState, command: PinMembership) -> Applied:
 
 def set_pause(state: LedgerState, command: SetPause) -> Applied:
     """Have everybody pause, or go on."""
-    known = state.requests.get(command.request_id)
+    known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     state.change_duty(pause=command.pause)
@@ -195,7 +197,7 @@ def set_pause(state: LedgerState, command: SetPause) -> Applied:
 
 def set_home(state: LedgerState, command: SetHome) -> Applied:
     """Send a robot home, or call it back."""
-    known = state.requests.get(command.request_id)
+    known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     robot, at_home = command.robot, {*state.duty.at_home}
@@ -219,7 +221,7 @@ def no_such_robot(robot: RobotId) -> str:
 
 def refuse(state: LedgerState, command: RefuseRequest) -> Applied:
     """Remember that a request was refused."""
-    known = state.requests.get(command.request_id)
+    known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     response = Response(command.request_id, False, reason=command.reason)
@@ -232,13 +234,22 @@ def refuse(state: LedgerState, command: RefuseRequest) -> Applied:
 def _forgotten(state: LedgerState, spec: TaskSpec) -> str:
     """Why a task cannot wait for its predecessors: one was there when that was asked for, and has
     been forgotten since."""
-    lost = [one for one in spec.predecessors if one not in state.tasks]
+    dropped = (one for one in spec.predecessors if one not in state.tasks)
+    lost = [one for one in dropped if state.state_of(one) is not TaskState.DONE]
     return f'predecessors: there is no task {lost[0]!r}; leave it out' if lost else ''
+
+
+def _without_dropped(state: LedgerState, spec: TaskSpec) -> TaskSpec:
+    """Leave out predecessors that were done and have left the ledger."""
+    present = tuple(one for one in spec.predecessors if one in state.tasks)
+    if present == spec.predecessors:
+        return spec
+    return msgspec.structs.replace(spec, predecessors=present)
 
 
 def _refusal(state: LedgerState, command: _AboutTask) -> Applied | None:
     """The answer to a request about a task, if it was answered before or cannot be granted."""
-    known = state.requests.get(command.request_id)
+    known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     task = state.tasks.get(command.task_id)

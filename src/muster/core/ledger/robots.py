@@ -78,6 +78,7 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
     del state.members[robot]
     state.tickets.pop(robot, None)
     state.features.pop(robot, None)
+    state.files.pop(robot, None)
     state.leaving -= {robot}
     if robot in state.moving:  # to another squad; the group above says who waits at home
         state.moving = {one: step for one, step in state.moving.items() if one != robot}
@@ -93,6 +94,8 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
 def describe(state: LedgerState, command: DescribeRobot) -> Applied:
     """A robot of the group has other capabilities or amounts than it had."""
     robot = command.robot
+    if robot in state.members and command.files:
+        state.files[robot] = command.files
     if robot not in state.members or state.members[robot] == command.profile:
         return Applied()
     known = state.members[robot]

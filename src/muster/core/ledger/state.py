@@ -17,8 +17,9 @@ from typing import Any
 
 import msgspec
 
-from muster.core.ledger.commands import RecoverTeam
+from muster.core.ledger.commands import Command, RecoverTeam
 from muster.core.ledger.features import Feature
+from muster.core.ledger.receipts import Receipts, task_number
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.types import (
     Blocker,
@@ -66,6 +67,8 @@ class Applied(msgspec.Struct, frozen=True):
     response: Response | None = None
     entry: int = 0
     """Index of the command in the log."""
+    command: Command | None = None
+    """None where a snapshot was restored."""
 
     def told(self) -> Iterator[tuple[Change, dict[str, Any]]]:
         """Each change with the data of its event: `entry` is the same whoever tells it."""
@@ -149,6 +152,15 @@ class Forgotten(msgspec.Struct, frozen=True):
     newest: TaskId = ''
 
 
+class Outcomes(msgspec.Struct, frozen=True):
+    """How dropped tasks ended, by their numbers, for tasks that name them as predecessors."""
+
+    after: int
+    """Nothing is known up to this number."""
+    undone: dict[int, TaskState] = {}
+    """Failed and cancelled tasks; all others were done."""
+
+
 class LedgerContents(msgspec.Struct, frozen=True):
     """A ledger as its snapshot holds it."""
 
@@ -176,6 +188,11 @@ class LedgerContents(msgspec.Struct, frozen=True):
     blockers: tuple[Blocker, ...] | msgspec.UnsetType = msgspec.UNSET
     features: dict[RobotId, int] | msgspec.UnsetType = msgspec.UNSET
     enabled: int | msgspec.UnsetType = msgspec.UNSET
+    files: dict[RobotId, dict[str, int]] | msgspec.UnsetType = msgspec.UNSET
+    work_digests: tuple[int, ...] | msgspec.UnsetType = msgspec.UNSET
+    """In the order of `requests`."""
+    receipts: bytes | msgspec.UnsetType = msgspec.UNSET
+    outcomes: Outcomes | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -191,6 +208,13 @@ class LedgerState:
         self.is_of_units = is_of_units
         self.tasks: dict[TaskId, Task] = {}
         self.requests: dict[RequestId, Response] = {}
+        self.work_digests: dict[RequestId, int] = {}
+        """Of `requests`. Like `files`, lost in a snapshot of release 0.1, so only leaders read
+        them, and no rule of the ledger does."""
+        self.receipts = Receipts()
+        self.outcomes: Outcomes | None = None
+        self.files: dict[RobotId, dict[str, int]] = {}
+        """Digests of each member's skills, tools, docks and costs."""
         self.roster: dict[RobotId, RosterEntry] = {}
         self.features: dict[RobotId, int] = {}
         """Bits of `Feature` by member. A snapshot of release 0.1 drops them, so replicas may
@@ -237,6 +261,7 @@ class LedgerState:
         self._groups: dict[TaskId, tuple[TaskId, ...]] = {}
 
     def contents(self) -> LedgerContents:
+        digests = tuple(self.work_digests.get(one, 0) for one in self.requests)
         return LedgerContents(
             tuple(self.tasks.values()),
             tuple(self.requests.values()),
@@ -261,12 +286,20 @@ class LedgerState:
             self.blockers or msgspec.UNSET,
             dict(sorted(self.features.items())) or msgspec.UNSET,
             self.enabled or msgspec.UNSET,
+            files=dict(sorted(self.files.items())) or msgspec.UNSET,
+            work_digests=digests if any(digests) else msgspec.UNSET,
+            receipts=self.receipts.pack() or msgspec.UNSET,
+            outcomes=self.outcomes or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
         """Replace everything, in place."""
         self.tasks = {}
         self.requests = {answer.request_id: answer for answer in contents.requests}
+        self.work_digests = dict(zip(self.requests, contents.work_digests or (), strict=False))
+        self.receipts = Receipts(contents.receipts or b'')
+        self.outcomes = contents.outcomes or None
+        self.files = dict(contents.files or {})
         self.roster = dict(contents.roster)
         self.features = dict(contents.features or {})
         self.enabled = contents.enabled or 0
@@ -318,6 +351,27 @@ class LedgerState:
     def has_forgotten(self, task_id: TaskId) -> bool:
         """A task was here once, and had been over for long."""
         return task_id not in self.tasks and _age(task_id) <= _age(self.forgotten.newest)
+
+    def state_of(self, task_id: TaskId) -> TaskState | None:
+        """Also of a dropped task; None if there never was one, or its outcome is not known."""
+        if task_id in self.tasks:
+            return self.tasks[task_id].state
+        number = task_number(task_id)
+        if self.outcomes is None or not self.outcomes.after < number <= self.tasks_made:
+            return None
+        return self.outcomes.undone.get(number, TaskState.DONE)
+
+    def answer_to(self, request_id: RequestId) -> Response | None:
+        """The answer that a request was given; None if it is new, or forgotten."""
+        found = self.recall_request(request_id)
+        return found[0] if found is not None else None
+
+    def recall_request(self, request_id: RequestId) -> tuple[Response, int] | None:
+        """The answer to a request, and the digest of its work (0: not known)."""
+        answer = self.requests.get(request_id)
+        if answer is None:
+            return self.receipts.find(request_id)
+        return answer, self.work_digests.get(request_id, 0)
 
     def open_tasks(self) -> tuple[Task, ...]:
         """Tasks not yet ended, oldest first."""

@@ -25,6 +25,7 @@ STATUS = 'status'
 CURRENT_LEVEL = 'current_level'
 EXECUTE_TASK = 'execute_task'
 EXPLAIN_TASK = 'explain_task'
+READ_ARCHIVE = 'read_archive'
 INFER = 'infer'
 ESTOP = 'estop'
 

@@ -32,12 +32,14 @@ from muster.core.coordinator.base.views import DiskView
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
+from muster.core.ledger.history import Archive
 from muster.core.types import GroupId, Instant, RobotId, Severity
 from muster.ros.base.authority import Authority
 from muster.ros.base.diagnostics import disk_view
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
+from muster.ros.coordinator.archive_service import ArchiveService
 from muster.ros.coordinator.bulletin import Bulletin
 from muster.ros.coordinator.explainer import Explainer
 from muster.ros.coordinator.key_watch import KeyWatch
@@ -48,6 +50,7 @@ from muster.ros.faults.simulated_computer import SimulatedComputer
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.searcher import Searcher
 from muster.runtime.storage.afresh import open_afresh
+from muster.runtime.storage.archive import FILE_NAME
 from muster.runtime.storage.log_writer import LogWriter, Outcome
 from muster.runtime.storage.wal import WriteAheadLog
 
@@ -132,7 +135,9 @@ class Driver:
             on_request=lambda request: self._hear(RequestReceived(request)),
             is_leader=self._is_leader,
         )
-        self._explainer = Explainer(node, config.me, fuse, lambda: self.machine)
+        archive_file = log_folder.parent / FILE_NAME
+        self._archive = ArchiveService(node, archive_file, config.archive_s, event_log)
+        self._explainer = Explainer(node, config.me, fuse, lambda: self.machine, self._archive)
         self._hands: dict[type[effects.Effect], Callable[[Any], object]] = {
             effects.Persist: lambda effect: self._writers[effect.group].submit(effect),
             effects.Send: self._mail.send,
@@ -141,6 +146,7 @@ class Driver:
             effects.ClearZone: authority.clear,
             effects.Reroute: authority.reroute,
             effects.Search: self._searcher.submit,
+            Archive: self._archive.submit,
             effects.Reply: self._desk.reply,
             effects.Report: event_log.tell,
             effects.Warn: event_log.warn,
@@ -156,6 +162,7 @@ class Driver:
                 folder = self._logs[group].folder
                 self._node.get_logger().error(f'the disk hangs: {folder} was not closed')
         self._computer.destroy()
+        self._archive.destroy()
         for part in (self._desk, self._explainer, self._mail, self._skills, self._bulletin):
             part.destroy()
         if self._keys is not None:

@@ -3,7 +3,8 @@
 
 """Where anybody can ask a robot why a task is where it is.
 
-Every robot answers, from its own copy of the ledger: so there is an answer while any robot lives.
+Every robot answers, from its own copy of the ledger or from its archive, so there is an answer
+while any robot lives.
 """
 
 from __future__ import annotations
@@ -13,11 +14,14 @@ from collections.abc import Callable
 from muster_msgs.srv import ExplainTask
 from rclpy.lifecycle import LifecycleNode
 
+from muster.core.coordinator.status.explanation import explain_ended
 from muster.core.hierarchy.host import Host
 from muster.core.types import RobotId
 from muster.ros.base import names
 from muster.ros.base.conversions import explanation_to_msg
 from muster.ros.base.fuse import Fuse
+from muster.ros.coordinator.archive_service import ArchiveService
+from muster.runtime.storage.archive import Query
 
 
 class Explainer:
@@ -34,16 +38,21 @@ class Explainer:
         robot: RobotId,
         fuse: Fuse,
         machine: Callable[[], Host | None],
+        archive: ArchiveService,
     ) -> None:
         self._node = node
         self._robot = robot
         self._machine = machine
         fill = fuse.guard(self._fill)
 
-        def answer(
+        async def answer(
             request: ExplainTask.Request, response: ExplainTask.Response
         ) -> ExplainTask.Response:
             fill(request, response)
+            if not response.found:
+                for task in (await archive.find(Query(task_ids=(request.task_id,)))).tasks:
+                    response.found = True
+                    response.explanation = explanation_to_msg(explain_ended(task))
             return response
 
         self._service = node.create_service(ExplainTask, names.EXPLAIN_TASK, answer)

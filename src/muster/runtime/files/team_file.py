@@ -197,6 +197,17 @@ class BetweenSquads(Strict):
         return self
 
 
+class Retention(Strict):
+    """How long the team remembers what is over."""
+
+    model_config = FINITE
+
+    request_days: float = Field(default=7.0, gt=0, le=3650)
+    """For which a repeated request id is recognised."""
+    archive_days: float = Field(default=90.0, ge=0, le=36500)
+    """For which each robot archives ended tasks and operators' actions; 0: no archive."""
+
+
 class Team(Strict):
     """A team file."""
 
@@ -212,6 +223,7 @@ class Team(Strict):
     coordination: Coordination = Coordination()
     between_squads: BetweenSquads = BetweenSquads()
     allocation: Allocation = Allocation()
+    retention: Retention = Retention()
     health: str = 'humanoid'
     """A health file: a name in config/health, or a path relative to the team file."""
     keys: str = ''

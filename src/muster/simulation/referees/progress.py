@@ -107,7 +107,7 @@ class ProgressReferee:
         network = self._shared.network
         robots = self._shared.robots.values()
         is_slow = any(disk.sync_s for robot in robots for disk in robot.disks.values())
-        if not network.is_calm or network.deaf_links or is_slow:
+        if not network.is_calm or network.deaf_links or is_slow or self._shared.edited_files:
             return []
         sides: dict[tuple[bool, ...], list[SimulatedRobot]] = {}
         for robot in robots:

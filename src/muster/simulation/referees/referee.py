@@ -24,6 +24,7 @@ from muster.core.coordinator.base.replica import Replica, decode_records
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.commands import AwardTasks, Command, TradeTasks, decode_command
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.receipts import REFUSED_BEFORE, REUSED
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
 from muster.core.raft import Entry, EntryKind
 from muster.core.types import GroupId, MusterError, RequestId, Response, RobotId, TaskId, TaskState
@@ -75,6 +76,8 @@ class Referee:
         """Executions that began while another robot was at the same attempt."""
         self.on_committed: Callable[[GroupId, Command | None, Ledger], None] = lambda *_: None
         """Called with everything that a group agrees on, and its ledger with it."""
+        self.reused: set[RequestId] = set()
+        """Ids that were sent with other work too, which is to be refused."""
         self._answers: dict[RequestId, Response] = {}
         self._sent: defaultdict[RobotId, deque[float]] = defaultdict(deque)
         """When each robot has sent its envelopes, of the last seconds."""
@@ -115,8 +118,11 @@ class Referee:
 
     def answered(self, response: Response) -> None:
         """I3: a request has one answer, whoever gives it, however often it is asked."""
+        if response.reason.startswith(REUSED) and response.request_id in self.reused:
+            return
         before = self._answers.setdefault(response.request_id, response)
-        if before != response:
+        is_from_receipt = response.reason == REFUSED_BEFORE and not before.accepted
+        if before != response and not is_from_receipt:
             self._fail('I3', f'request {response.request_id}: first {before}, then {response}')
 
     def sends(self, robot: RobotId) -> None:

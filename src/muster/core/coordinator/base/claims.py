@@ -103,8 +103,10 @@ class Claims:
                 return ledger.reservation_of(self._me, kind) is None
             case FreeResources(number=number):
                 return number in ledger.reservations
-            case DescribeRobot(profile=profile):
-                return ledger.members.get(self._me, profile) != profile
+            case DescribeRobot(profile=profile, files=files):
+                keeps_files = ledger.all_have(Feature.FILES) and self._me in ledger.members
+                is_unrecorded = keeps_files and bool(files) and ledger.files.get(self._me) != files
+                return is_unrecorded or ledger.members.get(self._me, profile) != profile
             case CreditTask(task_id=task_id):
                 task = ledger.tasks.get(task_id)
                 return task is not None and wants_credit(task, claim.robot, claim.spec)

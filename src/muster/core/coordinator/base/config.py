@@ -77,6 +77,10 @@ class CoordinatorConfig:
     """What leaves no room to stand at a pose; empty where there is room."""
     features: int = SUPPORTED
     """The ledger features that this robot offers; fewer only to simulate an earlier release."""
+    request_memory_s: float = 7 * 86400.0
+    """[s] for which a request id is recognised. Longer: 20 bytes more per request in snapshots."""
+    archive_s: float = 0.0
+    """[s] for which the driver archives ended tasks and operators' actions; 0: not at all."""
 
     def __post_init__(self) -> None:
         if self.home is not None and (zone := self.zones.at(self.home)):

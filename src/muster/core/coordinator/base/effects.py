@@ -18,6 +18,7 @@ from numpy.typing import NDArray
 
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
+from muster.core.ledger.history import Archive
 from muster.core.site.rules import RouteConditions
 from muster.core.types import GroupId, Response, RobotId, Severity, TaskId, TaskSpec
 
@@ -135,4 +136,5 @@ Effect: TypeAlias = (
     | Warn
     | Note
     | Search
+    | Archive
 )

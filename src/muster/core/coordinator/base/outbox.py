@@ -30,6 +30,7 @@ from muster.core.coordinator.base.effects import (
 from muster.core.coordinator.base.post import Post
 from muster.core.coordinator.base.talk import Talk
 from muster.core.coordinator.base.wire import PeerMessage, encode_message
+from muster.core.ledger.history import Archive
 from muster.core.types import GroupId, Response, RobotId, Severity, TaskId
 
 
@@ -95,6 +96,10 @@ class Outbox:
 
     def search(self, effect: Search) -> None:
         self._people.append(effect)
+
+    def archive(self, effect: Archive | None) -> None:
+        if effect is not None:
+            self._people.append(effect)
 
     def send(self, recipient: RobotId, message: PeerMessage, patience_s: float = 0.0) -> None:
         """Tell a peer. A message with patience waits so long for others to the same peer, and

@@ -430,7 +430,8 @@ class Replica:
                 except ProtocolError as error:
                     self._cannot_read(f'entry {entry.index}', error)
                     return
-                result = msgspec.structs.replace(self.ledger.apply(command), entry=entry.index)
+                result = self.ledger.apply(command)
+                result = msgspec.structs.replace(result, entry=entry.index, command=command)
                 self._on_applied(result, entry.index > self._told)
             self.applied_index, self.applied_term = entry.index, entry.term
 

@@ -97,4 +97,5 @@ class Heartbeats:
         """The leader can work out this robot's bids."""
         has_all_docks = self._state.planner.docks == self._state.planner.team.docks
         has_reasons = self._state.unwilling(now) or self._state.returns.is_waiting(now.steady)
-        return not self._config.costs and has_all_docks and not has_reasons
+        has_own_view = self._config.costs or self._state.planner.has_declined()
+        return not has_own_view and has_all_docks and not has_reasons

@@ -36,6 +36,7 @@ from muster.core.coordinator.execution.work_state import LEAVES, WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.leaderless.alone_prices import price_alone
 from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.peers.file_check import file_digests
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
     BeginTask,
@@ -88,6 +89,7 @@ class Performer:
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation)
         self._aside = StepAside(config, replica.ledger, replica.incarnation)
+        self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._leader: RobotId = ''
         self._cargo: tuple[TaskId, Cargo] | None = None
 
@@ -185,7 +187,7 @@ class Performer:
         self._see_to_the_body(now)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
         self.bidding.tick(now)
-        self.state.claims.make(DescribeRobot(self._config.me, self._config.profile))
+        self.state.claims.make(self._description)
         self.heartbeats.tick(leader, now)
         self.state.claims.tick(leader, now.steady)
 

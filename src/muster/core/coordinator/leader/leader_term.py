@@ -78,7 +78,7 @@ class LeaderTerm(abc.ABC):
         self._knows_time = False
         self._reception = Reception(replica, outbox, self._reason_to_refuse)
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
-        self._oblivion = Oblivion(replica.ledger)
+        self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
         self._house_kept_at = -math.inf
 
     def requested(self, request: Request, now: Instant) -> None:

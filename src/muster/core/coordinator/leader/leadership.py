@@ -29,6 +29,7 @@ from muster.core.coordinator.leader.blockers import BlockerSearch
 from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
 from muster.core.coordinator.leader.trader import Trader
 from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.peers.file_check import skill_to_learn
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.registrar import Registrar, later_life
 from muster.core.coordinator.planning.planner import Planner
@@ -326,6 +327,8 @@ class Leadership(LeaderTerm):
             return 'is about to leave'
         if self._accord.is_breached_by(robot):
             return 'goes by other constants than most'
+        if skill := skill_to_learn(self._ledger, robot):
+            return f'has no {skill} in its files'
         if seen is None:
             return ''
         if not seen.report.is_fit:

@@ -9,7 +9,8 @@ import math
 from collections.abc import Collection
 
 from muster.core.ledger.commands import ForgetTasks
-from muster.core.ledger.forgetting import long_over
+from muster.core.ledger.features import Feature
+from muster.core.ledger.forgetting import ANSWERS, long_over
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Instant, TaskId
 
@@ -26,9 +27,15 @@ LOOK_S = 10.0
 
 
 class Oblivion:
-    """Of one leader in one term."""
+    """Of one leader in one term.
 
-    def __init__(self, ledger: Ledger) -> None:
+    Parameters
+    ----------
+    request_memory_s : [s] for which request ids are recognised; 0 in a group that takes none.
+    """
+
+    def __init__(self, ledger: Ledger, request_memory_s: float = 0.0) -> None:
+        self._request_memory_s = request_memory_s
         self._ledger = ledger
         self._looked_at = -math.inf
 
@@ -40,11 +47,14 @@ class Oblivion:
         awaited : tasks of whose end somebody is still to be told.
         """
         ledger = self._ledger
-        if ledger.count_ended < KEPT + WORTH or now.steady < self._looked_at + LOOK_S:
+        has_surplus = len(ledger.requests) >= ANSWERS * (KEPT + WORTH) + len(ledger.tasks)
+        is_large = has_surplus or ledger.count_ended >= KEPT + WORTH
+        if not is_large or now.steady < self._looked_at + LOOK_S:
             return None
         self._looked_at = now.steady
         before = now.node - AGE_S
         old = long_over(ledger, KEPT, before)
-        if len(old) < WORTH or any(task.id in awaited for task in old):
+        if (len(old) < WORTH and not has_surplus) or any(task.id in awaited for task in old):
             return None
-        return ForgetTasks(KEPT, before)
+        remember_s = self._request_memory_s if ledger.all_have(Feature.RECEIPTS) else 0.0
+        return ForgetTasks(KEPT, before, now.node, remember_s)

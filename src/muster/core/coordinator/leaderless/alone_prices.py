@@ -51,7 +51,8 @@ def price_alone(
     """
     team = planner.team_alone
     mine = [*held, *path]
-    able = [lot for lot in map(work_of, lots) if not all(shortcomings(team, me, lot))]
+    known = (work_of(task) for task in lots if not planner.declines(task))
+    able = [lot for lot in known if not all(shortcomings(team, me, lot))]
     works = {task.id: dataclasses.replace(work_of(task), crew=(me.robot,)) for task in mine}
     works |= {work.task_id: work for work in able}
     extras = {(me.robot, task.id): sum(planner.extra(me, task, at).values()) for task in lots}

@@ -19,10 +19,12 @@ from muster.core.allocation.formulation import (
     shortcoming,
 )
 from muster.core.allocation.messages import Bid, RobotModel
+from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.planning.own_costs import OwnCosts
+from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import (
@@ -66,6 +68,10 @@ class Planner:
         self._works: dict[TaskId, tuple[Task, Work]] = {}
         """What tasks are to planners, which stays while they do not change."""
         self._most_works = REMEMBERED
+        self._unknown = UnknownWork(config)
+        self._declined: set[TaskId] = set()
+        self._checked: set[tuple[TaskId, int]] = set()
+        """Attempts for which the robot has all that its own files ask."""
 
     # One robot
 
@@ -83,6 +89,8 @@ class Planner:
         """This robot's bids; a lot that its ledger does not show as waiting is refused."""
         tasks = [self._ledger.tasks.get(task_id) for task_id in dict.fromkeys(lots)]
         known = [task for task in tasks if task is not None and task.state is TaskState.PENDING]
+        declined = {one.id: Bid(refusal=why) for one in known if (why := self.declines(one))}
+        known = [task for task in known if task.id not in declined]
         held = [self.work_of(task) for task in schedule]
         now = Circumstances(at, queues=self._ledger.queues())
         extras = {task.id: self.extra(me, task, at) for task in known}
@@ -90,15 +98,39 @@ class Planner:
         if self.docks != team.docks:
             team = dataclasses.replace(team, docks=self.docks)
         priced = bidder.price(team, me, held, [self.work_of(one) for one in known], now, extras)
-        by_task = dict(zip((task.id for task in known), priced, strict=True))
+        by_task = dict(zip((task.id for task in known), priced, strict=True)) | declined
         return tuple(by_task.get(one, Bid(refusal='does not know it')) for one in lots)
+
+    def declines(self, task: Task) -> str:
+        """Why this robot's files rule a task out; empty when they describe it."""
+        missing = self._unknown.of(task)
+        if not missing:
+            return ''
+        self._declined.add(task.id)
+        return f'{DECLINED}{missing}'
+
+    def has_declined(self) -> bool:
+        """A task is open that this robot has declined: a leader cannot foresee its bids."""
+        if self._declined:
+            tasks = filter(None, map(self._ledger.tasks.get, self._declined))
+            self._declined = {task.id for task in tasks if not task.state.is_final}
+        return bool(self._declined)
 
     def shortcoming(self, report: RobotReport, task: Task) -> str:
         """Why this robot cannot do its part in a task that it has; empty when it can."""
-        if not report.lost_capabilities and not report.limits:
+        is_nominal = not report.lost_capabilities and not report.limits
+        if is_nominal and (task.id, task.attempt) in self._checked:
             return ''
         me = RobotModel(robot=self._me, report=report, outlook=Outlook(report.pose))
-        return shortcoming(self.team, me, task.spec, task.crew.index(self._me))
+        role = task.crew.index(self._me)
+        reason = self.declines(task) or shortcoming(self.team, me, task.spec, role)
+        if not reason:
+            if len(self._checked) >= REMEMBERED:
+                self._checked.clear()
+            self._checked.add((task.id, task.attempt))
+        elif is_nominal:  # the leader's files ask less of the robot than its own
+            self._declined.add(task.id)
+        return reason
 
     def private_cost(self, me: RobotModel, task_id: TaskId, at: float) -> float:
         """[cost units] what a task costs this robot that the leader does not know of."""
@@ -107,7 +139,9 @@ class Planner:
 
     def extra(self, me: RobotModel, task: Task, at: float) -> dict[str, float]:
         """[cost units] the robot's own terms, by name; ``inf`` where it must not do the task."""
-        return self._own.terms(task, me.report, at) if self._own is not None else {}
+        if self._own is None:
+            return {}
+        return {'files': math.inf} if self.declines(task) else self._own.terms(task, me.report, at)
 
     # The team
 
@@ -154,7 +188,7 @@ class Planner:
     def _remaining(self, running: Running, report: RobotReport) -> tuple[float, float, Pose2D]:
         """[s], [J] and final pose of what is under way, from its progress."""
         spec, motion = running.spec, self._motion
-        skill = self.team.skills[spec.kind]
+        skill = self.team.skills.get(spec.kind, UNKNOWN_SKILL)
         roadmap = self.team.roadmap
         poses = [pose for pose in map(roadmap.pose_of, spec.stops) if pose is not None]
         way = sum(map(roadmap.distance, [report.pose, *poses], poses))

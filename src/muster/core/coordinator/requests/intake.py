@@ -27,6 +27,7 @@ from muster.core.coordinator.planning.planner import CHARGE
 from muster.core.coordinator.requests.company import objections_to_company
 from muster.core.coordinator.requests.rescue import STAND_BY
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.receipts import task_number
 from muster.core.types import Pose2D, Request, Submit, TaskSpec, TaskState
 
 MAX_REQUEST_BYTES = 16 * 1024
@@ -246,8 +247,13 @@ def _places(
 
 def _predecessors(spec: TaskSpec, ledger: Ledger) -> Iterator[str]:
     for task_id in spec.predecessors:
-        task = ledger.tasks.get(task_id)
-        if task is None:
+        state = ledger.state_of(task_id)
+        if state is None and task_number(task_id) and ledger.has_forgotten(task_id):
+            yield (
+                f'predecessors: {task_id} ended too long ago to tell how; see `muster tasks '
+                f'{task_id}`, and leave it out'
+            )
+        elif state is None:
             yield f'predecessors: there is no task {task_id!r}'
-        elif task.state in (TaskState.FAILED, TaskState.CANCELLED):
-            yield f'predecessors: {task_id} is {task.state.name}, so this could never start'
+        elif state in (TaskState.FAILED, TaskState.CANCELLED):
+            yield f'predecessors: {task_id} is {state.name}, so this could never start'

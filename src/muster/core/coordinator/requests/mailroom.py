@@ -53,7 +53,7 @@ class Mailroom:
 
     def keep(self, request: Request, ledger: Ledger, now: float) -> None:
         """Unless the ledger has it, or never will. Leaders keep them too: they may be deposed."""
-        is_known = request.request_id in self._letters or request.request_id in ledger.requests
+        is_known = request.request_id in self._letters or ledger.answer_to(request.request_id)
         if is_known or flaw_in_form(request):
             return
         while len(self._letters) >= CAPACITY:

@@ -25,7 +25,10 @@ from muster.core.ledger.commands import (
     SetPause,
     SubmitTask,
     TakeBackTask,
+    decode_command,
+    encode_command,
 )
+from muster.core.ledger.receipts import refusal_of_reuse, work_digest
 from muster.core.types import (
     Amend,
     Cancel,
@@ -94,8 +97,12 @@ class Reception:
                 self._take_up(self._backlog.pop(request_id), now)
 
     def _take_up(self, request: Request, now: Instant) -> None:
-        if (known := self._replica.ledger.requests.get(request.request_id)) is not None:
-            self._outbox.reply(known)
+        if (known := self._replica.ledger.recall_request(request.request_id)) is not None:
+            answer, work = known
+            if work and work != _work_of(request, now):
+                self._refuse_unrecorded(request.request_id, refusal_of_reuse(answer).reason)
+            else:
+                self._outbox.reply(answer)
         elif _ties_tasks(request) and self._replica.is_under_way(self._joining):
             self._waiting.setdefault(request.request_id, request)
         else:
@@ -108,7 +115,7 @@ class Reception:
         reason = self._reason_to_refuse(request, now)
         command: Command
         if reason:
-            command = RefuseRequest(request.request_id, reason, now.node)
+            command = RefuseRequest(request.request_id, reason, now.node, _work_of(request, now))
         else:
             command = _command_for(request, now)
         if _ties_tasks(request):
@@ -116,7 +123,7 @@ class Reception:
         self._replica.propose(key, command)
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
-        """Any leader would refuse this for its form alone, so the ledger need not remember it."""
+        """Any leader would refuse this for its form or its id, so the ledger need not know."""
         self._outbox.report(
             'request_refused',
             severity=Severity.WARNING,
@@ -130,6 +137,14 @@ def _ties_tasks(request: Request) -> bool:
     return isinstance(request, Amend) or (
         isinstance(request, Submit) and bool(request.spec.starts_with)
     )
+
+
+def _work_of(request: Request, now: Instant) -> int:
+    """The digest that replicas compute: they see the command after its decoding."""
+    try:
+        return work_digest(decode_command(encode_command(_command_for(request, now))))
+    except types.ProtocolError:
+        return 0
 
 
 def _command_for(request: Request, now: Instant) -> Command:

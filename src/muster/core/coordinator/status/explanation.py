@@ -18,6 +18,7 @@ import msgspec
 from muster.core.allocation.account import Account, Offer, on_record, with_auction
 from muster.core.allocation.bidder import REFUSALS
 from muster.core.allocation.costs import Reason, Term
+from muster.core.coordinator.planning.unknown import DECLINED
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
@@ -66,7 +67,11 @@ class Explanation(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def explain(
-    ledger: LedgerState, task_id: TaskId, now: float, unplaced: Account | None = None
+    ledger: LedgerState,
+    task_id: TaskId,
+    now: float,
+    unplaced: Account | None = None,
+    missing: str = '',
 ) -> Explanation | None:
     """Explain a task; None when the ledger has no such task.
 
@@ -74,6 +79,7 @@ def explain(
     ----------
     now : [s] node clock.
     unplaced : of the newest auction in which the task went to nobody, if this robot held it.
+    missing : a skill, place, tool or capability of the task that this robot's files lack.
     """
     task = ledger.tasks.get(task_id)
     if task is None:
@@ -85,6 +91,7 @@ def explain(
     crew = () if is_waiting else task.crew or ((task.robot,) if task.robot else ())
     waits_for = tuple(_awaited(ledger, task, now, account))
     if is_waiting:
+        waits_for += _missing_in_files(account, missing)
         words = _of_waiting(task, account, waits_for)
     else:
         words = _of_held(task, crew, account, auction if full != account else None, waits_for)
@@ -105,6 +112,15 @@ def explain(
         silent=full.silent,
         waits_for=waits_for,
     )
+
+
+def explain_ended(task: Task) -> Explanation:
+    """Explain a task that has left the ledger, from its archived record."""
+    ledger = LedgerState()
+    ledger.enter(task)
+    explanation = explain(ledger, task.id, task.ended_at)
+    assert explanation is not None
+    return explanation
 
 
 def _priced(offer: Offer, crew: Sequence[RobotId]) -> PricedOffer:
@@ -142,6 +158,12 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
     if REFUSALS[Reason.UNREACHABLE] in account.refusals.values():
         for a, b in sorted(ledger.closed_lanes):
             yield f'a way to it: the lane between {a} and {b} is closed'
+
+
+def _missing_in_files(account: Account, missing: str) -> tuple[str, ...]:
+    told = (why for why in account.refusals.values() if why.startswith(DECLINED))
+    things = {missing, *(why.removeprefix(DECLINED) for why in told)} - {''}
+    return tuple(f'a robot whose files have {thing}' for thing in sorted(things))
 
 
 def _without(robots: Iterable[RobotId], others: Sequence[RobotId]) -> list[RobotId]:

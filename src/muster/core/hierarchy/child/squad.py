@@ -12,6 +12,7 @@ from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import Circumstances, Work
 from muster.core.allocation.messages import Bid, Lot, RobotModel
+from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.machine import Coordinator
@@ -184,9 +185,10 @@ class Squad:
         amounts = dict(has.quantities)
         for name, limit in report.limits.items():
             amounts[name] = min(limit, amounts.get(name, 0.0))
+        skills = self._config.skills
         ahead_s = sum(
             NOMINAL_WAY_S
-            + (task.spec.duration_s or self._config.skills[task.spec.kind].duration_s)
+            + (task.spec.duration_s or skills.get(task.spec.kind, UNKNOWN_SKILL).duration_s)
             for task in self._to_come(model)
         )
         return Summary(

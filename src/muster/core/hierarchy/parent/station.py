@@ -22,10 +22,12 @@ from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.base.wire import PeerMessage, RequestForwarded
 from muster.core.coordinator.leader.leader_role import LeaderRole
+from muster.core.coordinator.planning.unknown import UnknownWork
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.parent.directorate import Directorate
 from muster.core.hierarchy.parent.portrait import draw_units
+from muster.core.ledger.history import history_of
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.membership.units import AskThere, HomeAsked, UnitReport
 from muster.core.types import Instant, Request, RobotId, TaskId
@@ -64,6 +66,7 @@ class Station:
         self.revision = 0
         self._config = config
         self._outbox = outbox
+        self._archives = bool(squads and config.archive_s)
         self._role = LeaderRole(
             config.me,
             outbox,
@@ -150,7 +153,9 @@ class Station:
         ----------
         at : [s] node time.
         """
-        return explain(self.ledger, task_id, at, None)
+        task = self.ledger.tasks.get(task_id)
+        missing = UnknownWork(self._config).of(task) if task is not None else ''
+        return explain(self.ledger, task_id, at, None, missing)
 
     def _note_leader(self, now: Instant) -> None:
         if self._role.follow(self.replica, now):
@@ -164,3 +169,5 @@ class Station:
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self.revision += 1
         self._role.applied(result, is_news)
+        if self._archives:
+            self._outbox.archive(history_of(self.ledger, result, is_top=True))

@@ -1,0 +1,130 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds where a robot's team and world files differ from those of its peers, and from the tasks in
+the ledger, and raises an alert that names the difference.
+
+Such differences are normal while files are changed robot by robot. Those that endanger leases or
+prices (timing, places, lanes) take a robot out of work in `accord`; the rest only make it decline
+single tasks.
+"""
+
+from __future__ import annotations
+
+import math
+import zlib
+from collections.abc import Iterable, Mapping, Sequence
+
+import msgspec
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.planning.unknown import UnknownWork, missing_capability
+from muster.core.ledger.ledger import Ledger
+from muster.core.types import RobotId
+
+PERIOD_S = 1.0
+"""[s] between comparisons: each goes through all open tasks."""
+MOST_NAMED = 5
+"""Differences in one alert; the rest are counted."""
+
+
+def file_digests(config: CoordinatorConfig) -> dict[str, int]:
+    """The entries that all robots should have alike, such as `skill 'go_to'`, each with a digest
+    of its settings."""
+    entries = {
+        skill_entry(kind): zlib.crc32(msgspec.msgpack.encode(skill, order='deterministic'))
+        for kind, skill in config.skills.items()
+    }
+    for kind, names in (('tool', config.tools), ('dock', config.docks), ('cost', config.costs)):
+        entries |= {f'{kind} {name!r}': 0 for name in names}
+    return dict(sorted(entries.items()))
+
+
+def skill_entry(kind: str) -> str:
+    """The key of a skill in `file_digests`."""
+    return f'skill {kind!r}'
+
+
+def skill_to_learn(ledger: Ledger, robot: RobotId) -> str:
+    """A skill that a waiting task needs, and that is in a peer's files but not in this robot's;
+    empty if there is none. As a leader, the robot could not award that task."""
+    own = ledger.files.get(robot)
+    others = [files for files in ledger.files.values() if files != own]
+    if own is None or not others:
+        return ''
+    needed = map(skill_entry, sorted({task.spec.kind for task in ledger.waiting_tasks()}))
+    return next((one for one in needed if one not in own and any(one in f for f in others)), '')
+
+
+class FileCheck:
+    """Raises and clears the alerts `files_differ` and `unknown_work` of one robot."""
+
+    def __init__(self, config: CoordinatorConfig, ledger: Ledger, outbox: Outbox) -> None:
+        self.ledgers_above: Sequence[Ledger] = ()
+        """Of the parent groups in which the robot has a seat."""
+        self.unknown = UnknownWork(config)
+        self._config = config
+        self._ledger = ledger
+        self._outbox = outbox
+        self._own = file_digests(config)
+        self._due = -math.inf
+        self._of_peers = self._of_tasks = ''
+
+    def tick(self, now: float) -> None:
+        """Compare, if it is time. Call it only while the ledger follows a leader."""
+        if now < self._due:
+            return
+        self._due = now + PERIOD_S
+        if (text := _listed(self._peer_differences())) != self._of_peers:
+            self._of_peers = text
+            text = f'{text}. Give all robots the same files' if text else ''
+            self._outbox.warn(Warn('files_differ', bool(text), text or 'the files agree'))
+        if (text := _listed(self._task_differences())) != self._of_tasks:
+            self._of_tasks = text
+            text = f'{text}. Restore that and restart, or cancel the task' if text else ''
+            self._outbox.warn(Warn('unknown_work', bool(text), text or 'all open tasks are known'))
+
+    def _peer_differences(self) -> list[str]:
+        peers: dict[str, list[RobotId]] = {}
+        for robot, files in sorted(self._ledger.files.items()):
+            if robot != self._config.me and self._ledger.is_present(robot):
+                for difference in _differences(self._own, files):
+                    peers.setdefault(difference, []).append(robot)
+        return [f'{difference} {", ".join(robots)}' for difference, robots in peers.items()]
+
+    def _task_differences(self) -> list[str]:
+        """One line for each missing thing, with the oldest task that needs it."""
+        first: dict[str, str] = {}
+        for ledger in (self._ledger, *self.ledgers_above):
+            for task in ledger.open_tasks():
+                if missing := self.unknown.of(task):
+                    first.setdefault(f"{missing}, which is not in this robot's files", task.id)
+        if not self._config.levels:  # a squad returns such tasks to the group above
+            kinds = {}
+            for task in reversed(self._ledger.waiting_tasks()):
+                roles = tuple(role.capabilities for role in task.spec.roles)
+                kinds[task.spec.kind, task.spec.capabilities, roles] = task
+            for task in sorted(kinds.values(), key=lambda task: task.id):
+                if missing := missing_capability(task.spec, self._config, self._ledger):
+                    first.setdefault(f'{missing}, which no robot has', task.id)
+        return [f'{task_id} needs {missing}' for missing, task_id in first.items()]
+
+
+def _differences(own: Mapping[str, int], theirs: Mapping[str, int]) -> Iterable[str]:
+    """Phrases that are completed by the name of the peer."""
+    if own == theirs:
+        return
+    for entry in sorted({*own, *theirs}):
+        if entry not in theirs:
+            yield f'{entry} is missing on'
+        elif entry not in own:
+            yield f'{entry} is missing here, but not on'
+        elif own[entry] != theirs[entry]:
+            yield f'{entry} has other settings on'
+
+
+def _listed(lines: Sequence[str]) -> str:
+    more = len(lines) - MOST_NAMED
+    return '; '.join(lines[:MOST_NAMED]) + (f'; and {more} more' if more > 0 else '')

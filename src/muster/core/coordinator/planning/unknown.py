@@ -1,0 +1,61 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tells which tasks a robot's files do not describe.
+
+A task is validated once, against the files of the leader that accepts it. Files may change later,
+or differ between robots, so each robot checks a task against its own before it takes it.
+"""
+
+from __future__ import annotations
+
+import msgspec
+
+from muster.core.allocation.outline import unknown_in
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.execution.tools import tools_for
+from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.task import Task
+from muster.core.types import TaskId, TaskSpec
+
+DECLINED = 'its files lack '
+"""Begins the refusal of a robot whose files do not describe a task."""
+REMEMBERED = 16384
+"""Results that are cached; more than a ledger has open tasks."""
+
+
+class UnknownWork:
+    """Checks tasks against one robot's files, each version of a task once."""
+
+    def __init__(self, config: CoordinatorConfig) -> None:
+        self._config = config
+        self._results: dict[TaskId, tuple[TaskSpec, str]] = {}
+
+    def of(self, task: Task) -> str:
+        """The first thing that the task needs and the files lack; empty if they have all."""
+        result = self._results.get(task.id)
+        if result is None or result[0] is not task.spec:
+            if len(self._results) >= REMEMBERED:
+                self._results.clear()
+            result = self._results[task.id] = task.spec, self._check(task.spec)
+        return result[1]
+
+    def _check(self, spec: TaskSpec) -> str:
+        config = self._config
+        if missing := unknown_in(spec, config.skills, config.roadmap):
+            return missing
+        try:
+            tools = tools_for(spec, config.skills) if config.tools else ()
+        except msgspec.MsgspecError:
+            return 'the tools that its parameters name'
+        return next((f'tool {name!r}' for name in tools if name not in config.tools), '')
+
+
+def missing_capability(spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> str:
+    """A capability that the task needs and no member has any more; empty if there is none."""
+    skill = config.skills.get(spec.kind)
+    needed = {*spec.capabilities, *(skill.requires if skill is not None else ())}
+    needed.update(*(role.capabilities for role in spec.roles))
+    for member in (ledger.members or config.founders).values():
+        needed.difference_update(member.capabilities)
+    return f'capability {min(needed)!r}' if needed else ''

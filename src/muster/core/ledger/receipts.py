@@ -1,0 +1,138 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Recognises repeated requests, and request ids that are reused for other work.
+
+The ledger keeps full answers to the newest requests. Older ones shrink to a receipt of 20 bytes: a
+hash of the id, a digest of the work, the number of the task, and the time.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import struct
+import zlib
+from itertools import islice, takewhile
+from typing import Any
+
+import msgspec
+
+from muster.core.ledger.commands import Command, RefuseRequest
+from muster.core.types import RequestId, Response, TaskId
+
+MOST_OF_TASKS = 250_000
+"""Receipts of accepted requests about tasks: 25 days of 10,000 a day, 5 MB."""
+MOST_OTHERS = 20_000
+"""Receipts of all other requests. They are counted apart, so that a flood of lane requests or
+refusals cannot displace those of tasks."""
+REUSED = 'request_id: '
+"""Begins the refusal of an id that was used for other work."""
+REFUSED_BEFORE = 'this request was refused earlier; ask under a new request id to learn why'
+
+_KEY_BYTES = 8
+_FIELDS = struct.Struct('<IiI')
+"""Digest of the work; number of the task, 0 for none, -1 if refused; team time in minutes."""
+_SIZE = _KEY_BYTES + _FIELDS.size
+_ENCODER = msgspec.msgpack.Encoder(order='deterministic')
+
+
+def work_digest(command: Command) -> int:
+    """Identifies what a decoded command asks for; 0 if that is not known.
+
+    Of deadlines and earliest starts only the presence counts: clients compute them from the
+    present time, so a repeated command line has later ones.
+    """
+    if isinstance(command, RefuseRequest):
+        return command.work
+    fields: dict[str, Any] = msgspec.to_builtins(command)
+    del fields['request_id'], fields['at']
+    if spec := fields.get('spec'):
+        spec.pop('requester', None)
+        for name in ('deadline_s', 'earliest_start_s'):
+            spec[name] = bool(spec.get(name))
+    return zlib.crc32(_ENCODER.encode(fields)) or 1
+
+
+def refusal_of_reuse(first: Response) -> Response:
+    """The answer to other work under the id of a request that was answered with `first`."""
+    use = 'a different request'
+    if not first.accepted:
+        use += ', which was refused'
+    elif first.task_id:
+        use += f', of {first.task_id}'
+    reason = f'{REUSED}{first.request_id!r} was already used for {use}; give this one a new id'
+    return Response(first.request_id, False, reason=reason)
+
+
+def task_name(number: int) -> TaskId:
+    """The id of the team's n-th task."""
+    return f'task_{number:04d}'
+
+
+def task_number(task_id: TaskId) -> int:
+    """The inverse of `task_name`; 0 for any other text."""
+    digits = task_id.removeprefix('task_')
+    number = int(digits) if digits.isascii() and digits.isdigit() and len(digits) < 10 else 0
+    return number if task_name(number) == task_id else 0
+
+
+class Receipts:
+    """The receipts of one ledger.
+
+    Parameters
+    ----------
+    packed : the result of `pack`.
+    """
+
+    def __init__(self, packed: bytes = b'') -> None:
+        self._of_tasks: dict[bytes, bytes] = {}
+        self._others: dict[bytes, bytes] = {}
+        for start in range(0, len(packed) - _SIZE + 1, _SIZE):
+            self._keep(packed[start : start + _SIZE])
+
+    def pack(self) -> bytes:
+        """All receipts, for a snapshot."""
+        return b''.join((*self._of_tasks.values(), *self._others.values()))
+
+    def find(self, request_id: RequestId) -> tuple[Response, int] | None:
+        """The answer to a request and the digest of its work; None if there is no receipt."""
+        if not (self._of_tasks or self._others):
+            return None
+        key = _key(request_id)
+        receipt = self._of_tasks.get(key) or self._others.get(key)
+        if receipt is None:
+            return None
+        work, number, _ = _FIELDS.unpack_from(receipt, _KEY_BYTES)
+        if number < 0:
+            return Response(request_id, False, reason=REFUSED_BEFORE), work
+        return Response(request_id, True, task_name(number) if number else ''), work
+
+    def add(self, answer: Response, work: int, at: float) -> None:
+        """Keep a receipt, dated `at` [s, team time]."""
+        number = task_number(answer.task_id) if answer.accepted else -1
+        self._keep(_key(answer.request_id) + _FIELDS.pack(work % 2**32, number, _minute(at)))
+
+    def expire(self, before: float) -> None:
+        """Drop receipts dated before this time [s], and the oldest of too many."""
+        minute = _minute(before)
+        for table, most in ((self._of_tasks, MOST_OF_TASKS), (self._others, MOST_OTHERS)):
+            for key in list(islice(table, max(len(table) - most, 0))):
+                del table[key]
+            old = takewhile(
+                lambda one: _FIELDS.unpack_from(one, _KEY_BYTES)[2] < minute, table.values()
+            )
+            for receipt in list(old):
+                del table[receipt[:_KEY_BYTES]]
+
+    def _keep(self, receipt: bytes) -> None:
+        is_of_task = _FIELDS.unpack_from(receipt, _KEY_BYTES)[1] > 0
+        (self._of_tasks if is_of_task else self._others)[receipt[:_KEY_BYTES]] = receipt
+
+
+def _key(request_id: RequestId) -> bytes:
+    text = request_id.encode(errors='surrogatepass')
+    return hashlib.blake2b(text, digest_size=_KEY_BYTES).digest()
+
+
+def _minute(at: float) -> int:
+    return int(min(max(at / 60.0, 0.0), 2**32 - 1))

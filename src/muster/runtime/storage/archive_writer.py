@@ -1,0 +1,108 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Writes and reads a robot's archive on a thread of its own, so that no heartbeat waits for it.
+
+A fault of the archive raises an alert and stops nothing else. Records wait in a bounded queue
+until the file can be used again.
+"""
+
+from __future__ import annotations
+
+import threading
+from collections import deque
+from collections.abc import Callable
+from pathlib import Path
+
+from muster.core.coordinator.base.effects import Warn
+from muster.core.ledger.history import Archive
+from muster.core.types import StorageError
+from muster.runtime.storage.archive import ArchiveFile, Found, Query
+
+GATHER_S = 1.0
+"""[s] between writes. Records lost in a crash are written again when the log is replayed."""
+MOST_WAITING = 20_000
+"""Batches of records in the queue; beyond that the oldest are dropped."""
+MOST_QUERIES = 32
+STOP_S = 3.0
+"""[s] to wait for the last write."""
+
+
+class ArchiveWriter:
+    """Owns the archive's thread. Its methods never wait for the disk, except `stop`.
+
+    Parameters
+    ----------
+    warn : called on that thread when the archive fails or works again.
+    """
+
+    def __init__(self, path: Path, keep_s: float, warn: Callable[[Warn], None]) -> None:
+        self._path = path
+        self._keep_s = keep_s
+        self._warn = warn
+        self._file: ArchiveFile | None = None
+        self._trouble = ''
+        self._waiting: deque[Archive] = deque(maxlen=MOST_WAITING)
+        self._unwritten: deque[Archive] = deque(maxlen=MOST_WAITING)
+        """Taken from `_waiting` by the archive's thread."""
+        self._queries: deque[tuple[Query, Callable[[Found], None]]] = deque()
+        self._wake = threading.Event()
+        self._is_stopping = False
+        self._thread = threading.Thread(target=self._run, name='archive', daemon=True)
+        self._thread.start()
+
+    def submit(self, effect: Archive) -> None:
+        """Queue records."""
+        self._waiting.append(effect)
+
+    def find(self, query: Query, then: Callable[[Found], None]) -> None:
+        """Have `then` called with the answer, which includes all records submitted so far."""
+        if len(self._queries) >= MOST_QUERIES:
+            then(Found(error='the archive is busy; ask again later'))
+            return
+        self._queries.append((query, then))
+        self._wake.set()
+
+    def stop(self) -> None:
+        """Write what is queued, and close the file."""
+        self._is_stopping = True
+        self._wake.set()
+        self._thread.join(STOP_S)
+
+    def _run(self) -> None:
+        is_last = False
+        while not is_last:
+            self._wake.wait(GATHER_S)
+            self._wake.clear()
+            is_last = self._is_stopping
+            queries = [self._queries.popleft() for _ in range(len(self._queries))]
+            self._write()
+            for query, then in queries:
+                then(self._answer(query))
+        self._close()
+
+    def _write(self) -> None:
+        self._unwritten.extend([self._waiting.popleft() for _ in range(len(self._waiting))])
+        trouble = ''
+        try:
+            self._file = self._file or ArchiveFile(self._path, self._keep_s)
+            if self._unwritten:
+                self._file.add(self._unwritten)
+                self._unwritten.clear()
+        except StorageError as error:
+            trouble = str(error)
+            self._close()
+        if trouble != self._trouble:
+            self._trouble = trouble
+            self._warn(Warn('archive_failed', bool(trouble), trouble or 'it is written again'))
+
+    def _answer(self, query: Query) -> Found:
+        try:
+            return self._file.find(query) if self._file else Found(error=self._trouble)
+        except StorageError as error:
+            return Found(error=str(error))
+
+    def _close(self) -> None:
+        if self._file is not None:
+            self._file.close()
+            self._file = None
