@@ -24,6 +24,12 @@ STEERED = 0.3
 SENT = 0.5
 """Share of the runs of several squads in which robots are sent to another one."""
 
+WIPED = 0.3
+"""Share of the runs of one squad with fixed members in which a robot loses its log."""
+
+UPGRADED = 0.15
+"""Share of the runs that begin with robots of the release before."""
+
 
 class Crash(msgspec.Struct, frozen=True, tag='crash'):
     """Processes die in the same instant, losing what their disks had not synced; they restart
@@ -172,6 +178,25 @@ class Pinning(msgspec.Struct, frozen=True, tag='pinning'):
     squad: GroupId = ''
 
 
+class LostLog(msgspec.Struct, frozen=True, tag='lost_log'):
+    """The robot dies, and starts `lasts_s` later with an empty data folder or a backup."""
+
+    at: float
+    lasts_s: float
+    robot: RobotId
+    is_restored: bool = False
+    """It is restarted for a backup first, and loses what it writes afterwards."""
+
+
+class OldRelease(msgspec.Struct, frozen=True, tag='old_release'):
+    """The robot has no ledger features, as release 0.1, until it is upgraded after `lasts_s`.
+    `at` is 0: a team that has enabled features takes no robot without them."""
+
+    at: float
+    lasts_s: float
+    robot: RobotId
+
+
 Fault: TypeAlias = (
     Crash
     | Partition
@@ -188,6 +213,8 @@ Fault: TypeAlias = (
     | TeamPause
     | HomeStay
     | Pinning
+    | LostLog
+    | OldRelease
 )
 
 
@@ -248,6 +275,14 @@ def draw_schedule(
         faults.append(Pinning(at, lasts_s, name))
     if squads > 1 and rng.random() < SENT:
         faults += _draw_moves(rng, robots, squads, quiet_from_s)
+    is_fixed = squads == 1 and not any(isinstance(one, Visit | Replacement) for one in faults)
+    if is_fixed and len(robots) > 1 and rng.random() < WIPED:
+        at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
+        lasts_s = round(rng.uniform(0.3, 5.0), 3)
+        faults.append(LostLog(at, lasts_s, rng.choice(robots), rng.random() < 0.5))
+    if rng.random() < UPGRADED:
+        for robot in rng.sample(robots, min(len(robots), 2)):
+            faults.append(OldRelease(0.0, round(rng.uniform(0.1, 0.9) * quiet_from_s, 3), robot))
     return (*faults, *absences)
 
 

@@ -40,7 +40,7 @@ from muster.core.coordinator.base.events import (
     StorageFailed,
 )
 from muster.core.coordinator.base.replica import Replica, belongs
-from muster.core.coordinator.base.wire import envelope_bytes
+from muster.core.coordinator.base.wire import envelope_bytes, version_to_send
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.coordinator.peers.doorkeeper import Doorkeeper
@@ -55,8 +55,6 @@ from muster.simulation.disk import Disk
 from muster.simulation.network import Network
 from muster.simulation.referees.referee import Referee
 
-VERSION = 1
-"""Of the protocol; all robots of a run speak the same."""
 SEARCH_STEPS = 20
 """Of the search for a better plan: enough to find trades in so small a team."""
 
@@ -104,6 +102,8 @@ class SimulatedRobot:
     is_stalled: bool = False
     is_shut_out: bool = False
     """Its keys were revoked."""
+    has_lost_log: bool = False
+    """Its disk was wiped or restored, and it does not vote and work again yet."""
     sent: int = 0
     """Envelopes since the process started."""
     sent_bytes: int = 0
@@ -135,7 +135,8 @@ class SimulatedRobot:
         """The process runs, its disk keeps what it promises, and the others believe it."""
         has_left = self.host is not None and self.host.coordinator.replica.has_left
         is_broken = self.disks[''].is_broken
-        return self.is_up and not (self.is_stalled or is_broken or has_left or self.is_shut_out)
+        is_out = self.is_stalled or is_broken or has_left or self.is_shut_out
+        return self.is_up and not (is_out or self.has_lost_log)
 
     def now(self) -> Instant:
         return self.clock.read(self.shared.agenda.now)
@@ -351,7 +352,7 @@ class SimulatedRobot:
             self.name, incarnation, self.sent, effect.kind, effect.payload, effect.group
         )
         cover = Cover(
-            VERSION,
+            version_to_send(self.host.coordinator.ledger.enabled if self.host else 0),
             self.config.team,
             self.name,
             effect.recipient,

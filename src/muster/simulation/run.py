@@ -46,6 +46,8 @@ from muster.simulation.faults import (
     DiskFailure,
     Fault,
     HomeStay,
+    LostLog,
+    OldRelease,
     Partition,
     Pinning,
     Replacement,
@@ -59,6 +61,7 @@ from muster.simulation.faults import (
 )
 from muster.simulation.foreman import Foreman
 from muster.simulation.locksmith import Locksmith
+from muster.simulation.maintenance import Maintenance
 from muster.simulation.network import Network
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.progress import ProgressReferee
@@ -208,6 +211,7 @@ class TeamRun:
             self._locksmith = Locksmith(self.robots, self._stream('keys'))
         self._turnover = Turnover(self.agenda, self.robots, self.bites, self._newest)
         self._foreman = Foreman(self.agenda, self.robots, self.bites)
+        self._maintenance = Maintenance(self.shared)
         self.progress = self._progress_referees()
         asking = self._stream('operators')
         starts = self._stream('starts')
@@ -269,6 +273,7 @@ class TeamRun:
             if self.agenda.now > self.seconds + PATIENCE_S and not self.groups:
                 self._give_up_the_hopeless()
         self.referee.check_at_end(self._newest())
+        self._maintenance.check_at_end()
 
     def _give_up_the_hopeless(self) -> None:
         """Guests have left since it was taken up, and nobody will come in their place; or all
@@ -432,6 +437,10 @@ class TeamRun:
                 self._turnover.visit(fault)
             case Replacement():
                 self._turnover.replace(fault)
+            case LostLog():
+                self._maintenance.lose_log(fault)
+            case OldRelease():
+                self._maintenance.run_old_release(fault)
             case TeamPause():
                 self._foreman.pause(fault)
             case HomeStay():
@@ -524,7 +533,7 @@ class TeamRun:
 
     def _is_finished(self) -> bool:
         ledger = self._newest()
-        return all(
+        return not self._maintenance.recovering() and all(
             ledger.has_forgotten(answer.task_id)
             or (answer.task_id in ledger.tasks and ledger.tasks[answer.task_id].state.is_final)
             for answer in self.referee.acknowledged()

@@ -86,8 +86,8 @@ def test_a_robot_whose_memory_was_wiped_is_not_taken_for_the_one_it_was() -> Non
     team.run(20.0)
     leader = team[team.leader].machine
     assert team.leader != other
-    assert leader.ledger.roster[other].incarnation == 3
-    assert not leader.ledger.is_present(other)
+    assert leader.ledger.roster[other].incarnation == team[other].machine.incarnation == 103
+    assert leader.ledger.is_present(other)
     entries = leader.replica.raft.commit_index
     team.run(10.0)
     assert leader.replica.raft.commit_index == entries, 'the ledger grows without end'

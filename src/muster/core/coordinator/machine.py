@@ -61,9 +61,11 @@ from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.name_watch import NameWatch
 from muster.core.coordinator.peers.registrar import later_life
+from muster.core.coordinator.peers.release_alert import ReleaseAlert
 from muster.core.coordinator.peers.terms import terms_of
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
+from muster.core.ledger.features import shortfall
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.ledger.task import Task
 from muster.core.membership.accrual import LinkView
@@ -148,6 +150,7 @@ class Coordinator:
             self._outbox,
             self._on_applied,
             written=written,
+            features=config.features,
         )
         self._roster = Roster(config, self._replica.ledger)
         self._accord = Accord(terms, self._replica.ledger, self._outbox)
@@ -156,6 +159,7 @@ class Coordinator:
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)
         parts = (config, self._replica, self._outbox)
         self._lookout = Lookout(*parts, lambda: self.peers, rng, now.steady)
+        self.release_alert = ReleaseAlert(self._outbox)
         self._position_alert = PositionAlert(roadmap, self._outbox)
         self._leader_in_way: dict[RobotId, Pose2D] = {}
         """Where the newest leader stood by its last grant, if that blocks a lane."""
@@ -276,6 +280,7 @@ class Coordinator:
         self._role.forward_due(self._leader, self._replica, now)
         self._lookout.tick(self.watch, self.slowdown, now.steady)
         self._name_watch.tick(now.steady)
+        self.release_alert.tick(now.steady)
         self._watch_for_leader(now)
         return self._finish()
 
@@ -382,6 +387,10 @@ class Coordinator:
     ) -> None:
         """What a robot may say that does not belong to the group, or not any more."""
         for message in messages:
+            if isinstance(message, RollCall | JoinAsked) and (
+                reason := shortfall(self.ledger.enabled, message.features)
+            ):
+                self.release_alert.refused(robot, reason, now.steady)
             match message:
                 case RollCall():
                     if self._leadership is not None:
@@ -453,7 +462,9 @@ class Coordinator:
             ):
                 raise ProtocolError(f'{type(message).__name__} is not for a squad')
             case Farewell():
-                if message.incarnation == self.incarnation:
+                # A member with a wiped or restored log goes on: see `Replica.accepts`.
+                goes_on = message.newest_life and self._replica.may_succeed(message.newest_life)
+                if message.incarnation == self.incarnation and not goes_on:
                     self._replica.part(message.reason, message.was_member)
             case JoinAsked() | JoinAnswered() | RollCall():
                 pass  # for robots that do not belong to the group
@@ -463,7 +474,8 @@ class Coordinator:
                 self._on_raft(sender, message, now)
 
     def _on_raft(self, sender: RobotId, message: RaftMessage, now: Instant) -> None:
-        self._replica.step(sender, message, now.steady)
+        if self._replica.is_awake and self._replica.accepts(sender, message, now):
+            self._replica.step(sender, message, now.steady)
         self._note_leader(now)
 
     def _on_applied(self, result: Applied, is_news: bool) -> None:
@@ -571,7 +583,8 @@ class Coordinator:
         is_missing = not has_left and now.steady - self._led_by_anyone_at > NO_LEADER_S
         if is_missing and now.steady >= self._roll_call_due:
             self._roll_call_due = now.steady + NO_LEADER_S
-            self._outbox.send('', RollCall(now.steady - self._led_by_anyone_at))
+            silence_s = now.steady - self._led_by_anyone_at
+            self._outbox.send('', RollCall(silence_s, self.config.features))
         alarm = self._describe_loss() if is_missing else ''
         if alarm != self._alarm:
             self._alarm = alarm

@@ -424,6 +424,14 @@ class EnableFeatures(msgspec.Struct, frozen=True, tag='features'):
     at: float
 
 
+class RecordLog(msgspec.Struct, frozen=True, tag='record_log'):
+    """The log of a robot that replicates this ledger holds a start with this mark."""
+
+    robot: RobotId
+    incarnation: int
+    mark: int
+
+
 class LoseRobot(msgspec.Struct, frozen=True, tag='lose'):
     """A robot has been silent for so long that it holds no authority any more."""
 
@@ -521,6 +529,7 @@ Command: TypeAlias = (
     | ForgetRobot
     | JoinRobot
     | EnableFeatures
+    | RecordLog
     | LoseRobot
     | DissolveUnit
     | MergeUnit

@@ -21,6 +21,8 @@ class Feature(enum.IntFlag):
     """The command `SetBlockers`."""
     CARGO = enum.auto()
     """The command `NoteCargo`."""
+    LOG_IDENTITY = enum.auto()
+    """The command `RecordLog`."""
 
 
 SUPPORTED = sum(Feature)
@@ -38,3 +40,14 @@ def common(features: Iterable[int]) -> int:
 def names(features: int) -> str:
     """A set of features as people read it."""
     return ', '.join(str(one.name).lower() for one in Feature if one & features)
+
+
+def shortfall(enabled: int, offered: int) -> str:
+    """Why a robot that offers these features cannot be in the team; empty if it can."""
+    lacking = enabled & ~offered
+    if not lacking:
+        return ''
+    return (
+        f'its release of muster lacks features that the team uses ({names(lacking)}): '
+        'install the release of the other robots'
+    )

@@ -73,6 +73,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.ForgetRobot: robots.forget,
     commands.JoinRobot: robots.join,
     commands.EnableFeatures: robots.enable_features,
+    commands.RecordLog: robots.record_log,
     commands.LoseRobot: robots.lose,
     commands.DissolveUnit: robots.dissolve,
     commands.MergeUnit: homes.merge,

@@ -16,6 +16,7 @@ from muster.core.ledger.commands import (
     FoundGroup,
     JoinRobot,
     LoseRobot,
+    RecordLog,
     RecoverTeam,
 )
 from muster.core.ledger.features import names
@@ -130,6 +131,13 @@ def enable_features(state: LedgerState, command: EnableFeatures) -> Applied:
     added = command.features & ~state.enabled
     state.enabled |= added
     return Applied((Change('features_enabled', detail=names(added)),) if added else ())
+
+
+def record_log(state: LedgerState, command: RecordLog) -> Applied:
+    """Keep the identity of a replica's log, unless a later start of it is known."""
+    if command.incarnation > state.logs.get(command.robot, (0, 0))[0]:
+        state.logs[command.robot] = (command.incarnation, command.mark)
+    return Applied()
 
 
 def lose(state: LedgerState, command: LoseRobot) -> Applied:

@@ -176,6 +176,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     blockers: tuple[Blocker, ...] | msgspec.UnsetType = msgspec.UNSET
     features: dict[RobotId, int] | msgspec.UnsetType = msgspec.UNSET
     enabled: int | msgspec.UnsetType = msgspec.UNSET
+    logs: dict[RobotId, tuple[int, int]] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -197,6 +198,8 @@ class LedgerState:
         differ here until a leader records them again: no rule may depend on them."""
         self.enabled = 0
         """Bits of `Feature` that are in use."""
+        self.logs: dict[RobotId, tuple[int, int]] = {}
+        """The identity of each replica's log: its newest incarnation, and that start's mark."""
         self.members: dict[RobotId, RobotProfile] = {}
         """Who belongs to the group, present or not, in the order of joining; empty until a first
         leader has founded it."""
@@ -261,6 +264,7 @@ class LedgerState:
             self.blockers or msgspec.UNSET,
             dict(sorted(self.features.items())) or msgspec.UNSET,
             self.enabled or msgspec.UNSET,
+            dict(self.logs) or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -270,6 +274,7 @@ class LedgerState:
         self.roster = dict(contents.roster)
         self.features = dict(contents.features or {})
         self.enabled = contents.enabled or 0
+        self.logs = dict(contents.logs or {})
         self.paths = dict(contents.paths)
         self.docks_above = dict(contents.docks_above)
         self.closed_lanes = frozenset(contents.closed_lanes)

@@ -59,6 +59,8 @@ class RollCall(msgspec.Struct, frozen=True):
 
     silence_s: float
     """For which it has heard none."""
+    features: int = 0
+    """The ledger features that its release has, as bits."""
 
 
 class Farewell(msgspec.Struct, frozen=True):
@@ -68,3 +70,5 @@ class Farewell(msgspec.Struct, frozen=True):
     """Of the robot that is meant."""
     reason: str
     was_member: bool = True
+    newest_life: int = 0
+    """Of a member, if the reason is that the ledger knows a later one than `incarnation`."""

@@ -103,6 +103,7 @@ class Elections:
             last_term=log.last_term,
             is_poll=is_poll,
             is_handover=is_handover,
+            is_pair=len(log.membership.voters) == 2 and not log.membership.is_joint,
         )
 
     def _request_votes(self, request: Vote) -> None:
@@ -137,7 +138,7 @@ class Elections:
             else request.term == state.term and state.voted_for in ('', sender)
         )
         log = state.log
-        is_current = is_current and not state.is_forgetful
+        is_current = is_current and (request.is_pair or not state.is_forgetful)
         if not is_current or not log.is_up_to_date(request.last_index, request.last_term):
             self.refuse(sender, request)
             return

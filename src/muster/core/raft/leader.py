@@ -377,6 +377,11 @@ class Leader:
         progress = self._progress.get(robot)
         return progress.answered_at if progress is not None else -math.inf
 
+    def acknowledged_by(self, robot: RobotId) -> int:
+        """Index up to which a member has acknowledged entries."""
+        progress = self._progress.get(robot)
+        return progress.match_index if progress is not None else 0
+
     def settle_membership(self, now: float) -> bool:
         """Leave the joint membership once it is committed; returns whether an entry was added."""
         membership = self._log.membership

@@ -78,6 +78,16 @@ Record: TypeAlias = Entry | HardState | Snapshot
 records before it."""
 
 
+class KnownLog(msgspec.Struct, frozen=True, array_like=True, gc=False):
+    """What a sender knows of a member's log. The caller of `RaftNode` adds and checks it."""
+
+    incarnation: Count
+    mark: Count
+    """Drawn at that start; 0 if it is not known."""
+    acknowledged: Count = 0
+    """The member has told this leader that it holds the entries up to here."""
+
+
 class Vote(msgspec.Struct, frozen=True, kw_only=True, gc=False):
     """A candidate asks for a vote; with `is_poll` it only asks whether it would get one
     (pre-vote)."""
@@ -88,6 +98,9 @@ class Vote(msgspec.Struct, frozen=True, kw_only=True, gc=False):
     is_poll: bool = False
     is_handover: bool = False
     """The leader itself wants this election: nobody need wait for its silence."""
+    is_pair: bool = False
+    """Sender and recipient are the only voters, so the sender holds all that is committed."""
+    known: KnownLog | None = None
 
 
 class VoteReply(msgspec.Struct, frozen=True, kw_only=True, gc=False):
@@ -110,6 +123,7 @@ class Append(msgspec.Struct, frozen=True, kw_only=True, array_like=True, gc=Fals
     round: Count
     """Counts the leader's sends; the reply carries it back as evidence that it still leads."""
     entries: tuple[Entry, ...] = ()
+    known: KnownLog | None = None
 
 
 class AppendReply(msgspec.Struct, frozen=True, kw_only=True, array_like=True, gc=False):
@@ -123,6 +137,8 @@ class AppendReply(msgspec.Struct, frozen=True, kw_only=True, array_like=True, gc
     hint_index: Count = 0
     """When refused: the last position that may match."""
     hint_term: Count = 0
+    own: KnownLog | None = None
+    """The sender's present start, until the group has recorded it."""
 
 
 class SnapshotChunk(msgspec.Struct, frozen=True, kw_only=True, gc=False):
@@ -139,6 +155,7 @@ class SnapshotChunk(msgspec.Struct, frozen=True, kw_only=True, gc=False):
     checksum: Count
     """CRC-32 of the whole snapshot."""
     data: bytes
+    known: KnownLog | None = None
 
 
 class SnapshotReply(msgspec.Struct, frozen=True, kw_only=True, gc=False):

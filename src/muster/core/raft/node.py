@@ -26,6 +26,7 @@ from muster.core.raft.messages import (
     Append,
     AppendReply,
     EntryKind,
+    HardState,
     Message,
     Propose,
     RaftRole,
@@ -175,6 +176,10 @@ class RaftNode:
         never."""
         return self._leading.answered_at(robot) if self._leading is not None else -math.inf
 
+    def acknowledged_by(self, robot: RobotId) -> int:
+        """Index up to which a member has acknowledged entries to this leader; 0 if none."""
+        return self._leading.acknowledged_by(robot) if self._leading is not None else 0
+
     def has_lease(self, now: float) -> bool:
         """Leader, and no other can have been elected by now: it may answer reads alone."""
         return self._leading is not None and self._leading.has_lease(now)
@@ -292,6 +297,13 @@ class RaftNode:
         if state.role is RaftRole.CANDIDATE and state.durability.is_clean(state.hard):
             self._act_on(self._elections.own_vote_durable(), now)
         self._advance()
+
+    def forget(self, until: int, now: float) -> HardState:
+        """The log has lost promises of terms below `until`, a term that no election has reached:
+        become forgetful. Returns the record that says so."""
+        self._follow(until, '', now, 'its log is not the one that the group knows')
+        self._state.forget()
+        return self._state.hard
 
     def ready(self) -> Ready:
         """What to do now; empty when there is nothing. See the package docstring."""

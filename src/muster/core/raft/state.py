@@ -78,6 +78,10 @@ class MemberState:
         if (self.term, role, leader) != before:
             self.changes.append(StateChange(self.term, role, leader, cause))
 
+    def forget(self) -> None:
+        """Count all promises up to the present term as lost."""
+        self._restored = HardState(self.term, '', forgot_until=self.term)
+
     def commit(self, index: int) -> None:
         self.commit_index = max(self.commit_index, index)
 

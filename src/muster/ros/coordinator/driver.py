@@ -29,6 +29,7 @@ from muster.core.coordinator.base.events import (
     StorageFailed,
 )
 from muster.core.coordinator.base.views import DiskView
+from muster.core.coordinator.base.wire import version_to_send
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
@@ -123,6 +124,7 @@ class Driver:
             self._keys = KeyWatch(node, key_file, fuse, event_log)
         doorkeeper = self._keys.doorkeeper if self._keys is not None else None
         self._mail = Mail(node, config, fuse, event_log, self._hear, doorkeeper)
+        self._mail.on_other_release = self._on_other_release
         self._skills = SkillClient(node, fuse, self.step)
         self._bulletin = Bulletin(node, status_period_s, self._disk_views)
         self._desk = RequestDesk(
@@ -216,6 +218,7 @@ class Driver:
 
     def _note_life(self, machine: Host) -> None:
         """A robot that another squad takes in begins a new life without a new process."""
+        self._mail.version = version_to_send(machine.coordinator.ledger.enabled)
         life = machine.coordinator.incarnation
         if life != self._life:
             self._life = life
@@ -256,6 +259,10 @@ class Driver:
     def _perform(self, wanted: Iterable[effects.Effect]) -> None:
         for effect in wanted:
             self._hands[type(effect)](effect)
+
+    def _on_other_release(self, robot: RobotId, reason: str) -> None:
+        if self.machine is not None:
+            self.machine.coordinator.release_alert.refused(robot, reason, steady_now())
 
     def _is_leader(self) -> bool:
         return self.is_listening and self.machine is not None and self.machine.leads_team

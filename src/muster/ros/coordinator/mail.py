@@ -24,7 +24,12 @@ from rclpy.subscription import Subscription
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Report, Send
 from muster.core.coordinator.base.events import EnvelopeReceived
-from muster.core.coordinator.base.wire import NAMESAKE, envelope_bytes
+from muster.core.coordinator.base.wire import (
+    NAMESAKE,
+    OLDEST_VERSION,
+    envelope_bytes,
+    version_refusal,
+)
 from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.trust.keyring import Cover
 from muster.core.types import GroupId, ProtocolError, RobotId, Severity
@@ -63,6 +68,10 @@ class Mail:
         doorkeeper: Doorkeeper | None = None,
     ) -> None:
         self.doorkeeper = doorkeeper
+        self.version = OLDEST_VERSION
+        """Of the protocol, in the envelopes that it sends."""
+        self.on_other_release: Callable[[RobotId, str], None] = lambda robot, reason: None
+        """Called when a peer is refused for its protocol version."""
         self._incarnation = 0
         self.sent = 0
         self.received = 0
@@ -142,7 +151,7 @@ class Mail:
         publisher = self._way_to(effect.recipient) if effect.recipient else self._to_squad
         self.sent += 1
         cover = Cover(
-            version=Envelope.VERSION,
+            version=self.version,
             team=self._config.team,
             sender=self._config.me,
             recipient=effect.recipient,
@@ -169,6 +178,9 @@ class Mail:
         reason = self._why_not(message)
         if reason:
             self._drop(message.sender, reason)
+            is_peer = message.team == self._config.team and self._known(message.sender)
+            if is_peer and version_refusal(message.version):
+                self.on_other_release(message.sender, reason)
             return
         payload = bytes(message.payload)
         if self.doorkeeper is not None and not self._lets_in(self.doorkeeper, message, payload):
@@ -224,8 +236,8 @@ class Mail:
 
     def _why_not(self, message: Envelope) -> str:
         """Why an envelope is not for this robot; empty when it is."""
-        if message.version != Envelope.VERSION:
-            return f'protocol version {message.version}, but this robot speaks {Envelope.VERSION}'
+        if reason := version_refusal(message.version):
+            return reason
         if message.team != self._config.team:
             return (
                 f'it is of team {message.team[:64]!r}: several teams need a ROS domain or a '

@@ -20,27 +20,46 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.coordinator.base.effects import Persist, Warn
+from muster.core.coordinator.base.log_identity import (
+    LIVES_SKIPPED,
+    TERMS_SKIPPED,
+    LogIdentities,
+    draw_mark,
+)
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.wire import RaftMessage
-from muster.core.ledger.commands import Command, CreditTask, decode_command, encode_command
+from muster.core.ledger.commands import (
+    Command,
+    CreditTask,
+    RecordLog,
+    decode_command,
+    encode_command,
+)
+from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.ledger.ledger import Applied, Ledger, RosterEntry
+from muster.core.ledger.robots import LIVES_APART
 from muster.core.membership.admission import Admission
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.leader import MembershipRefusedError
 from muster.core.raft.membership import Membership
 from muster.core.raft.messages import (
+    Append,
     AppendReply,
     Entry,
     EntryKind,
     HardState,
+    KnownLog,
     Ready,
     Snapshot,
+    SnapshotChunk,
     StateChange,
+    Vote,
 )
 from muster.core.raft.node import NotLeaderError, RaftNode
 from muster.core.types import (
     UNREADABLE,
     GroupId,
+    Instant,
     ProtocolError,
     RobotId,
     RobotProfile,
@@ -57,6 +76,8 @@ class Boot(msgspec.Struct, frozen=True, tag='boot', omit_defaults=True):
     incarnation: int
     squad: GroupId = ''
     """To which the robot was admitted; empty for one that was there from the beginning."""
+    mark: int = 0
+    """Tells this start from any other with the same number; 0 before release 0.2."""
 
 
 class Told(msgspec.Struct, frozen=True, tag='told'):
@@ -201,6 +222,7 @@ class Replica:
         a robot that has restarted goes through all that it knew before.
     is_of_units : the ledger is one of squads, not of robots.
     written : sequence of the newest write to the same log, if this process has written before.
+    features : the ledger features that this robot has.
     """
 
     def __init__(
@@ -213,6 +235,7 @@ class Replica:
         on_applied: Callable[[Applied, bool], None],
         is_of_units: bool = False,
         written: int = 0,
+        features: int = SUPPORTED,
     ) -> None:
         stored = decode_records(records)
         boots = [record for record in stored if isinstance(record, Boot)]
@@ -224,6 +247,14 @@ class Replica:
         }
         """What was done without a leader, by task, until a leader has recorded it."""
         self.ledger = Ledger(is_of_units)
+        self._features = features
+        self._mark = draw_mark(rng, now)
+        self.identities = LogIdentities(self.ledger)
+        for boot in (*boots, self._boot_record()):
+            self.identities.booted(boot.incarnation, boot.mark)
+        self.identities.scan(stored)
+        self.is_catching_up = False
+        """This process has found its log wiped or outdated, and has no vote yet."""
         self.applied_index = 0
         self.applied_term = 0
         """Of the newest entry applied."""
@@ -276,7 +307,7 @@ class Replica:
 
     def boot(self) -> None:
         """Write down that this incarnation has begun."""
-        self._boot_sequence = self._persist((Boot(self.incarnation, self._squad),))
+        self._boot_sequence = self._persist((self._boot_record(),))
         if self._farewell:
             self.part(self._farewell)
 
@@ -315,6 +346,70 @@ class Replica:
     def step(self, sender: RobotId, message: RaftMessage, now: float) -> None:
         """A peer's Raft message; ProtocolError when no correct peer sends it."""
         self.raft.step(sender, message, now)
+        if isinstance(message, AppendReply) and message.own is not None:
+            self._record_log(sender, message.own)
+
+    # Log identity
+
+    def accepts(self, sender: RobotId, message: RaftMessage, now: Instant) -> bool:
+        """Whether this log is the one that a message is meant for; ask before `step`. If it is
+        not, the member gives up its vote and begins a new incarnation."""
+        if not isinstance(message, Vote | Append | SnapshotChunk) or message.known is None:
+            return True
+        known, raft = message.known, self.raft
+        is_current = message.term >= raft.term and not raft.is_forgetful
+        is_shorter = is_current and known.acknowledged > raft.log.last_index
+        if not (is_shorter or self.identities.contradicts(known)):
+            return True
+        if self.may_succeed(known.incarnation):
+            term = max(max(message.term, raft.term) + TERMS_SKIPPED, int(now.node * 1000))
+            self.incarnation = max(self.incarnation, known.incarnation) + LIVES_SKIPPED
+            self.identities.booted(self.incarnation, self._mark)
+            # In this order: if the write is torn, the loss is detected again.
+            records = (raft.forget(term, now.steady), self._boot_record())
+            self._boot_sequence, self._has_booted = self._persist(records), False
+            self.is_catching_up = True
+            text = (
+                f'{sender} knows a later state of this log: the data folder was emptied or '
+                'restored from a backup. The robot has no vote until the others have elected a '
+                'leader and it has caught up; keep them running'
+            )
+            self._outbox.warn(Warn('log_replaced', True, text))
+        return False
+
+    def may_succeed(self, incarnation: int) -> bool:
+        """Whether this robot may go on after a recorded incarnation of its name. It may not if the
+        name has since been given to another machine."""
+        is_near = incarnation - self.incarnation < LIVES_APART
+        return is_near or self.ledger.is_of_units or not self.raft.log.last_index
+
+    def _boot_record(self) -> Boot:
+        return Boot(self.incarnation, self._squad, self._mark)
+
+    def _record_log(self, robot: RobotId, own: KnownLog) -> None:
+        is_news = own.incarnation > self.ledger.logs.get(robot, (0, 0))[0]
+        if is_news and self.is_settled and self.ledger.all_have(Feature.LOG_IDENTITY):
+            self.propose(f'log {robot}', RecordLog(robot, own.incarnation, own.mark))
+
+    def _with_identity(self, recipient: RobotId, message: RaftMessage) -> RaftMessage:
+        if not self._features & Feature.LOG_IDENTITY:
+            return message
+        if isinstance(message, Vote | Append | SnapshotChunk):
+            known = KnownLog(*self.identities.of(recipient), self.raft.acknowledged_by(recipient))
+            return msgspec.structs.replace(message, known=known)
+        life = (self.incarnation, self._mark)
+        if isinstance(message, AppendReply) and self.ledger.logs.get(self.raft.config.me) != life:
+            return msgspec.structs.replace(message, own=KnownLog(*life))
+        return message
+
+    def _watch_own_log(self) -> None:
+        if self.raft.is_leader:
+            self._record_log(self.raft.config.me, KnownLog(self.incarnation, self._mark))
+        if self.is_catching_up and not self.raft.is_forgetful:
+            self.is_catching_up = False
+            self._outbox.warn(Warn('log_replaced', False, 'it has caught up, and may vote again'))
+
+    # Time
 
     def tick(self, now: float) -> None:
         if self.is_awake and now >= self.raft.next_tick():
@@ -367,18 +462,23 @@ class Replica:
         """Propose, persist, send and apply all that is due; returns whether anything was."""
         if not self.is_awake:
             return False
+        self._watch_own_log()
         if not self._holds_back(now):
             self._propose_all(now)
         ready = self.raft.ready()
         if ready.records:
             self._write(ready)
+            self.identities.scan(ready.records)
         for recipient, message in ready.messages:
-            self._outbox.send(recipient, message, self._patience_with(message))
+            patience_s = self._patience_with(message)
+            self._outbox.send(recipient, self._with_identity(recipient, message), patience_s)
         for change in ready.changes:
             self._outbox.note(_sentence(change))
         if ready.snapshot is not None:
             self._restore(ready.snapshot)
         self._apply(ready.committed)
+        if self.ledger.enabled & ~self._features:
+            self._cannot_read('a feature', ProtocolError('the team has enabled it'))
         if ready.committed and self._under_way:
             self._under_way = {
                 key: index
@@ -401,7 +501,7 @@ class Replica:
     def _write(self, ready: Ready) -> None:
         records: list[StoredRecord] = list(ready.records)
         if ready.is_checkpoint:
-            records.insert(0, Boot(self.incarnation, self._squad))
+            records.insert(0, self._boot_record())
             records += map(DoneAlone, self.owed.values())
         if self.applied_index > self._told or ready.is_checkpoint:
             self._told = max(self._told, self.applied_index)

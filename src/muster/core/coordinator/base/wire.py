@@ -89,6 +89,8 @@ PeerMessage: TypeAlias = (
     | Namesake
 )
 
+OLDEST_VERSION, VERSION = 1, 2
+"""The protocol versions that this release accepts: that of the release before it, and its own."""
 NAMESAKE = 'team.namesake'
 """All that a robot hears of its own name."""
 KINDS: dict[str, type[PeerMessage]] = {
@@ -142,6 +144,24 @@ _JOINT = '+'
 _ENCODER = msgspec.msgpack.Encoder()
 _PAYLOADS = msgspec.msgpack.Decoder(tuple[bytes, ...])
 _DECODERS = {kind: msgspec.msgpack.Decoder(message) for kind, message in KINDS.items()}
+
+
+def version_to_send(enabled: int) -> int:
+    """The protocol version of a robot whose ledger has these features enabled.
+
+    Release 0.1 accepts only version 1. It is shut out once the team uses features that it lacks.
+    """
+    return VERSION if enabled else OLDEST_VERSION
+
+
+def version_refusal(version: int) -> str:
+    """Why envelopes of a protocol version are refused, and the remedy; empty if they are not."""
+    if OLDEST_VERSION <= version <= VERSION:
+        return ''
+    return (
+        f'protocol version {version}, but this robot speaks {OLDEST_VERSION} to {VERSION}: '
+        f'upgrade {"this robot" if version > VERSION else "the sender"}, one release at a time'
+    )
 
 
 def encode_message(message: PeerMessage) -> tuple[str, bytes]:

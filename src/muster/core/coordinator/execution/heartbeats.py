@@ -50,6 +50,7 @@ class Heartbeats:
         self._told_of: TaskId = ''
         """What the leader was last told that the body is at."""
         self._silent_until = now + config.membership.grace_s if replica.incarnation > 1 else now
+        self._incarnation = replica.incarnation
 
     def hurry(self) -> None:
         """Send the next one at once."""
@@ -70,6 +71,11 @@ class Heartbeats:
     def tick(self, leader: RobotId, now: Instant) -> None:
         """Tell the leader how things stand: regularly, and when the body takes up something
         else."""
+        if self._replica.incarnation != self._incarnation:
+            # The log was replaced. A heartbeat frees the former incarnation's work, whose lease
+            # may still run, here or on a machine that this one was copied from.
+            self._incarnation = self._replica.incarnation
+            self._silent_until = now.steady + self._config.membership.release_wait_s
         at = self._state.running.task_id if self._state.running is not None else ''
         if at != self._told_of:
             self._report_due = -math.inf

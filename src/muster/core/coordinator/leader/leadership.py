@@ -147,7 +147,7 @@ class Leadership(LeaderTerm):
         if not self._replica.is_settled or not self._ledger.members:
             return
         entry = self._ledger.roster.get(robot)
-        reason, was_member = '', entry is not None
+        reason, was_member, newest = '', entry is not None, 0
         if robot not in self._roster:
             reason = f'{robot} does not belong to the team any more'
             if not was_member:
@@ -156,9 +156,9 @@ class Leadership(LeaderTerm):
                     'member of a team that has begun'
                 )
         elif entry is not None and incarnation < entry.incarnation:
-            reason = later_life(robot)
+            reason, newest = later_life(robot), entry.incarnation
         if reason:
-            self._outbox.send(robot, Farewell(incarnation, reason, was_member))
+            self._outbox.send(robot, Farewell(incarnation, reason, was_member, newest))
 
     def unplaced(self, task_id: TaskId) -> Account | None:
         """Why a waiting task went to nobody when it was last offered."""

@@ -24,7 +24,7 @@ from muster.core.ledger.commands import (
     LetGo,
     LoseRobot,
 )
-from muster.core.ledger.features import names
+from muster.core.ledger.features import shortfall
 from muster.core.ledger.ledger import RosterEntry
 from muster.core.ledger.state import Parting
 from muster.core.membership.admission import Admission, JoinAnswered, JoinAsked
@@ -74,11 +74,7 @@ class Registrar:
             return self._sent_on(application, now)
         if reason := difference(application.terms, terms_of(self._config)):
             return JoinAnswered(ticket=ticket, reason=reason)
-        if lacking := ledger.enabled & ~application.features:
-            reason = (
-                f'its release of muster lacks features that the team uses ({names(lacking)}): '
-                'install the release of the other robots'
-            )
+        if reason := shortfall(ledger.enabled, application.features):
             return JoinAnswered(ticket=ticket, reason=reason)
         if ledger.tickets.get(robot) == ticket:
             admission = Admission(

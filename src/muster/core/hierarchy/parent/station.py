@@ -13,6 +13,7 @@ from __future__ import annotations
 import dataclasses
 import random
 from collections.abc import Callable, Iterable, Sequence
+from typing import cast
 
 from muster.core.allocation.messages import Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -20,7 +21,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.views import TeamView
-from muster.core.coordinator.base.wire import PeerMessage, RequestForwarded
+from muster.core.coordinator.base.wire import PeerMessage, RaftMessage, RequestForwarded
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.hierarchy.base.plan import UpperGroup
@@ -79,7 +80,14 @@ class Station:
             election_max_s=PACE * config.raft.election_max_s,
         )
         self.replica = Replica(
-            raft, records, rng, now.steady, outbox, self._on_applied, is_of_units=True
+            raft,
+            records,
+            rng,
+            now.steady,
+            outbox,
+            self._on_applied,
+            is_of_units=True,
+            features=config.features,
         )
 
     @property
@@ -116,7 +124,9 @@ class Station:
             case RequestForwarded(request=request):
                 self._role.forwarded(request, now)
             case _:
-                self.replica.step(sender, message, now.steady)  # type: ignore[arg-type]
+                of_raft = cast(RaftMessage, message)
+                if self.replica.accepts(sender, of_raft, now):
+                    self.replica.step(sender, of_raft, now.steady)
 
     def tick(self, now: Instant, slowdown: float) -> bool:
         """Follow up; returns whether anything was done that may have more to follow.

@@ -1,0 +1,74 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Detects that a member's log is not the one that its group has counted on.
+
+Each start writes a random mark into the log, and the ledger records every member's newest
+incarnation with its mark. Vote requests, appends and snapshots carry the sender's record of their
+recipient, which checks it before it answers. docs/consensus.md has the safety argument.
+"""
+
+from __future__ import annotations
+
+import copy
+import random
+from collections.abc import Iterable
+from contextlib import suppress
+
+from muster.core.ledger.commands import RecordLog, decode_command
+from muster.core.ledger.ledger import Ledger
+from muster.core.raft.messages import Entry, EntryKind, KnownLog
+from muster.core.types import ProtocolError, RobotId
+
+LIVES_SKIPPED = 100
+"""By a member that has lost its log: more than it can have had unrecorded, and far fewer than an
+admission skips."""
+TERMS_SKIPPED = 10_000
+"""More elections than the peer that reports the loss can have missed."""
+_TAG = str(RecordLog.__struct_config__.tag).encode()
+
+
+def draw_mark(rng: random.Random, now: float) -> int:
+    """A mark for one start, never 0. Leaves `rng` as it is, for the election timeouts."""
+    return (copy.copy(rng).getrandbits(32) + int(now * 1e6)) % (2**32 - 1) + 1
+
+
+class LogIdentities:
+    """The marks in this member's log, and its records of the other members' logs."""
+
+    def __init__(self, ledger: Ledger) -> None:
+        self._ledger = ledger
+        self._marks: dict[int, int] = {}
+        self._logged: dict[RobotId, tuple[int, int]] = {}
+
+    def booted(self, incarnation: int, mark: int) -> None:
+        """Take a start of this member, oldest first. Skipped incarnations begin a new history."""
+        if incarnation - 1 not in self._marks:
+            self._marks.clear()
+        self._marks[incarnation] = mark
+
+    def contradicts(self, known: KnownLog) -> bool:
+        """Whether a peer has recorded a start of this member that this log does not hold."""
+        if known.incarnation > max(self._marks):
+            return True
+        return bool(known.mark) and self._marks.get(known.incarnation, known.mark) != known.mark
+
+    def scan(self, records: Iterable[object]) -> None:
+        """Take records from entries that are not applied yet: a restarted member applies nothing
+        until there is a leader. A record is true even if it is never committed."""
+        for one in records:
+            if isinstance(one, Entry) and one.kind is EntryKind.COMMAND and _TAG in one.data:
+                with suppress(ProtocolError):  # reported if the entry is applied
+                    if isinstance(command := decode_command(one.data), RecordLog):
+                        life = (command.incarnation, command.mark)
+                        self._logged[command.robot] = max(life, self.of(command.robot))
+
+    def of(self, robot: RobotId) -> tuple[int, int]:
+        """The newest known incarnation of a member, and its mark; 0 for what is not known."""
+        ledger = self._ledger
+        entry = None if ledger.is_of_units else ledger.roster.get(robot)
+        return max(
+            self._logged.get(robot, (0, 0)),
+            ledger.logs.get(robot, (0, 0)),
+            (entry.incarnation if entry else 0, 0),
+        )

@@ -1,0 +1,38 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Alerts operators to robots that are refused because of their release."""
+
+from __future__ import annotations
+
+from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.types import RobotId
+
+CLEAR_S = 15.0
+"""After the last refusal; a robot without a leader calls three times as often."""
+MOST_NAMED = 8
+
+
+class ReleaseAlert:
+    """Keeps the alert `other_release` active while such robots are heard."""
+
+    def __init__(self, outbox: Outbox) -> None:
+        self._outbox = outbox
+        self._refused: dict[RobotId, tuple[str, float]] = {}
+        self._text = ''
+
+    def refused(self, robot: RobotId, reason: str, now: float) -> None:
+        """Note a refusal; `reason` names the cause and the remedy."""
+        if robot in self._refused or len(self._refused) < MOST_NAMED:
+            self._refused[robot] = (reason, now + CLEAR_S)
+
+    def tick(self, now: float) -> None:
+        """Raise, change or clear the alert."""
+        if not self._refused:
+            return
+        self._refused = {robot: one for robot, one in self._refused.items() if now < one[1]}
+        text = '; '.join(f'{robot} is refused: {one[0]}' for robot, one in self._refused.items())
+        if text != self._text:
+            self._text = text
+            self._outbox.warn(Warn('other_release', bool(text), text or 'no robot is refused'))
