@@ -27,7 +27,7 @@ def page() -> list[str]:
 
 setup(
     name=PACKAGE,
-    version='0.1.0',
+    version='0.2.0',
     description='Coordination for teams of humanoid robots, with no server',
     license='Apache-2.0',
     package_dir={'': 'src'},

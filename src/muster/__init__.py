@@ -10,6 +10,6 @@ invariants | open_rmf > core. Nothing here imports `muster_sim`.
 
 from muster import _moved
 
-__version__ = '0.1.0'
+__version__ = '0.2.0'
 
 _moved.install()

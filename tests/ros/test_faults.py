@@ -14,6 +14,8 @@ from muster_msgs.msg import Envelope, Stop, TaskRequest, TaskSpec
 from rosgraph_msgs.msg import Clock
 from wire import Body, RobotProcesses, Wire
 
+from muster.core.coordinator.base.wire import VERSION
+
 pytestmark = [pytest.mark.ros]
 ALL = ('r1', 'r2', 'r3')
 
@@ -147,7 +149,7 @@ def test_envelopes_of_strangers_and_liars_are_counted_and_dropped(
         'incarnation': 1,
     }
     bad = (
-        {'version': 2},
+        {'version': VERSION + 1},
         {'team': 'quartet'},
         {'sender': 'mallory'},
         {'recipient': 'r3'},
@@ -170,6 +172,8 @@ def test_envelopes_of_strangers_and_liars_are_counted_and_dropped(
     wire.until(lambda: dropped() == before + len(bad), 'all dropped')
     told = [event.subject for event in wire.events if event.kind == 'envelope_dropped']
     assert sorted(told) == ['', 'r2', 'r3'], 'once per peer'
+    wire.until(lambda: 'other_release' in wire.warnings(), 'an alert for the version')
+    assert 'r2 is refused: protocol version' in wire.warnings()['other_release']
     assert not robots.has_ended('r1')
 
 

@@ -58,7 +58,7 @@ def test_a_robot_with_an_old_team_file_has_no_authority_and_does_not_lead(
             most[name] = max(most[name], lease)
     assert team.leader != stale
     assert most.pop(stale) == 0.0
-    assert all(2.0 < one <= 3.0 for one in most.values())
+    assert all(2.0 < round(one, 9) <= 3.0 for one in most.values())
     alert = alert_of(team, stale)
     assert alert is not None and alert.is_active
     assert f'lease_s is {lease_s:g} on this robot, but 3 in the team' in alert.text

@@ -317,7 +317,9 @@ def test_the_loss_of_the_leader_in_the_middle_of_a_trade_does_no_harm(
     )
     scene.bodies.run(1.0)
     assert pledged <= {one.id for one in team[survivors[0]].machine.tasks()}
-    assert not scene.has_pledged(), 'nothing of the former term can come any more'
+    busy = team[scene.busy].machine
+    terms = {one.term for one in busy._performer.state.pledges._open}
+    assert terms <= {busy.replica.raft.term}, 'nothing of the former term can come any more'
     scene.finish()
 
 

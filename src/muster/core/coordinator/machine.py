@@ -81,6 +81,7 @@ from muster.core.membership.units import (
     UnitReport,
 )
 from muster.core.membership.watch import Watch
+from muster.core.raft.messages import Append
 from muster.core.site.rules import RouteConditions
 from muster.core.types import (
     Blocker,
@@ -357,9 +358,11 @@ class Coordinator:
         letters = unpack(event.kind, event.payload)
         messages = [decode_message(kind, payload) for kind, payload in letters]
         calls = [message for message in messages if isinstance(message, Namesake)]
-        if event.sender in (self.config.me, self._leader):
-            for call in calls:
+        for call in calls:
+            if event.sender in (self.config.me, self._leader) or self._replica.doubt is not None:
                 self._name_watch.heard(call)
+            elif self._leadership is not None:
+                self._leadership.asked_for_namesake(event.sender, call, now)
         if not self._replica.is_awake or len(calls) == len(messages):
             return
         if event.sender != self.config.me:
@@ -476,6 +479,8 @@ class Coordinator:
     def _on_raft(self, sender: RobotId, message: RaftMessage, now: Instant) -> None:
         if self._replica.is_awake and self._replica.accepts(sender, message, now):
             self._replica.step(sender, message, now.steady)
+        elif self._replica.doubt is not None and isinstance(message, Append):
+            self._outbox.send(sender, Namesake(self.began_at))
         self._note_leader(now)
 
     def _on_applied(self, result: Applied, is_news: bool) -> None:

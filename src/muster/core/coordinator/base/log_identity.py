@@ -14,6 +14,7 @@ import copy
 import random
 from collections.abc import Iterable
 from contextlib import suppress
+from typing import NamedTuple
 
 from muster.core.ledger.commands import RecordLog, decode_command
 from muster.core.ledger.ledger import Ledger
@@ -25,7 +26,20 @@ LIVES_SKIPPED = 100
 admission skips."""
 TERMS_SKIPPED = 10_000
 """More elections than the peer that reports the loss can have missed."""
+DOUBT_S = 1.0
+"""For which a member with another log answers nothing before it goes on. If its leader is answered
+meanwhile, the log is not lost: this process is a second one of that name."""
 _TAG = str(RecordLog.__struct_config__.tag).encode()
+
+
+class Doubt(NamedTuple):
+    """A peer has contradicted this member's log."""
+
+    peer: RobotId
+    incarnation: int
+    term: int
+    since: float
+    """[s] steady."""
 
 
 def draw_mark(rng: random.Random, now: float) -> int:

@@ -21,8 +21,10 @@ import msgspec
 
 from muster.core.coordinator.base.effects import Persist, Warn
 from muster.core.coordinator.base.log_identity import (
+    DOUBT_S,
     LIVES_SKIPPED,
     TERMS_SKIPPED,
+    Doubt,
     LogIdentities,
     draw_mark,
 )
@@ -253,6 +255,7 @@ class Replica:
         for boot in (*boots, self._boot_record()):
             self.identities.booted(boot.incarnation, boot.mark)
         self.identities.scan(stored)
+        self.doubt: Doubt | None = None
         self.is_catching_up = False
         """This process has found its log wiped or outdated, and has no vote yet."""
         self.applied_index = 0
@@ -354,6 +357,10 @@ class Replica:
     def accepts(self, sender: RobotId, message: RaftMessage, now: Instant) -> bool:
         """Whether this log is the one that a message is meant for; ask before `step`. If it is
         not, the member gives up its vote and begins a new incarnation."""
+        if self.doubt is not None:
+            if now.steady - self.doubt.since >= DOUBT_S:
+                self._start_over(self.doubt, now)
+            return False
         if not isinstance(message, Vote | Append | SnapshotChunk) or message.known is None:
             return True
         known, raft = message.known, self.raft
@@ -362,26 +369,31 @@ class Replica:
         if not (is_shorter or self.identities.contradicts(known)):
             return True
         if self.may_succeed(known.incarnation):
-            term = max(max(message.term, raft.term) + TERMS_SKIPPED, int(now.node * 1000))
-            self.incarnation = max(self.incarnation, known.incarnation) + LIVES_SKIPPED
-            self.identities.booted(self.incarnation, self._mark)
-            # In this order: if the write is torn, the loss is detected again.
-            records = (raft.forget(term, now.steady), self._boot_record())
-            self._boot_sequence, self._has_booted = self._persist(records), False
-            self.is_catching_up = True
-            text = (
-                f'{sender} knows a later state of this log: the data folder was emptied or '
-                'restored from a backup. The robot has no vote until the others have elected a '
-                'leader and it has caught up; keep them running'
-            )
-            self._outbox.warn(Warn('log_replaced', True, text))
+            self.doubt = Doubt(sender, known.incarnation, message.term, now.steady)
         return False
 
     def may_succeed(self, incarnation: int) -> bool:
         """Whether this robot may go on after a recorded incarnation of its name. It may not if the
-        name has since been given to another machine."""
+        name has since gone to another machine."""
+        if self.ledger.logs.get(self.raft.config.me) == (self.incarnation, self._mark):
+            return False  # the later incarnation began while this process ran
         is_near = incarnation - self.incarnation < LIVES_APART
         return is_near or self.ledger.is_of_units or not self.raft.log.last_index
+
+    def _start_over(self, doubt: Doubt, now: Instant) -> None:
+        term = max(max(doubt.term, self.raft.term) + TERMS_SKIPPED, int(now.node * 1000))
+        self.incarnation = max(self.incarnation, doubt.incarnation) + LIVES_SKIPPED
+        self.identities.booted(self.incarnation, self._mark)
+        # In this order: if the write is torn, the loss is detected again.
+        records = (self.raft.forget(term, now.steady), self._boot_record())
+        self._boot_sequence, self._has_booted = self._persist(records), False
+        self.doubt, self.is_catching_up = None, True
+        text = (
+            f'{doubt.peer} knows a later state of this log: the data folder was emptied or '
+            'restored from a backup. The robot has no vote until the others have elected a '
+            'leader and it has caught up; keep them running'
+        )
+        self._outbox.warn(Warn('log_replaced', True, text))
 
     def _boot_record(self) -> Boot:
         return Boot(self.incarnation, self._squad, self._mark)

@@ -106,6 +106,8 @@ class Leadership(LeaderTerm):
         self.slowdown = 1.0
         """By which its robots find that the network has too much to carry."""
         self._recoveries_told = 0
+        self._doubters: dict[RobotId, tuple[float, float]] = {}
+        """By robot: the start of the process that has another log, and when it first asked."""
 
     # What comes in
 
@@ -136,6 +138,16 @@ class Leadership(LeaderTerm):
             )
             # Within that time the robot is sent a sign of life, if nothing else.
             self._outbox.send(robot, grant, self._config.raft.heartbeat_when(self.slowdown))
+
+    def asked_for_namesake(self, robot: RobotId, call: Namesake, now: Instant) -> None:
+        """A process with another log answers no appends: tell it if another process does."""
+        seen = self.watch.sighting(robot)
+        if seen is None:
+            return
+        if robot not in self._doubters or self._doubters[robot][0] != call.began_at:
+            self._doubters[robot] = (call.began_at, now.steady)
+        if self._raft.answered_at(robot) > self._doubters[robot][1]:
+            self._outbox.send(robot, Namesake(seen.began_at, heard=call.began_at))
 
     def asked_to_admit(self, robot: RobotId, application: JoinAsked, now: Instant) -> None:
         """A stranger wants to belong to the group."""

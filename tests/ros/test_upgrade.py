@@ -1,0 +1,98 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Real processes of the release before and of this one work in one team."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
+from wire import Body, RobotProcesses, Wire
+
+pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
+RELEASE = '866afaf9'
+ROOT = Path(__file__).parents[2]
+ALL = ('r1', 'r2', 'r3')
+NO_NUMBA = "import sys; sys.modules['numba'] = None"
+"""Kernels run uncompiled: the exported source has no cache of them."""
+
+
+@pytest.fixture
+def old(tmp_path: Path) -> str:
+    """A prelude that makes a robot one of the release before."""
+    folder = tmp_path / RELEASE
+    if shutil.which('git') is None:
+        pytest.skip('git is not installed')
+    export = ['git', '-C', str(ROOT), 'archive', RELEASE, 'src', 'sim', 'config']
+    archive = subprocess.run(export, capture_output=True, check=False)
+    if archive.returncode:
+        pytest.skip(f'commit {RELEASE} is not in this clone: fetch the whole history')
+    folder.mkdir()
+    subprocess.run(['tar', '-x', '-C', str(folder)], input=archive.stdout, check=True)
+    paths = [str(folder / 'src'), str(folder / 'sim')]
+    return (
+        f'{NO_NUMBA}; sys.path[:0] = {paths!r}; import muster\n'
+        f'assert muster.__file__.startswith({paths[0]!r}), muster.__file__'
+    )
+
+
+def done(wire: Wire) -> set[str]:
+    tasks = wire.tasks.tasks if wire.tasks else ()
+    return {task.request_id for task in tasks if task.state == Task.DONE}
+
+
+def await_robot(robots: RobotProcesses, wire: Wire, robot: str) -> None:
+    """Wait until the robot's present process holds a lease."""
+
+    def is_back() -> bool:
+        status = wire.status.get(robot)
+        is_new = status is not None and status.process_id == robots.pid(robot)
+        return is_new and status.lease_remaining_s > 0
+
+    wire.until(is_back, f'{robot} at work')
+
+
+def work(wire: Wire, request_id: str) -> None:
+    spec = TaskSpec(kind='go_to', stops=[Stop(place='west')], robots_needed=1, exclusive=True)
+    wire.until(lambda: wire.requests.get_subscription_count() >= 3, 'all robots hear requests')
+    request = TaskRequest(request_id=request_id, operation=TaskRequest.SUBMIT, spec=spec)
+    repeat = wire.node.create_timer(0.5, lambda: wire.requests.publish(request))
+    wire.until(lambda: request_id in done(wire), f'{request_id} done')
+    repeat.cancel()
+
+
+def test_a_team_is_upgraded_one_robot_at_a_time_and_then_survives_a_wiped_disk(
+    robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], old: str
+) -> None:
+    with robots.team_file.open('a') as file:
+        file.write('coordination: {timing: wifi}\n')
+    for robot in ALL:
+        robots.start(robot, prelude=old)
+    for robot in ALL:
+        await_robot(robots, wire, robot)
+    work(wire, 'before')
+
+    # The leader goes last but one, so that robots of each release follow a leader of the other.
+    leader = wire.status['r1'].leader
+    first, last = (robot for robot in ALL if robot != leader)
+    for robot in (first, leader, last):
+        assert 'features_enabled' not in wire.kinds()
+        assert robots.stop(robot) == 0
+        robots.start(robot, prelude=NO_NUMBA)
+        await_robot(robots, wire, robot)
+        work(wire, f'after {robot}')
+    wire.until(lambda: 'features_enabled' in wire.kinds(), 'the new features')
+    assert 'envelope_dropped' not in wire.kinds()
+    assert 'ledger_unreadable' not in wire.warnings()
+
+    robots.kill(first)
+    shutil.rmtree(robots.data / first)
+    robots.start(first, prelude=NO_NUMBA)
+    await_robot(robots, wire, first)
+    assert [one.is_active for one in wire.alerts if one.code == 'log_replaced'] == [True, False]
+    work(wire, 'wiped')
+    assert done(wire) == {'before', 'wiped', *(f'after {robot}' for robot in ALL)}
