@@ -188,6 +188,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     blockers: tuple[Blocker, ...] | msgspec.UnsetType = msgspec.UNSET
     features: dict[RobotId, int] | msgspec.UnsetType = msgspec.UNSET
     enabled: int | msgspec.UnsetType = msgspec.UNSET
+    logs: dict[RobotId, tuple[int, int]] | msgspec.UnsetType = msgspec.UNSET
     files: dict[RobotId, dict[str, int]] | msgspec.UnsetType = msgspec.UNSET
     work_digests: tuple[int, ...] | msgspec.UnsetType = msgspec.UNSET
     """In the order of `requests`."""
@@ -221,6 +222,8 @@ class LedgerState:
         differ here until a leader records them again: no rule may depend on them."""
         self.enabled = 0
         """Bits of `Feature` that are in use."""
+        self.logs: dict[RobotId, tuple[int, int]] = {}
+        """The identity of each replica's log: its newest incarnation, and that start's mark."""
         self.members: dict[RobotId, RobotProfile] = {}
         """Who belongs to the group, present or not, in the order of joining; empty until a first
         leader has founded it."""
@@ -286,6 +289,7 @@ class LedgerState:
             self.blockers or msgspec.UNSET,
             dict(sorted(self.features.items())) or msgspec.UNSET,
             self.enabled or msgspec.UNSET,
+            dict(self.logs) or msgspec.UNSET,
             files=dict(sorted(self.files.items())) or msgspec.UNSET,
             work_digests=digests if any(digests) else msgspec.UNSET,
             receipts=self.receipts.pack() or msgspec.UNSET,
@@ -303,6 +307,7 @@ class LedgerState:
         self.roster = dict(contents.roster)
         self.features = dict(contents.features or {})
         self.enabled = contents.enabled or 0
+        self.logs = dict(contents.logs or {})
         self.paths = dict(contents.paths)
         self.docks_above = dict(contents.docks_above)
         self.closed_lanes = frozenset(contents.closed_lanes)

@@ -107,6 +107,8 @@ class Leadership(LeaderTerm):
         self.slowdown = 1.0
         """By which its robots find that the network has too much to carry."""
         self._recoveries_told = 0
+        self._doubters: dict[RobotId, tuple[float, float]] = {}
+        """By robot: the start of the process that has another log, and when it first asked."""
 
     # What comes in
 
@@ -138,6 +140,16 @@ class Leadership(LeaderTerm):
             # Within that time the robot is sent a sign of life, if nothing else.
             self._outbox.send(robot, grant, self._config.raft.heartbeat_when(self.slowdown))
 
+    def asked_for_namesake(self, robot: RobotId, call: Namesake, now: Instant) -> None:
+        """A process with another log answers no appends: tell it if another process does."""
+        seen = self.watch.sighting(robot)
+        if seen is None:
+            return
+        if robot not in self._doubters or self._doubters[robot][0] != call.began_at:
+            self._doubters[robot] = (call.began_at, now.steady)
+        if self._raft.answered_at(robot) > self._doubters[robot][1]:
+            self._outbox.send(robot, Namesake(seen.began_at, heard=call.began_at))
+
     def asked_to_admit(self, robot: RobotId, application: JoinAsked, now: Instant) -> None:
         """A stranger wants to belong to the group."""
         if self._replica.is_settled:
@@ -148,7 +160,7 @@ class Leadership(LeaderTerm):
         if not self._replica.is_settled or not self._ledger.members:
             return
         entry = self._ledger.roster.get(robot)
-        reason, was_member = '', entry is not None
+        reason, was_member, newest = '', entry is not None, 0
         if robot not in self._roster:
             reason = f'{robot} does not belong to the team any more'
             if not was_member:
@@ -157,9 +169,9 @@ class Leadership(LeaderTerm):
                     'member of a team that has begun'
                 )
         elif entry is not None and incarnation < entry.incarnation:
-            reason = later_life(robot)
+            reason, newest = later_life(robot), entry.incarnation
         if reason:
-            self._outbox.send(robot, Farewell(incarnation, reason, was_member))
+            self._outbox.send(robot, Farewell(incarnation, reason, was_member, newest))
 
     def unplaced(self, task_id: TaskId) -> Account | None:
         """Why a waiting task went to nobody when it was last offered."""
