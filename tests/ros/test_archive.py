@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from wire import Body, RobotProcesses, Wire
 
-pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
+pytestmark = [pytest.mark.ros, pytest.mark.slow]
 FORGETFUL = (
     'from muster.core.coordinator.leader import oblivion as o; '
     'o.KEPT, o.AGE_S, o.WORTH, o.LOOK_S = 1, 0.0, 1, 0.2'
@@ -33,7 +33,7 @@ def test_archived_tasks_are_listed_explained_and_not_done_twice(
     wire.until(lambda: wire.team is not None and wire.team.robots[0].is_fit, 'a fit robot')
     work = team_file.with_name('shift.yaml')
     work.write_text(
-        f'title: shift\nteam: {team_file.name}\ntasks:\n'
+        f'title: shift\ntime_limit_s: 60\nteam: {team_file.name}\ntasks:\n'
         '  - {name: one, at: 0, kind: go_to, stops: [west]}\n'
         '  - {name: two, at: 0, kind: go_to, stops: [west]}\n'
     )

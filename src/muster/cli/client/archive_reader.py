@@ -69,7 +69,7 @@ def archived_actions(link: TeamLink, task_ids: Collection[TaskId], limit: int) -
 def _read(link: TeamLink, queries: Sequence[Query], limit: int) -> list[Found]:
     node, team = link.session.node, link.observer.team
     robots = [one.robot for one in team.robots if one.is_alive] if team is not None else []
-    clients = {
+    clients: dict[RobotId, Any] = {
         robot: node.create_client(GetParameters, of_team(node, f'/{robot}/{READ_ARCHIVE}'))
         for robot in robots
     }

@@ -103,7 +103,7 @@ def _find(
 
 
 def _show_actions(actions: list[Action], as_json: bool) -> None:
-    from datetime import UTC, datetime
+    from datetime import datetime, timezone
 
     from rich.table import Table
     from rich.text import Text
@@ -115,7 +115,7 @@ def _show_actions(actions: list[Action], as_json: bool) -> None:
     for one in actions:
         when = f'{one.at:.1f} s'
         if one.at > YEAR_2001_S:
-            when = f'{datetime.fromtimestamp(one.at, UTC):%Y-%m-%d %H:%M:%S} UTC'
+            when = f'{datetime.fromtimestamp(one.at, timezone.utc):%Y-%m-%d %H:%M:%S} UTC'
         given = {name: value for name, value in one.arguments.items() if name != 'task_id'}
         kind = given.pop('spec', {}).get('kind', '')
         words = (one.operation, kind, *(f'{name}={value}' for name, value in given.items()))

@@ -58,12 +58,12 @@ from muster.core.coordinator.execution.position_alert import PositionAlert
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.coordinator.peers.accord import Accord
-from muster.core.coordinator.peers.file_check import FileCheck
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.name_watch import NameWatch
 from muster.core.coordinator.peers.registrar import later_life
 from muster.core.coordinator.peers.release_alert import ReleaseAlert
 from muster.core.coordinator.peers.terms import terms_of
+from muster.core.coordinator.planning.file_check import FileCheck
 from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team

@@ -10,6 +10,7 @@ value a `Found` as JSON.
 from __future__ import annotations
 
 from pathlib import Path
+from typing import Any
 
 import msgspec
 from rcl_interfaces.msg import ParameterType, ParameterValue
@@ -36,7 +37,8 @@ class ArchiveService:
     def __init__(self, node: LifecycleNode, path: Path, keep_s: float, log: EventLog) -> None:
         self._node = node
         self._writer = ArchiveWriter(path, keep_s, log.warn) if keep_s else None
-        self._service = node.create_service(GetParameters, names.READ_ARCHIVE, self._serve)
+        serve: Any = self._serve  # rclpy takes coroutines, but its annotations do not
+        self._service = node.create_service(GetParameters, names.READ_ARCHIVE, serve)
 
     def destroy(self) -> None:
         if self._writer is not None:

@@ -10,6 +10,7 @@ while any robot lives.
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import Any
 
 from muster_msgs.srv import ExplainTask
 from rclpy.lifecycle import LifecycleNode
@@ -55,7 +56,8 @@ class Explainer:
                     response.explanation = explanation_to_msg(explain_ended(task))
             return response
 
-        self._service = node.create_service(ExplainTask, names.EXPLAIN_TASK, answer)
+        serve: Any = answer  # rclpy takes coroutines, but its annotations do not
+        self._service = node.create_service(ExplainTask, names.EXPLAIN_TASK, serve)
 
     def destroy(self) -> None:
         self._node.destroy_service(self._service)

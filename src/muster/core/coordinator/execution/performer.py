@@ -36,7 +36,7 @@ from muster.core.coordinator.execution.work_state import LEAVES, WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.leaderless.alone_prices import price_alone
 from muster.core.coordinator.peers.accord import Accord
-from muster.core.coordinator.peers.file_check import file_digests
+from muster.core.coordinator.planning.file_check import file_digests
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
     BeginTask,

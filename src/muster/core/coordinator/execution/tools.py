@@ -15,26 +15,16 @@ and before it has promised anything to others; and whoever has tools waits for n
 
 from __future__ import annotations
 
-import functools
-from collections.abc import Mapping
-
-import msgspec
-
-from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.commands import FreeResources, ReserveResources
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import TOOL, Reservation
 from muster.core.ledger.task import Task
-from muster.core.types import TaskSpec
 
-
-class _Parameters(msgspec.Struct, frozen=True):
-    """The part of a task's parameters that is not for its skill alone."""
-
-    tools: tuple[str, ...] = ()
+__all__ = ['Tools', 'tools_for']
 
 
 class Tools:
@@ -110,24 +100,6 @@ class Tools:
 
     def _mine(self) -> Reservation | None:
         return self._ledger.reservation_of(self._me, TOOL)
-
-
-def tools_for(spec: TaskSpec, skills: Mapping[str, SkillProfile]) -> tuple[str, ...]:
-    """What a task takes, by name; to be asked only in teams that have tools.
-
-    Raises
-    ------
-    msgspec.MsgspecError
-        its parameters name no tools where they should.
-    """
-    skill = skills.get(spec.kind)
-    own = skill.tools if skill is not None else ()
-    return tuple(sorted({*own, *_named(spec.parameters)}))
-
-
-@functools.lru_cache(maxsize=1024)
-def _named(parameters: str) -> tuple[str, ...]:
-    return msgspec.json.decode(parameters, type=_Parameters).tools if parameters else ()
 
 
 def _is_for(mine: Reservation, task_id: str, attempt: int) -> bool:

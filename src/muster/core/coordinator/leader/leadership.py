@@ -29,9 +29,9 @@ from muster.core.coordinator.leader.blockers import BlockerSearch
 from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
 from muster.core.coordinator.leader.trader import Trader
 from muster.core.coordinator.peers.accord import Accord
-from muster.core.coordinator.peers.file_check import skill_to_learn
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.registrar import Registrar, later_life
+from muster.core.coordinator.planning.file_check import skill_to_learn
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.coordinator.requests.amendment import reason_to_refuse_change

@@ -13,7 +13,7 @@ import msgspec
 
 from muster.core.allocation.outline import unknown_in
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.execution.tools import tools_for
+from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import TaskId, TaskSpec
