@@ -8,6 +8,8 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -20,14 +22,20 @@ FORGETFUL = (
 )
 
 
-def muster(*arguments: str) -> subprocess.CompletedProcess[str]:
-    command = [str(Path(sys.executable).with_name('muster')), *arguments]
-    return subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
-
-
 def test_archived_tasks_are_listed_explained_and_not_done_twice(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], team_file: Path
 ) -> None:
+    def muster(*arguments: str) -> str:
+        """Run a command while the wire keeps the body alive; returns its output."""
+        command = [str(Path(sys.executable).with_name('muster')), *arguments]
+        with ThreadPoolExecutor(1) as pool:
+            run = pool.submit(partial(subprocess.run, command, capture_output=True, timeout=55))
+            wire.until(run.done, f'the end of muster {arguments[0]}')
+        result = run.result()
+        assert result.returncode == 0, result.stderr
+        assert b'warning' not in result.stderr
+        return result.stdout.decode()
+
     robots.only('r1')
     robots.start('r1', prelude=FORGETFUL)
     wire.until(lambda: wire.team is not None and wire.team.robots[0].is_fit, 'a fit robot')
@@ -37,16 +45,17 @@ def test_archived_tasks_are_listed_explained_and_not_done_twice(
         '  - {name: one, at: 0, kind: go_to, stops: [west]}\n'
         '  - {name: two, at: 0, kind: go_to, stops: [west]}\n'
     )
-    for _ in range(2):
-        result = muster('submit-all', str(work), '--request-id', 'alice/monday', '--json')
-        assert result.returncode == 0, result.stderr
-        assert 'warning' not in result.stderr
-        assert [task['id'] for task in json.loads(result.stdout)] == ['task_0001', 'task_0002']
-        wire.until(lambda: 'task_0001' not in {one.id for one in wire.tasks.tasks}, 'it is gone')
+    batch = ('submit-all', str(work), '--request-id', 'alice/monday', '--json')
+    first = json.loads(muster(*batch))
+    muster('submit', 'go_to', 'west', '--after', 'task_0001', '--request-id', 'bob/1', '--wait')
+    wire.until(lambda: 'task_0001' not in {one.id for one in wire.tasks.tasks}, 'it is gone')
 
-    assert wire.team.tasks_done == 2
-    assert json.loads(muster('tasks', 'task_0001', '--json').stdout)[0]['state'] == 'DONE'
-    assert 'r1 did task_0001' in muster('explain', 'task', 'task_0001').stdout
-    actions = json.loads(muster('tasks', '--actions', '--json').stdout)
-    assert [(one['by'], one['operation']) for one in actions] == [('alice', 'submit')] * 2
+    assert [task['id'] for task in first] == ['task_0001', 'task_0002']
+    assert [task['id'] for task in json.loads(muster(*batch))] == ['task_0001', 'task_0002']
+    listed = json.loads(muster('tasks', '--archived', '--json'))
+    assert [task['state'] for task in listed] == ['DONE'] * 3
+    explained = json.loads(muster('explain', 'task', 'task_0001', '--json'))
+    assert explained['summary'].startswith('r1 did task_0001')
+    actions = muster('tasks', '--actions')
+    assert (actions.count('alice'), actions.count('bob')) == (2, 1)
     assert robots.stop('r1') == 0
