@@ -46,7 +46,7 @@ def test_nobody_begins_anything_while_the_team_pauses(squads: int, is_hold: bool
 
 
 def test_a_robot_at_home_is_given_nothing() -> None:
-    result = TeamRun(1, 3, SECONDS, (HomeStay(8.0, 15.0, 'robot_1'),)).run()
+    result = TeamRun(4, 3, SECONDS, (HomeStay(8.0, 15.0, 'robot_1'),)).run()
     assert result.violation == ''
     sent, back = moment(result, 'robot_sent_home'), moment(result, 'robot_called_back')
     awarded = [

@@ -90,7 +90,7 @@ def test_a_robot_recovers_from_a_lost_log(robots: int, squads: int, is_restored:
 
 @pytest.mark.parametrize(('robots', 'squads'), [(3, 1), (6, 2)])
 def test_features_wait_for_the_last_robot_of_any_squad(robots: int, squads: int) -> None:
-    faults = [OldRelease(0.0, 4.0, 'robot_1'), OldRelease(0.0, 8.0, 'robot_2')]
+    faults = [OldRelease(4.0, 1.0, 'robot_1'), OldRelease(8.0, 1.0, 'robot_2')]
     run = TeamRun(3, robots, 15.0, faults, squads, has_operators=False)
     result = run.run()
     assert not result.violation

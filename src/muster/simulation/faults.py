@@ -189,8 +189,8 @@ class LostLog(msgspec.Struct, frozen=True, tag='lost_log'):
 
 
 class OldRelease(msgspec.Struct, frozen=True, tag='old_release'):
-    """The robot has no ledger features, as release 0.1, until it is upgraded after `lasts_s`.
-    `at` is 0: a team that has enabled features takes no robot without them."""
+    """From the start of the run the robot has no ledger features, as in release 0.1. It is stopped
+    at `at`, and started with all of them `lasts_s` later."""
 
     at: float
     lasts_s: float
@@ -278,11 +278,12 @@ def draw_schedule(
     is_fixed = squads == 1 and not any(isinstance(one, Visit | Replacement) for one in faults)
     if is_fixed and len(robots) > 1 and rng.random() < WIPED:
         at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
-        lasts_s = round(rng.uniform(0.3, 5.0), 3)
+        lasts_s = round(rng.uniform(0.01, 0.15) * quiet_from_s, 3)
         faults.append(LostLog(at, lasts_s, rng.choice(robots), rng.random() < 0.5))
     if rng.random() < UPGRADED:
         for robot in rng.sample(robots, min(len(robots), 2)):
-            faults.append(OldRelease(0.0, round(rng.uniform(0.1, 0.9) * quiet_from_s, 3), robot))
+            at = round(rng.uniform(0.1, 0.8) * quiet_from_s, 3)
+            faults.append(OldRelease(at, round(0.05 * quiet_from_s, 3), robot))
     return (*faults, *absences)
 
 

@@ -5,15 +5,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial
 
 from muster.core.coordinator.base.replica import decode_records
 from muster.core.ledger.commands import RecordLog, encode_command
+from muster.core.ledger.features import SUPPORTED
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft import Entry, Snapshot
 from muster.core.types import GroupId, RobotId
-from muster.simulation.faults import LostLog, OldRelease
+from muster.simulation.faults import Fault, LostLog, OldRelease
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
@@ -23,8 +25,12 @@ POLL_S = 0.25
 class Maintenance:
     """Inflicts `LostLog` and `OldRelease`, and checks what the team makes of them."""
 
-    def __init__(self, shared: Surroundings) -> None:
+    def __init__(self, shared: Surroundings, faults: Iterable[Fault]) -> None:
         self._shared = shared
+        for fault in faults:
+            if isinstance(fault, OldRelease):
+                robot = shared.robots[fault.robot]
+                robot.config = replace(robot.config, features=0)
 
     def lose_log(self, fault: LostLog) -> None:
         """Replace a robot's logs, as soon as its peers have recorded a start that the replacement
@@ -47,21 +53,14 @@ class Maintenance:
             now = self._shared.agenda.now
             raise InvariantViolationError('I4', now, f'{name} has not recovered from its lost log')
 
-    def run_old_release(self, fault: OldRelease) -> None:
-        """Take a robot's features away before its first start, and give them back later."""
+    def upgrade(self, fault: OldRelease) -> None:
+        """Stop a robot of the release before, and start it with all features."""
         robot = self._shared.robots[fault.robot]
-        config = robot.config
-        robot.config = replace(config, features=0)
-
-        def upgrade() -> None:
-            self._check_no_feature_is_used(robot.name)
-            self._shared.bites['upgrades'] += 1
-            robot.config = config
-            if robot.is_up:
-                robot.crash()
-                robot.boot()
-
-        self._shared.agenda.after(fault.lasts_s, upgrade)
+        self._check_no_feature_is_used(robot.name)
+        self._shared.bites['upgrades'] += 1
+        robot.crash()
+        robot.config = replace(robot.config, features=SUPPORTED)
+        self._shared.agenda.after(fault.lasts_s, robot.boot)
 
     def _check_no_feature_is_used(self, old: RobotId) -> None:
         for name, robot in self._shared.robots.items():

@@ -211,7 +211,7 @@ class TeamRun:
             self._locksmith = Locksmith(self.robots, self._stream('keys'))
         self._turnover = Turnover(self.agenda, self.robots, self.bites, self._newest)
         self._foreman = Foreman(self.agenda, self.robots, self.bites)
-        self._maintenance = Maintenance(self.shared)
+        self._maintenance = Maintenance(self.shared, self.faults)
         self.progress = self._progress_referees()
         asking = self._stream('operators')
         starts = self._stream('starts')
@@ -440,7 +440,7 @@ class TeamRun:
             case LostLog():
                 self._maintenance.lose_log(fault)
             case OldRelease():
-                self._maintenance.run_old_release(fault)
+                self._maintenance.upgrade(fault)
             case TeamPause():
                 self._foreman.pause(fault)
             case HomeStay():
