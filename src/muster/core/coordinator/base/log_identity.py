@@ -10,7 +10,6 @@ recipient, which checks it before it answers. docs/consensus.md has the safety a
 
 from __future__ import annotations
 
-import copy
 import random
 from collections.abc import Iterable
 from contextlib import suppress
@@ -44,7 +43,10 @@ class Doubt(NamedTuple):
 
 def draw_mark(rng: random.Random, now: float) -> int:
     """A mark for one start, never 0. Leaves `rng` as it is, for the election timeouts."""
-    return (copy.copy(rng).getrandbits(32) + int(now * 1e6)) % (2**32 - 1) + 1
+    state = rng.getstate()
+    bits = rng.getrandbits(32)
+    rng.setstate(state)
+    return (bits + int(now * 1e6)) % (2**32 - 1) + 1
 
 
 class LogIdentities:
