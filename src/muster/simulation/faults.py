@@ -24,6 +24,15 @@ STEERED = 0.3
 SENT = 0.5
 """Share of the runs of several squads in which robots are sent to another one."""
 
+WIPED = 0.3
+"""Share of the runs of one squad with fixed members in which a robot loses its log."""
+
+UPGRADED = 0.15
+"""Share of the runs that begin with robots of the release before."""
+MISTAKEN = 0.25
+"""Share of the runs in which robots get other files, and of those in which an id is reused."""
+FILE_CHANGES = ('skill', 'requirement', 'place', 'tool', 'dock', 'capability', 'cost')
+
 
 class Crash(msgspec.Struct, frozen=True, tag='crash'):
     """Processes die in the same instant, losing what their disks had not synced; they restart
@@ -172,6 +181,42 @@ class Pinning(msgspec.Struct, frozen=True, tag='pinning'):
     squad: GroupId = ''
 
 
+class LostLog(msgspec.Struct, frozen=True, tag='lost_log'):
+    """The robot dies, and starts `lasts_s` later with an empty data folder or a backup."""
+
+    at: float
+    lasts_s: float
+    robot: RobotId
+    is_restored: bool = False
+    """It is restarted for a backup first, and loses what it writes afterwards."""
+
+
+class OldRelease(msgspec.Struct, frozen=True, tag='old_release'):
+    """From the start of the run the robot has no ledger features, as in release 0.1. It is stopped
+    at `at`, and started with all of them `lasts_s` later."""
+
+    at: float
+    lasts_s: float
+    robot: RobotId
+
+
+class OtherFiles(msgspec.Struct, frozen=True, tag='other_files'):
+    """Robots are restarted with edited files, and `lasts_s` later with the original ones."""
+
+    at: float
+    lasts_s: float
+    robots: tuple[RobotId, ...]
+    change: str
+    """One of `FILE_CHANGES`."""
+
+
+class ReusedId(msgspec.Struct, frozen=True, tag='reused_id'):
+    """An operator submits a task, and `lasts_s` after its answer other work under the same id."""
+
+    at: float
+    lasts_s: float
+
+
 Fault: TypeAlias = (
     Crash
     | Partition
@@ -188,6 +233,10 @@ Fault: TypeAlias = (
     | TeamPause
     | HomeStay
     | Pinning
+    | LostLog
+    | OldRelease
+    | OtherFiles
+    | ReusedId
 )
 
 
@@ -248,7 +297,32 @@ def draw_schedule(
         faults.append(Pinning(at, lasts_s, name))
     if squads > 1 and rng.random() < SENT:
         faults += _draw_moves(rng, robots, squads, quiet_from_s)
+    is_fixed = squads == 1 and not any(isinstance(one, Visit | Replacement) for one in faults)
+    if is_fixed and len(robots) > 1 and rng.random() < WIPED:
+        at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
+        lasts_s = round(rng.uniform(0.01, 0.15) * quiet_from_s, 3)
+        faults.append(LostLog(at, lasts_s, rng.choice(robots), rng.random() < 0.5))
+    if rng.random() < UPGRADED:
+        for robot in rng.sample(robots, min(len(robots), 2)):
+            at = round(rng.uniform(0.1, 0.8) * quiet_from_s, 3)
+            faults.append(OldRelease(at, round(0.05 * quiet_from_s, 3), robot))
+    faults += _draw_mistakes(rng, robots, quiet_from_s)
     return (*faults, *absences)
+
+
+def _draw_mistakes(
+    rng: random.Random, robots: tuple[RobotId, ...], quiet_from_s: float
+) -> list[Fault]:
+    """Operators edit the files of some robots or of all, and reuse a request id."""
+    faults: list[Fault] = []
+    at = round(rng.uniform(0.1, 0.6) * quiet_from_s, 3)
+    lasts_s = round(rng.uniform(0.1, 0.3) * quiet_from_s, 3)
+    if rng.random() < MISTAKEN:
+        some = tuple(sorted(rng.sample(robots, rng.randint(1, len(robots)))))
+        faults.append(OtherFiles(at, lasts_s, some, rng.choice(FILE_CHANGES)))
+    if rng.random() < MISTAKEN:
+        faults.append(ReusedId(at, lasts_s))
+    return faults
 
 
 def _draw_loss_of_squad(

@@ -12,6 +12,7 @@ from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import Circumstances, Work
 from muster.core.allocation.messages import Bid, Lot, RobotModel
+from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.machine import Coordinator
@@ -78,6 +79,10 @@ class Squad:
         gone = {one for one, step in ledger.moving.items() if step is Parting.ARRIVED}
         gone |= (ledger.leaving - ledger.moving.keys()) | ledger.tickets.keys()
         return {self.name: {one: has for one, has in self._roster.items() if one not in gone}}
+
+    def common_features(self) -> int:
+        """The ledger features that all its robots have."""
+        return self._roster.common_features()
 
     def headcount(self, now: Instant) -> Headcount:
         """Who is there, and who is too many."""
@@ -149,6 +154,7 @@ class Squad:
         return (
             seen is not None
             and seen.report.is_fit
+            and not seen.report.is_limping
             and robot not in ledger.leaving
             and robot not in ledger.duty.at_home
             and self._is_heard(robot, now)
@@ -179,9 +185,10 @@ class Squad:
         amounts = dict(has.quantities)
         for name, limit in report.limits.items():
             amounts[name] = min(limit, amounts.get(name, 0.0))
+        skills = self._config.skills
         ahead_s = sum(
             NOMINAL_WAY_S
-            + (task.spec.duration_s or self._config.skills[task.spec.kind].duration_s)
+            + (task.spec.duration_s or skills.get(task.spec.kind, UNKNOWN_SKILL).duration_s)
             for task in self._to_come(model)
         )
         return Summary(
