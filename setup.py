@@ -45,6 +45,7 @@ setup(
         'setuptools',
         'aiohttp',
         'click',
+        'cryptography',
         'google-crc32c',
         'matplotlib',
         'mcap>=1.6',

@@ -20,6 +20,7 @@ from recording import recording_figures
 # The invented team and the stage that serves it are those of the page's tests.
 sys.path.insert(0, str(Path(__file__).parents[1]))
 
+from estop import estop_figures
 from event_way import event_figures
 from playwright.sync_api import sync_playwright
 from team_topics import bytes_per_second
@@ -35,11 +36,14 @@ from muster_sim.worlds.warehouse import warehouse
 
 PERIOD_S = 0.2
 QUICK_S = 5.0
+ESTOP_ROUNDS = 10
 CHROMIUM = shutil.which('chromium')
 AIMS = {
     'page_ms_per_frame': 16.0,
     'event_to_screen_ms_p50': 100.0,
     'event_to_screen_ms_p99': 300.0,
+    'estop_command_stop_ms_max': 1000.0,
+    'estop_click_stop_ms_max': 100.0,
     'record_overhead': 0.05,
     'status_bytes_s': 50_000.0,
 }
@@ -62,6 +66,10 @@ def main() -> None:
     report.figures |= {f'{name}_200_robots': value for name, value in large.items()}
     with sync_playwright() as tools:
         report.figures |= event_figures(lambda address: open_page(tools, address), 4 * seconds)
+    if ESTOP_ROUNDS:
+        with sync_playwright() as tools:
+            rounds = 2 if chosen.quick else ESTOP_ROUNDS
+            report.figures |= estop_figures(lambda address: open_page(tools, address), rounds)
     report.figures |= recording_figures(seconds)
     for name, tasks in (('', 0), ('_500_tasks', 500), ('_5000_tasks', 5000)):
         report.figures[f'status_bytes_s{name}'] = bytes_per_second(invented(50, tasks), 120.0)
@@ -72,6 +80,7 @@ def main() -> None:
         'which does not grow with what else the computer does. Events are timed from the robot '
         'that tells them, over DDS and `muster dashboard`, with 50 robots that speak five times a '
         'second. 200 robots have 5,000 tasks. '
+        'A stop ends when the last of three simulated robots is sent zero velocity. '
         'Recording takes that share of one core. `status_bytes_s` is what a leader of 50 robots '
         'tells on the topics of its team, when that has just begun, and when it has 500 or '
         '5,000 tasks behind it.'

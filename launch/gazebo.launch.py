@@ -25,11 +25,12 @@ from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
 from launch_ros.actions import Node
 from launch_ros.substitutions import ExecutableInPackage
 
+from muster.cli.runs.name_check import require_unused_names
 from muster.core.types import ConfigurationError
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster.runtime.processes.process_specs import DISCOVERY_RANGES
+from muster.runtime.processes.isolation import simulation_environment
 from muster_sim.gazebo.bridge import bridge_config
 from muster_sim.gazebo.sdf import world_sdf
 
@@ -51,6 +52,12 @@ ARGUMENTS = (
         description='Run without a window.',
         choices=['true', 'false'],
     ),
+    DeclareLaunchArgument(
+        'allow_network',
+        default_value='false',
+        description='Let the simulation discover other computers.',
+        choices=['true', 'false'],
+    ),
 )
 
 
@@ -68,13 +75,18 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
     else:
         team_file = find_config(given['team'], 'teams')
     team, world = read_team(team_file)
+    allows_network = given['allow_network'] == 'true'
+    environment = {
+        'ROS_DOMAIN_ID': os.environ.get('ROS_DOMAIN_ID') or '0',
+        **simulation_environment(os.environ, allows_network=allows_network),
+        **({} if allows_network else {'GZ_IP': '127.0.0.1'}),
+    }
+    require_unused_names([one.name for one in team.robots], environment)
     folder = Path(tempfile.mkdtemp(prefix='muster_gazebo_'))
     scene, bridge = folder / f'{world.name}.sdf', folder / 'bridge.yaml'
     scene.write_text(world_sdf(world, team.robots), encoding='utf-8')
     bridge.write_text(bridge_config(world, team.robots), encoding='utf-8')
     window = ['-s'] if given['headless'] == 'true' else []
-    usual = {'ROS_DOMAIN_ID': '0', 'ROS_AUTOMATIC_DISCOVERY_RANGE': DISCOVERY_RANGES[team.network]}
-    environment = {name: os.environ.get(name) or usual[name] for name in usual}
     options = {
         'additional_env': {**environment, 'MUSTER_NAMESPACE': ''},
         'output': 'both',
@@ -103,6 +115,7 @@ def gazebo_and_robots(context: LaunchContext) -> list[Action]:
                 'data': str(folder),
                 'use_sim_time': 'true',
                 'namespace': '',  # the bridge has none
+                'allow_network': given['allow_network'],
             }.items(),
         ),
     ]

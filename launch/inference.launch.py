@@ -42,6 +42,12 @@ ARGUMENTS = (
         description='Robots of the squad answer questions for each other.',
         choices=['true', 'false'],
     ),
+    DeclareLaunchArgument(
+        'allow_network',
+        default_value='false',
+        description='With use_sim_time, discover other computers.',
+        choices=['true', 'false'],
+    ),
 )
 
 
@@ -53,7 +59,13 @@ def models(context: LaunchContext) -> list[Node]:
     }
     team, _ = read_team(find_config(given['team'], 'teams'))
     spec = inference_spec(
-        team, given['robot'], given['ladder'], given['shares'] == 'true', os.environ
+        team,
+        given['robot'],
+        given['ladder'],
+        given['shares'] == 'true',
+        os.environ,
+        use_sim_time=given['use_sim_time'] == 'true',
+        allows_network=given['allow_network'] == 'true',
     )
     pushed = context.launch_configurations.get('ros_namespace', '')
 

@@ -21,6 +21,7 @@ from launch.actions import (
 from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
 from launch_ros.actions import Node
 
+from muster.cli.runs.name_check import require_unused_names
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions, process_specs
@@ -51,6 +52,12 @@ ARGUMENTS = (
         description='Show the PyBullet window.',
         choices=['true', 'false'],
     ),
+    DeclareLaunchArgument(
+        'allow_network',
+        default_value='false',
+        description='Let the simulation discover other computers.',
+        choices=['true', 'false'],
+    ),
 )
 
 
@@ -71,9 +78,18 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
             seed=int(given['seed']), has_window=given['gui'] == 'true', rate=float(given['rate'])
         ),
         inherited=os.environ,
+        allows_network=given['allow_network'] == 'true',
+    )
+    require_unused_names(
+        [one.name for one in team.robots], {**os.environ, **simulator.environment}
     )
     # The simulator has no namespace.
-    simulated = {'team': str(team_file), 'use_sim_time': 'true', 'namespace': ''}
+    simulated = {
+        'team': str(team_file),
+        'use_sim_time': 'true',
+        'namespace': '',
+        'allow_network': given['allow_network'],
+    }
     detecting = {**simulated, 'ladder': given['detector'], 'shares': 'true'}
     return [
         Node(

@@ -69,6 +69,12 @@ ARGUMENTS = (
         description="Serve the operators' web page on this computer too.",
         choices=['true', 'false'],
     ),
+    DeclareLaunchArgument(
+        'allow_network',
+        default_value='false',
+        description='With use_sim_time, discover other computers.',
+        choices=['true', 'false'],
+    ),
 )
 
 
@@ -91,6 +97,7 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
         contacts=given['join'].split(),
         parameter_file=Path(given['parameters']).resolve() if given['parameters'] else None,
         inherited=os.environ,
+        allows_network=given['allow_network'] == 'true',
     )
     # What PushRosNamespace has pushed counts as well, also for processes that are no nodes.
     above = (context.launch_configurations.get('ros_namespace', ''), given['namespace'])

@@ -12,7 +12,9 @@ from pathlib import Path
 
 import click
 
+from muster.cli.arguments.options import network_option
 from muster.core.types import ConfigurationError, MusterError
+from muster.runtime.processes.isolation import simulation_environment
 
 NEEDED = {
     'pybullet': 'run `make setup`, or `pip install pybullet`',
@@ -55,6 +57,7 @@ NEEDED = {
     type=click.Path(dir_okay=False, path_type=Path),
     help='Record there what it looks like, for `muster sim render`.',
 )
+@network_option
 def cli(
     team: str,
     world: str | None,
@@ -64,6 +67,7 @@ def cli(
     hoist_after: float,
     hoist_needs_company: bool,
     film: Path | None,
+    allow_network: bool,
 ) -> None:
     """Simulate a team of humanoids: walls, shelves, parcels, batteries, sensors and failures.
 
@@ -77,6 +81,7 @@ def cli(
         raise ConfigurationError(
             '--gui needs a display, and DISPLAY is not set: leave the option out'
         )
+    os.environ.update(simulation_environment(os.environ, allows_network=allow_network))
     # Imported here, so that --help and mistakes in the options need no ROS.
     from muster_sim.ros.simulation import Simulation
     from muster_sim.setup_file import read_setup

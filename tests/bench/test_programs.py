@@ -55,7 +55,7 @@ SHORT_RUNS = (
     short_run(
         'operators',
         '--quick',
-        'bench.QUICK_S = 1.0; whole = bench.bytes_per_second\n'
+        'bench.QUICK_S = 1.0; bench.ESTOP_ROUNDS = 0; whole = bench.bytes_per_second\n'
         'bench.bytes_per_second = lambda team, seconds: whole(team, 5.0)',
         ('page_ms_per_frame', 'event_to_screen_ms_p50', 'recorded_messages_s'),
         (

@@ -52,7 +52,7 @@ def test_the_domain_that_the_user_has_set_wins(tmp_path):
     environment = {'ROS_DOMAIN_ID': '42', 'ROS_AUTOMATIC_DISCOVERY_RANGE': 'SUBNET'}
     with runs.claim('warehouse', tmp_path, 'LOCALHOST', environment) as mine:
         assert mine.domain_id == 42
-        assert mine.discovery_range == 'SUBNET'
+        assert mine.discovery_range == 'LOCALHOST', 'the shell does not widen a simulation'
 
 
 def test_a_domain_that_another_run_has_is_refused(tmp_path):

@@ -16,6 +16,7 @@ import yaml
 from stand_ins import FOLDER, LaunchContext, Node, Shutdown, processes
 
 from muster.cli.main import cli
+from muster.cli.runs import name_check
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
@@ -38,6 +39,7 @@ def launch(monkeypatch, tmp_path):
     monkeypatch.setattr('shutil.which', lambda name: name)
     for name in ('ROS_DOMAIN_ID', 'ROS_AUTOMATIC_DISCOVERY_RANGE'):
         monkeypatch.delenv(name, raising=False)
+    monkeypatch.setattr(name_check, 'require_unused_names', lambda robots, environment: None)
     with stand_ins.installed(monkeypatch):
         yield
 
@@ -173,3 +175,25 @@ def test_the_open_rmf_adapter_runs_in_the_domain_of_the_launch(monkeypatch):
     (adapter,) = processes('open_rmf', fleet='tall', beside_dispatcher='true')
     assert adapter.cmd[1:] == ['open-rmf', '--fleet=tall', '--level=L1', '--beside-dispatcher']
     assert adapter.environment == {'ROS_DOMAIN_ID': '12'}
+
+
+@pytest.mark.parametrize('name', ['sim', 'gazebo'])
+def test_a_simulation_stays_on_its_computer_unless_allowed(name, monkeypatch):
+    monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'SUBNET')
+    monkeypatch.setenv('ROS_STATIC_PEERS', '127.0.0.2')
+    for process in processes(name, **EVERYTHING[name]):
+        assert process.environment['ROS_AUTOMATIC_DISCOVERY_RANGE'] == 'LOCALHOST'
+        assert process.environment['ROS_STATIC_PEERS'] == ''
+    for process in processes(name, allow_network='true', **EVERYTHING[name]):
+        assert process.environment['ROS_AUTOMATIC_DISCOVERY_RANGE'] == 'SUBNET'
+        assert 'ROS_STATIC_PEERS' not in process.environment
+
+
+@pytest.mark.parametrize('name', ['sim', 'gazebo'])
+def test_a_simulation_is_refused_where_its_names_are_in_use(name, monkeypatch):
+    def refuse(robots, environment):
+        raise ConfigurationError(' '.join(robots))
+
+    monkeypatch.setattr(name_check, 'require_unused_names', refuse)
+    with pytest.raises(ConfigurationError, match='g1_1 g1_2 g1_3'):
+        processes(name, team='trio')

@@ -188,8 +188,9 @@ def test_an_amount_that_is_no_number_is_not_hidden_by_one_that_is() -> None:
 def test_what_a_message_does_not_say_is_the_default_of_the_core() -> None:
     silent = request_from_msg(ros.TaskRequest(request_id='a', spec=ros.TaskSpec(kind='go_to')))
     assert isinstance(silent, Submit)
-    explicit = {'robots_needed': 0, 'priority': 0, 'exclusive': False, 'retries': 0}
-    assert silent.spec == TaskSpec(kind='go_to', **explicit)
+    assert silent.spec == TaskSpec(kind='go_to')
+    spec = silent.spec
+    assert (spec.robots_needed, spec.exclusive, spec.priority, spec.retries) == (1, True, 100, 2)
 
 
 @examples

@@ -116,3 +116,12 @@ def test_parameters_reach_every_robot(team: Team) -> None:
         position = spec.arguments.index('--params-file')
         assert position > spec.arguments.index('--ros-args')
         assert spec.arguments[position + 1] == 'robot.yaml'
+
+
+@pytest.mark.parametrize('how', [{'simulator': SimulatorOptions()}, {'use_sim_time': True}])
+def test_neither_shell_nor_team_file_widens_a_simulation(team: Team, how: dict) -> None:
+    wide = team.model_copy(update={'network': 'subnet'})
+    shell = {'ROS_AUTOMATIC_DISCOVERY_RANGE': 'SUBNET', 'ROS_DISCOVERY_SERVER': '127.0.0.2'}
+    for spec in process_specs(wide, FILE, DATA, dashboard_port=7000, inherited=shell, **how):
+        assert spec.environment['ROS_AUTOMATIC_DISCOVERY_RANGE'] == 'LOCALHOST'
+        assert spec.environment['ROS_DISCOVERY_SERVER'] == ''

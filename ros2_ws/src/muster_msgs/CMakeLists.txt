@@ -14,6 +14,8 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   msg/BuildingState.msg
   msg/CostTerm.msg
   msg/Envelope.msg
+  msg/EstopRequest.msg
+  msg/EstopResponse.msg
   msg/Event.msg
   msg/Explanation.msg
   msg/GroupStatus.msg
@@ -24,6 +26,7 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   msg/RobotSummary.msg
   msg/SensedObject.msg
   msg/SensedObjects.msg
+  msg/SignedRequest.msg
   msg/Stop.msg
   msg/TalkStatus.msg
   msg/Task.msg

@@ -89,6 +89,10 @@ class RosSession:
         """[s] node clock; 0 while simulated time has not been heard."""
         return float(self.node.get_clock().now().nanoseconds) * 1e-9
 
+    def wake(self) -> None:
+        """Have `spin_until` look at its condition now. Any thread."""
+        self._executor.wake()
+
     def spin(self, seconds: float) -> None:
         """Let callbacks run for a while."""
         self.spin_until(lambda: False, seconds)

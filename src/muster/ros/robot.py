@@ -29,6 +29,7 @@ from muster.ros.skills.localisation import Localisation
 from muster.ros.skills.nav2 import Nav2, nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
 from muster.runtime.access.key_file import KeyFile
+from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import Brake
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.health_file import misspelt, read_health
@@ -80,6 +81,10 @@ class Robot:
             key_file = KeyFile(
                 team_file.parent / Path(team_model.keys).expanduser(), team_model.team
             )
+        verifier = None
+        if team_model.operators:
+            operators = team_file.parent / Path(team_model.operators).expanduser()
+            verifier = Verifier(operators, team_model.team)
         folder = data / robot
         try:
             folder.mkdir(parents=True, exist_ok=True)
@@ -111,6 +116,7 @@ class Robot:
             self._fuse,
             contacts,
             key_file,
+            verifier=verifier,
         )
         names.require_own_namespace(self._coordinator, robot)
         self._skills = SkillsNode(
@@ -124,6 +130,8 @@ class Robot:
             config.zones,
             Brake(folder / 'stopped'),
             team_model.robot(robot).level,
+            lambda: self._coordinator.roster,
+            verifier,
         )
         if interfaces is not None:
             pilot = Nav2(self._skills, self._fuse, interfaces.action)

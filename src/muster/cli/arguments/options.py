@@ -69,3 +69,9 @@ dashboard_option = click.option(
 )
 
 gui_option = click.option('--gui', is_flag=True, help='Show the PyBullet window; needs a display.')
+
+network_option = click.option(
+    '--allow-network',
+    is_flag=True,
+    help='Let the simulation discover other computers, and real robots on them.',
+)

@@ -13,6 +13,7 @@ from muster.cli.checkup.findings import Finding
 from muster.cli.checkup.interfaces import check_interfaces
 from muster.cli.checkup.leftovers import check_leftovers
 from muster.cli.checkup.models import check_models
+from muster.cli.checkup.signatures import check_operator_key
 from muster.cli.checkup.world import check_world
 
 CHECKS: dict[str, Callable[[], Finding]] = {
@@ -22,6 +23,7 @@ CHECKS: dict[str, Callable[[], Finding]] = {
     'disk': check_disk,
     'models': check_models,
     'simulator': check_world,
+    'operator key': check_operator_key,
 }
 NEEDS = {'discovery': 'interfaces', 'simulator': 'discovery'}
 """A check that cannot be made while another fails."""

@@ -1,48 +1,76 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Stops robots, and lets them go on, through the service that each of them has.
+"""Stops and releases robots, without a leader.
 
-Nobody need lead, and no robot speaks for another: whoever has not answered may still move. The
-service is one of ROS's own, so that any program can stop a robot, and has no place for a name: who
-asked is told as an event afterwards. Little is imported here, because who stops a robot is in a
-hurry.
+One message reaches all robots, so none has to be found first. Each answers for itself and names
+the members that it knows: whoever has not answered may still move. Robots of release 0.1 have only
+their `estop` service and record nothing, so they are called, and their events are published from
+here. Few modules are imported, because a stop is urgent.
 """
 
 from __future__ import annotations
 
 import math
 import time
+import uuid
+import weakref
+from array import array
 from collections.abc import Iterable
-from functools import partial
-from typing import Any
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any
 
+from muster_msgs.msg import EstopRequest, EstopResponse
 from rclpy.node import Node
 from std_srvs.srv import SetBool
 
-from muster.core.coordinator.base.effects import Report
-from muster.core.types import RobotId, Severity
-from muster.ros.base.conversions import time_to_msg
-from muster.ros.base.names import ESTOP, STATUS, owner_of
-from muster.ros.base.notice_board import NoticeBoard
+from muster.cli.arguments.options import account
+from muster.core.types import ConfigurationError, RequestId, RobotId, Severity
+from muster.ros.base import qos
+from muster.ros.base.names import (
+    ESTOP,
+    STATUS,
+    TEAM_ESTOP,
+    TEAM_ESTOP_RESPONSES,
+    of_team,
+    owner_of,
+)
 
+if TYPE_CHECKING:
+    from muster.ros.base.notice_board import NoticeBoard
+
+REPEAT_S = 0.04
+"""[s] between copies of a request; the topic is best effort."""
 RETRY_S = 0.5
+"""[s] between calls of a robot's service."""
+SERVICE_AFTER_S = 0.3
+"""[s] that a robot has to answer on the topic before its service is called."""
 _KIND = 'std_srvs/srv/SetBool'
 _STATUS_KIND = 'muster_msgs/msg/RobotStatus'
 
 
 class Brakes:
-    """Those of all robots that can be found.
-
-    `look` for them before they are needed: then there is nothing to wait for but the answers.
-    """
+    """The connection to the emergency stops of a team."""
 
     def __init__(self, node: Node) -> None:
         self._node = node
         self._robots: set[RobotId] = set()
         self._clients: dict[RobotId, Any] = {}
-        self.notices = NoticeBoard(node)
-        """Where others hear who did what."""
+        self.stops = 0
+        """Stops begun here."""
+        self.pulls: weakref.WeakValueDictionary[RequestId, Pull] = weakref.WeakValueDictionary()
+        """Those under way, by request id."""
+        self.publisher = node.create_publisher(EstopRequest, of_team(node, TEAM_ESTOP), qos.INBOX)
+        self._responses = node.create_subscription(
+            EstopResponse, of_team(node, TEAM_ESTOP_RESPONSES), self._hear, qos.INBOX
+        )
+
+    @cached_property
+    def notices(self) -> NoticeBoard:
+        """Publishes the events of robots that do not record their stops."""
+        from muster.ros.base.notice_board import NoticeBoard
+
+        return NoticeBoard(self._node)
 
     @property
     def robots(self) -> frozenset[RobotId]:
@@ -62,63 +90,163 @@ class Brakes:
                 self._clients[robot] = self._node.create_client(SetBool, name)
 
     def client_of(self, robot: RobotId) -> Any:
-        """The client of a robot that would hear a request now; None for others."""
+        """The client of a robot that would hear a call now; None for others."""
         client = self._clients.get(robot)
         return client if client is not None and client.service_is_ready() else None
 
+    def uses_topic(self, robot: RobotId) -> bool:
+        """Whether discovery shows that a robot answers on the topic."""
+        namespace = of_team(self._node, f'/{robot}')
+        publishers = self._node.get_publishers_info_by_topic(self._responses.topic_name)
+        return any(one.node_namespace == namespace for one in publishers)
+
+    def _hear(self, response: EstopResponse) -> None:
+        if (pull := self.pulls.get(response.request_id)) is not None:
+            pull.hear(response)
+
 
 class Pull:
-    """One pull of the brakes, or their release; answers come in while the node is spun.
+    """One stop or release; answers come in while the node is spun.
 
     Parameters
     ----------
     by : who wants it, for the record.
+    is_for_all : also for robots that `ask` does not name.
     """
 
-    def __init__(self, brakes: Brakes, *, is_pulled: bool, by: str) -> None:
+    def __init__(
+        self, brakes: Brakes, *, is_pulled: bool, by: str, is_for_all: bool = False
+    ) -> None:
         self.silent: set[RobotId] = set()
         """Those that have not answered."""
         self.done: dict[RobotId, str] = {}
         """Those that have done it, and what else there is to say."""
         self.refused: dict[RobotId, str] = {}
         """Those that have not, and why."""
+        self.unrecorded: set[RobotId] = set()
+        """Those that have done it through their service, which does not tell them who asked."""
+        self._has_roster: dict[RobotId, bool] = {}
         self._brakes = brakes
         self._is_pulled = is_pulled
         self._by = by
-        self._asked_at: dict[RobotId, float] = {}
+        self._is_for_all = is_for_all
+        self._request_id = f'{by}/{uuid.uuid4().hex}'
+        self._signed: dict[RobotId, EstopRequest] = {}
+        self._sent_at = -math.inf
+        self._call_at: dict[RobotId, float] = {}
+        brakes.stops += is_pulled
+        self._stops = brakes.stops
+        brakes.pulls[self._request_id] = self
 
     def ask(self, robots: Iterable[RobotId]) -> None:
-        """Ask all of these that have not answered. Call it a few times a second: it asks again,
-        and finds those that were not there yet."""
-        self.silent |= {*robots} - self.done.keys() - self.refused.keys()
+        """Ask all of these that have not answered. Call it often: it repeats the request."""
+        self._expect(robots)
+        if not self._is_pulled and self._brakes.stops != self._stops:
+            self.refused |= dict.fromkeys(self.silent, 'a newer stop overrides this release')
+            self.silent.clear()
+            return
         now = time.monotonic()
-        for robot in sorted(self.silent):
-            client = self._brakes.client_of(robot)
-            if client is not None and now - self._asked_at.get(robot, -math.inf) > RETRY_S:
-                self._asked_at[robot] = now
-                future = client.call_async(SetBool.Request(data=self._is_pulled))
-                future.add_done_callback(partial(self._answered, robot))
+        if now - self._sent_at >= REPEAT_S:
+            self._sent_at = now
+            self._publish()
+            for robot in sorted(self.silent - self._signed.keys()):
+                self._call(robot, now)
+
+    def _expect(self, robots: Iterable[RobotId]) -> None:
+        self.silent |= {*robots} - self.done.keys() - self.refused.keys()
+
+    def _publish(self) -> None:
+        """Robots that have answered are left out, so that a long wait for one robot does not undo
+        what another operator does to the others meanwhile."""
+        unsigned = sorted(self.silent - self._signed.keys())
+        is_broadcast = self._is_for_all and not (self.done or self.refused or self._signed)
+        requests = [self._signed[robot] for robot in self.silent & self._signed.keys()]
+        if unsigned or is_broadcast:
+            requests.append(
+                EstopRequest(
+                    request_id=self._request_id,
+                    release=not self._is_pulled,
+                    robots=[] if is_broadcast else unsigned,
+                )
+            )
+        for request in requests:
+            qos.try_publish(self._brakes.publisher, request)
+
+    def hear(self, response: EstopResponse) -> None:
+        """Take an answer from the topic."""
+        robot = response.robot
+        if self._is_for_all:
+            self._expect((robot, *response.roster))
+            self._has_roster[robot] = bool(response.roster)
+        if robot not in self.silent:
+            return
+        if not response.challenge:
+            self._settle(robot, response.success, response.message)
+        elif robot not in self._signed:  # only the first: a newer stop must not be undone
+            self._sign(robot, response.challenge)
+
+    def _sign(self, robot: RobotId, challenge: str) -> None:
+        from muster.runtime.access.signing_key import own_key, release_content
+
+        try:
+            key = own_key()
+        except ConfigurationError as error:
+            self._settle(robot, False, str(error))
+            return
+        request_id = key.request_id(self._request_id, account())
+        self._brakes.pulls[request_id] = self
+        self._signed[robot] = EstopRequest(
+            request_id=request_id,
+            release=True,
+            robots=[robot],
+            challenge=challenge,
+            signature=array('B', key.sign(release_content(robot, challenge, request_id))),
+        )
+
+    def _call(self, robot: RobotId, now: float) -> None:
+        client = self._brakes.client_of(robot)
+        if client is None or now < self._call_at.setdefault(robot, now + SERVICE_AFTER_S):
+            return
+        self._call_at[robot] = now + RETRY_S
+        if not self._brakes.uses_topic(robot):
+            future = client.call_async(SetBool.Request(data=self._is_pulled))
+            future.add_done_callback(partial(self._answered, robot))
 
     def _answered(self, robot: RobotId, future: Any) -> None:
         response = future.result()
+        if robot in self.silent and robot not in self._signed:
+            self._settle(robot, response.success, response.message)
+            if response.success:
+                self.unrecorded.add(robot)
+
+    def _settle(self, robot: RobotId, is_done: bool, message: str) -> None:
         self.silent.discard(robot)
-        (self.done if response.success else self.refused)[robot] = response.message
+        (self.done if is_done else self.refused)[robot] = message
 
     def tell(self, now: float | None) -> None:
-        """Have the team's events say who did this to the robots that have done it.
+        """Have the team's events say who did this to the `unrecorded` robots.
 
         Parameters
         ----------
         now : [s] the team's time; None where nobody has told it: that of this computer is taken.
         """
+        from muster.core.coordinator.base.effects import Report
+        from muster.ros.base.conversions import time_to_msg
+
         asked = {'by': self._by}
-        for robot in sorted(self.done):
+        for robot in sorted(self.unrecorded):
             report = (
                 Report('robot_stopped', Severity.WARNING, subject=robot, data=asked)
                 if self._is_pulled
                 else Report('robot_released', subject=robot, data=asked)
             )
             self._brakes.notices.tell(report, stamp=None if now is None else time_to_msg(now))
+
+    @property
+    def knows_roster(self) -> bool:
+        """Every robot that has answered has named the members that it knows."""
+        answered = (*self.done, *self.refused)
+        return bool(answered) and all(self._has_roster.get(robot) for robot in answered)
 
     @property
     def is_begun(self) -> bool:

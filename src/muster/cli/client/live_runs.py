@@ -24,6 +24,7 @@ import psutil
 
 from muster.cli.terminal.exits import NoTeamError
 from muster.core.types import ConfigurationError
+from muster.runtime.processes.isolation import RANGE, simulation_environment
 
 DOMAINS = range(1, 102)
 """Domain ids whose ports lie below those that Linux hands out to clients; 0 is everybody's
@@ -47,13 +48,16 @@ class LiveRun(msgspec.Struct, frozen=True, kw_only=True):
     folder: str
     """Where its logs are."""
     team_file: str = ''
+    allows_network: bool = False
 
     @property
     def environment(self) -> dict[str, str]:
         """What a process needs in its environment to hear this team."""
+        is_local = self.discovery_range == 'LOCALHOST' and not self.allows_network
         return {
+            **(simulation_environment(os.environ) if is_local else {}),
             'ROS_DOMAIN_ID': str(self.domain_id),
-            'ROS_AUTOMATIC_DISCOVERY_RANGE': self.discovery_range,
+            RANGE: self.discovery_range,
             'MUSTER_NAMESPACE': '',  # it has the domain to itself
         }
 
@@ -94,6 +98,8 @@ class LiveRuns:
         discovery_range: str,
         environment: Mapping[str, str],
         team_file: Path | None = None,
+        *,
+        allows_network: bool = False,
     ) -> Iterator[LiveRun]:
         """Announce a run of this process for as long as the context lasts.
 
@@ -113,10 +119,11 @@ class LiveRuns:
                 pid=me.pid,
                 started=me.create_time(),
                 domain_id=self._choose_domain(environment),
-                discovery_range=environment.get('ROS_AUTOMATIC_DISCOVERY_RANGE', discovery_range),
+                discovery_range=discovery_range,
                 team=team,
                 folder=str(folder),
                 team_file=str(team_file or ''),
+                allows_network=allows_network,
             )
             # Whole or not at all: another process may be reading.
             draft = path.with_suffix('.part')
@@ -219,8 +226,11 @@ def choose_run(runs: list[LiveRun]) -> LiveRun:
     return runs[0]
 
 
-def domains_in_use(tables: tuple[str, ...] = ('/proc/net/udp', '/proc/net/udp6')) -> set[int]:
-    """Domains whose UDP ports some process of this machine listens on."""
+def domains_in_use(
+    tables: tuple[str, ...] = ('/proc/net/udp', '/proc/net/udp6'), *, discovery_only: bool = False
+) -> set[int]:
+    """Domains whose UDP ports some process of this machine listens on. With `discovery_only`,
+    only the even ports count, which DDS uses for discovery."""
     used = set()
     for table in tables:
         try:
@@ -229,7 +239,7 @@ def domains_in_use(tables: tuple[str, ...] = ('/proc/net/udp', '/proc/net/udp6')
             continue
         for line in lines:
             port = int(line.split()[1].rpartition(':')[2], 16)
-            if port >= _PORT_BASE:
+            if port >= _PORT_BASE and not (discovery_only and port % 2):
                 used.add((port - _PORT_BASE) // _PORTS_PER_DOMAIN)
     return used
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from types import TracebackType
 
 from muster.cli.client.live_runs import team_environment as team_environment
@@ -41,8 +41,12 @@ class TeamLink:
         self._session.__enter__()
         self.observer = TeamObserver(self._session.node)
         self.desk = RequestDesk()
-        self._requester = Requester(self._session.node, self.desk)
-        self.observer.hear_responses(lambda response, robot: self._take(response))
+        self._requester = Requester(self._session.node, self.desk, observer=self.observer)
+        self._requester.on_refusal = self._take
+        self._on_response: list[Callable[[Response], object]] = [self.desk.answered]
+        self.observer.hear_responses(
+            lambda response, robot: self._take(self._requester.own_response(response))
+        )
         return self
 
     def __exit__(
@@ -133,6 +137,10 @@ class TeamLink:
         }
         return found - {team_namespace(node)}
 
+    def hear_responses(self, listener: Callable[[Response], object]) -> None:
+        """Have every answer handed on, with the id under which it was asked here."""
+        self._on_response.append(listener)
+
     def send_due(self) -> None:
         """Send what has been asked and not been answered yet, again and again. Call it a few times
         a second."""
@@ -174,4 +182,5 @@ class TeamLink:
         return response
 
     def _take(self, response: Response) -> None:
-        self.desk.answered(response)
+        for listener in self._on_response:
+            listener(response)

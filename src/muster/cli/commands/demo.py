@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from muster.cli.arguments.options import dashboard_option, gui_option, rate_option
+from muster.cli.arguments.options import dashboard_option, gui_option, network_option, rate_option
 from muster.cli.arguments.site_options import site_options
 from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import json_option
@@ -35,6 +35,7 @@ from muster.cli.terminal.output import json_option
 @rate_option
 @gui_option
 @dashboard_option
+@network_option
 @click.option('--no-view', is_flag=True, help='Print the final report only.')
 @click.option(
     '--runs',
@@ -53,6 +54,7 @@ def demo(
     rate: float,
     gui: bool,
     dashboard: bool,
+    allow_network: bool,
     no_view: bool,
     runs: Path,
     as_json: bool,
@@ -81,6 +83,7 @@ def demo(
         rate=rate,
         has_window=gui,
         has_dashboard=dashboard,
+        allows_network=allow_network,
         runs=runs,
         has_view=not no_view,
         as_json=as_json,

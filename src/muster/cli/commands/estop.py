@@ -11,14 +11,15 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.options import account, timeout_option
-from muster.cli.terminal.exits import NoTeamError, OutcomeUnknownError
+from muster.cli.terminal.exits import NoTeamError, OutcomeUnknownError, RefusedError
 from muster.cli.terminal.output import json_option, print_json
 
 if TYPE_CHECKING:
-    from muster.cli.client.brakes import Pull
+    from muster.cli.client.brakes import Brakes, Pull
+    from muster.dashboard.ros_session import RosSession
 
 QUIET_S = 1.5
-"""[s] without a new robot after which all are taken to be found."""
+"""[s] without a new robot after which all are taken to be found, unless the roster is known."""
 HEARING_S = 5.0
 """[s] within which those who listen to the team's events are found, and its time is heard. Robots
 have stopped before."""
@@ -30,7 +31,12 @@ TELLINGS = 2
 
 @click.command()
 @click.argument('robots', nargs=-1, metavar='[ROBOT...]')
-@click.option('--all', 'is_for_all', is_flag=True, help='All robots that can be found.')
+@click.option(
+    '--all',
+    'is_for_all',
+    is_flag=True,
+    help='All robots of the roster, and any other that is found.',
+)
 @click.option('--release', is_flag=True, help='Let them go on.')
 @timeout_option('How long to look for robots, and to wait for their answers.')
 @json_option
@@ -41,6 +47,7 @@ def estop(
 
     Each of them stands still, keeps hold of what it has, gives back its work and takes no more,
     until it is let go on with --release; a restart does not do that. Nobody need lead the team.
+    Stopping never needs a key; releasing does in a team with `operators`.
     This is a message over the network, no substitute for the switch on the robot.
 
     The exit status is 4 when a robot has not answered: it may still move.
@@ -55,12 +62,11 @@ def estop(
         raise click.UsageError('name the robots, or give --all')
     from muster.cli.client.brakes import Brakes, Pull
     from muster.cli.client.live_runs import team_environment
-    from muster.cli.client.team_clock import TeamClock
     from muster.dashboard.ros_session import RosSession
 
     with RosSession('muster_estop', team_environment()) as session:
-        brakes, clock = Brakes(session.node), TeamClock(session.node)
-        pull = Pull(brakes, is_pulled=not release, by=account())
+        brakes = Brakes(session.node)
+        pull = Pull(brakes, is_pulled=not release, by=account(), is_for_all=is_for_all)
         found_at = time.monotonic()
 
         def is_over() -> bool:
@@ -72,7 +78,7 @@ def estop(
             pull.ask(robots or brakes.robots)
             if pull.silent or not pull.is_begun:
                 return False
-            return bool(robots) or time.monotonic() - found_at > QUIET_S
+            return bool(robots) or pull.knows_roster or time.monotonic() - found_at > QUIET_S
 
         if not session.spin_until(is_over, min(QUIET_S, timeout)) and timeout > QUIET_S:
             _tell_delay(pull, timeout - QUIET_S)
@@ -83,18 +89,25 @@ def estop(
                 'domain? Robots that are there may still move'
             )
         _tell_outcome(pull, release, as_json)
+        if pull.unrecorded:
+            _record(session, brakes, pull)
         if pull.troubles:
-            pull.tell(clock.now)
-            raise OutcomeUnknownError('\n'.join(pull.troubles))
-        now = None
-        for _ in range(TELLINGS):
-            session.spin_until(
-                lambda: brakes.notices.is_heard() and clock.now is not None, HEARING_S
-            )
-            now = now or clock.now
-            pull.tell(now)
-            if brakes.notices.wait_until_told(ACK_S):
-                break
+            failure = OutcomeUnknownError if pull.silent or not pull.refused else RefusedError
+            raise failure('\n'.join(pull.troubles))
+
+
+def _record(session: RosSession, brakes: Brakes, pull: Pull) -> None:
+    """Publish the events of robots that do not record who stopped them."""
+    from muster.cli.client.team_clock import TeamClock
+
+    clock, notices = TeamClock(session.node), brakes.notices
+    now = None
+    for _ in range(TELLINGS):
+        session.spin_until(lambda: notices.is_heard() and clock.now is not None, HEARING_S)
+        now = now or clock.now
+        pull.tell(now)
+        if notices.wait_until_told(ACK_S):
+            break
 
 
 def _tell_delay(pull: Pull, left_s: float) -> None:

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import time
 from collections import deque
 from operator import itemgetter
@@ -15,6 +16,7 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.core.types import ConfigurationError
 
 if TYPE_CHECKING:
     from muster.runtime.access.operators import OperatorsFile
@@ -22,9 +24,10 @@ if TYPE_CHECKING:
 
 @click.group()
 def operators() -> None:
-    """Say who may steer the team from the page that `muster dashboard` serves here.
+    """Say who may steer the team: with a key, or from the page that is served here.
 
-    Whoever serves the page may. Others sign in with a token.
+    A team whose file names `operators` accepts only signed requests: see keygen, grant and revoke.
+    Whoever serves the page may steer from it. Others sign in with a token.
     """
 
 
@@ -123,6 +126,89 @@ def link(port: int | None, as_json: bool) -> None:
         print_json({'address': address})
     else:
         click.echo(address)
+
+
+@operators.command()
+@click.argument('name')
+@json_option
+def keygen(name: str, as_json: bool) -> None:
+    """Create the key with which this account signs as NAME, and print its public key.
+
+    It is kept in ~/.config/muster/operator.key, or where MUSTER_OPERATOR_KEY says; an existing key
+    of that name is only printed. Commands, the page and the Open-RMF adapter use it for teams that
+    require signatures, once `muster operators grant` has entered it in the team's list.
+    """
+    from muster.runtime.access.signing_key import create_key, own_key, own_key_path
+
+    _check_name(name)
+    path = own_key_path()
+    key = own_key() if path.exists() else create_key(path, name)
+    if key.name != name:
+        raise ConfigurationError(
+            f'{path} is the key of {key.name}; set MUSTER_OPERATOR_KEY to another path'
+        )
+    if as_json:
+        print_json({'name': name, 'public_key': key.public_key, 'file': path})
+    else:
+        click.echo(key.public_key)
+
+
+@operators.command()
+@click.argument('file', type=click.Path(dir_okay=False, path_type=Path))
+@click.argument('name')
+@click.argument('public_key')
+@click.option(
+    '--role',
+    type=click.Choice(['dispatcher', 'operator', 'admin']),
+    default='operator',
+    show_default=True,
+    help='A dispatcher manages tasks, an operator also pauses and releases, an admin may do all.',
+)
+@json_option
+def grant(file: Path, name: str, public_key: str, role: str, as_json: bool) -> None:
+    """Enter NAME's public key and role in FILE, the team's list of operators.
+
+    Copy FILE to every robot, and name it as `operators` in the team file.
+    """
+    from muster.runtime.access.signers import Role, Signer, read_signers, write_signers
+
+    _check_name(name)
+    if not re.fullmatch(r'[0-9a-f]{64}', public_key):
+        raise ConfigurationError(
+            'PUBLIC_KEY must be the 64 hexadecimal digits that `muster operators keygen` prints'
+        )
+    signers = read_signers(file) if file.exists() else {}
+    write_signers(file, {**signers, name: Signer(Role(role), public_key)})
+    if as_json:
+        print_json({'name': name, 'role': role})
+
+
+@operators.command()
+@click.argument('file', type=click.Path(dir_okay=False, path_type=Path))
+@click.argument('name')
+@json_option
+def revoke(file: Path, name: str, as_json: bool) -> None:
+    """Remove NAME from FILE, the team's list of operators; then copy it to every robot."""
+    from muster.runtime.access.signers import read_signers, write_signers
+
+    signers = read_signers(file)
+    if signers.pop(name, None) is None:
+        raise ConfigurationError(
+            f'{file} has no operator {name!r}, only {", ".join(sorted(signers)) or "none"}'
+        )
+    write_signers(file, signers)
+    if as_json:
+        print_json({'name': name})
+
+
+def _check_name(name: str) -> None:
+    from muster.runtime.access.operators import NAME
+
+    if not NAME.fullmatch(name):
+        raise ConfigurationError(
+            f'{name!r} is no name for an operator: use up to 32 lower-case letters, digits, - and '
+            '_, with a letter first'
+        )
 
 
 def _newest(log: Path, count: int) -> deque[str]:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from muster.cli.arguments.options import dashboard_option, gui_option, rate_option
+from muster.cli.arguments.options import dashboard_option, gui_option, network_option, rate_option
 from muster.cli.arguments.site_options import site_options
 from muster.cli.terminal.output import json_option
 
@@ -20,6 +20,7 @@ from muster.cli.terminal.output import json_option
 @rate_option
 @gui_option
 @dashboard_option
+@network_option
 @click.option('--quiet', is_flag=True, help='Show nothing but where the logs are.')
 @click.option(
     '--runs',
@@ -36,6 +37,7 @@ def up(
     rate: float,
     gui: bool,
     dashboard: bool,
+    allow_network: bool,
     quiet: bool,
     runs: Path,
     as_json: bool,
@@ -58,6 +60,7 @@ def up(
         rate=rate,
         has_window=gui,
         has_dashboard=dashboard,
+        allows_network=allow_network,
         is_quiet=quiet or as_json,
         runs=runs,
         as_json=as_json,

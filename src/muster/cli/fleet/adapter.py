@@ -69,7 +69,7 @@ class FleetAdapter:
         self._entry = 0
         """The number of the newest entry of a log. Numbers follow the time, so that those of the
         next adapter are greater."""
-        link.observer.hear_responses(lambda response, robot: desk.answered(response))
+        link.hear_responses(desk.answered)
         link.observer.hear_records(self._log)
 
     def work(self) -> None:

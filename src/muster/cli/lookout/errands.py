@@ -84,10 +84,11 @@ class PullBrakes:
         *,
         is_pulled: bool,
         by: str,
+        is_for_all: bool = False,
     ) -> None:
         self._link = link
         self._robots = robots
-        self._pull = Pull(brakes, is_pulled=is_pulled, by=by)
+        self._pull = Pull(brakes, is_pulled=is_pulled, by=by, is_for_all=is_for_all)
         self._pull.ask(robots)
         self._deadline = time.monotonic() + BRAKE_S
 
@@ -130,6 +131,8 @@ class Errands:
     """
 
     def __init__(self) -> None:
+        self.wake: Callable[[], None] = lambda: None
+        """Interrupts the wait of the thread that touches ROS."""
         self._wanted: deque[tuple[Callable[[], Errand], asyncio.Future[Any]]] = deque()
         self._under_way: list[tuple[Errand, asyncio.Future[Any]]] = []
 
@@ -137,6 +140,7 @@ class Errands:
         """The result of an errand; what it raises is raised here."""
         future: asyncio.Future[Any] = asyncio.get_running_loop().create_future()
         self._wanted.append((begin, future))
+        self.wake()
         return await future
 
     @property

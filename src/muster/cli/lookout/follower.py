@@ -105,6 +105,8 @@ class Follower:
             link.observer.hear_records(self._hear)
             node = link.session.node
             self._link, self._injector, self._brakes = link, Injector(node), Brakes(node)
+            _ = self._brakes.notices  # listeners must discover it before it is used
+            self._errands.wake = link.session.wake
             self._survey = ResourceObserver(node)
             self._markers = node.create_publisher(
                 MarkerArray, of_team(node, TEAM_MARKERS), qos.STATE
@@ -127,6 +129,7 @@ class Follower:
                         return
         finally:
             self._link = self._injector = self._brakes = self._survey = None
+            self._errands.wake = lambda: None
             self._errands.abandon(NoTeamError('the team is gone; nobody knows what became of it'))
             await run(link.__exit__, None, None, None)
 
@@ -144,6 +147,7 @@ class Follower:
         self._errands.begin()
         link.send_due()
         link.session.spin_until(self._is_urgent, TURN_S)
+        self._errands.begin()  # a stop does not wait for the document
         self._errands.work()
         if self._brakes is not None and time.monotonic() - self._looked_at > LOOK_S:
             self._looked_at = time.monotonic()
@@ -207,6 +211,7 @@ class Follower:
                 robots or brakes.robots | link.observer.robots.keys(),
                 is_pulled=is_stopped,
                 by=by,
+                is_for_all=not robots,
             )
         )
         return troubles

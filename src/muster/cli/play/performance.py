@@ -49,6 +49,7 @@ class Performance:
     runs: Path
     has_view: bool
     as_json: bool
+    allows_network: bool = False
 
 
 def play_all(performance: Performance, repeat: int) -> bool:
@@ -93,6 +94,7 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
             ),
             NEVER_RESTARTED,
             free_port() if performance.has_dashboard else None,
+            performance.allows_network,
         )
         with TeamRun(plan, stop) as run:
             run.recorder.note(

@@ -40,7 +40,8 @@ class Player:
         self._run = run
         self._director = director
         self._desk = RequestDesk()
-        self._requester = Requester(run.session.node, self._desk, self._note_sending)
+        self._requester = Requester(run.session.node, self._desk, self._note_sending, run.observer)
+        self._requester.on_refusal = lambda response: self._note_answer(response, '')
         self._injector = Injector(run.session.node)
         self._asked: dict[int, _Asked] = {}
         self._numbers = itertools.count()
@@ -125,7 +126,7 @@ class Player:
     def _is_over(self) -> bool:
         """Everything was asked, answered, broken, brought back, and ended."""
         run = self._run
-        known = {task.request_id: task for task in run.observer.tasks}
+        known = {self._requester.own_id(task.request_id): task for task in run.observer.tasks}
         accepted = [request for request, answer in self._desk.answers.items() if answer.accepted]
         return (
             self.has_asked_all
@@ -187,7 +188,7 @@ class Player:
         self._run.recorder.note(REQUEST_SENT, data=data)
 
     def _note_answer(self, response: Response, robot: RobotId) -> None:
-        if not self._desk.answered(response):
+        if not self._desk.answered(self._requester.own_response(response)):
             return
         data = {
             'request_id': response.request_id,

@@ -52,6 +52,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'network': 'the network is simulated',
         'health': 'bodies have no temperatures or computers',
         'keys': 'messages are not signed',
+        'operators': 'requests are not signed',
     },
     'RobotEntry': {'model': _NO_PHYSICS, 'tier': _NO_PHYSICS},
     'World': {

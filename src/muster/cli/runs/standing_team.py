@@ -38,6 +38,7 @@ def run_until_stopped(
     runs: Path,
     as_json: bool,
     work: Path | None = None,
+    allows_network: bool = False,
 ) -> None:
     """Start a team and keep it running until a signal comes. It is asked for the tasks of the
     scenario `work`, without its faults.
@@ -58,6 +59,7 @@ def run_until_stopped(
         SimulatorOptions(seed, has_window, rate),
         RestartPolicy(),
         free_port() if has_dashboard else None,
+        allows_network,
     )
     director = None
     if work is not None:

@@ -16,6 +16,7 @@ from pathlib import Path
 from types import TracebackType
 
 from muster.cli.client.live_runs import LiveRun, LiveRuns, run_folder
+from muster.cli.runs.name_check import require_unused_names
 from muster.cli.terminal.exits import FailedError
 from muster.core.allocation.capabilities import shortfall, slots
 from muster.core.types import RobotId, TaskSpec
@@ -25,8 +26,8 @@ from muster.dashboard.ros_session import RosSession
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
 from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.team_file import Team
+from muster.runtime.processes.isolation import RANGE, simulation_environment
 from muster.runtime.processes.process_specs import (
-    DISCOVERY_RANGES,
     SIMULATOR,
     RestartPolicy,
     SimulatorOptions,
@@ -55,6 +56,8 @@ class RunPlan:
     restart: RestartPolicy
     dashboard_port: int | None = None
     """Where to serve the operators' page; None: nowhere."""
+    allows_network: bool = False
+    """The simulation may discover other computers."""
 
 
 def new_folder(parent: Path = Path('runs')) -> Path:
@@ -122,11 +125,13 @@ class TeamRun:
             LiveRuns(run_folder()).claim(
                 plan.team.team,
                 plan.folder,
-                DISCOVERY_RANGES[plan.team.network],
+                simulation_environment(os.environ, allows_network=plan.allows_network)[RANGE],
                 os.environ,
                 plan.team_file,
+                allows_network=plan.allows_network,
             )
         )
+        require_unused_names(names, self.live.environment)
         self.session = self._cleanup.enter_context(
             RosSession('muster_recorder', self.live.environment, use_sim_time=True)
         )
@@ -144,6 +149,7 @@ class TeamRun:
             restart=plan.restart,
             domain_id=self.live.domain_id,
             inherited=os.environ,
+            allows_network=plan.allows_network,
         )
         self._supervisor = self._cleanup.enter_context(Supervisor(specs, plan.folder / 'logs'))
         for started in self._supervisor.start():

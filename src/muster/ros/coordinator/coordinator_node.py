@@ -29,6 +29,7 @@ from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.coordinator.driver import Driver
 from muster.runtime.access.key_file import KeyFile
+from muster.runtime.access.signers import Verifier
 
 TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass.')
 SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often the body is looked at.')
@@ -49,6 +50,7 @@ class CoordinatorNode(LifecycleNode):
     sense : tells the present state of the body.
     contacts : robots of a team that this one is to join, if it belongs to none.
     key_file : of the team, if it has keys.
+    verifier : of operators' signatures, if the team requires them.
     """
 
     def __init__(
@@ -61,10 +63,14 @@ class CoordinatorNode(LifecycleNode):
         fuse: Fuse,
         contacts: Sequence[RobotId] = (),
         key_file: KeyFile | None = None,
+        verifier: Verifier | None = None,
     ) -> None:
         self.fuse = fuse
         self._contacts = contacts
         self._key_file = key_file
+        self._verifier = verifier
+        self.roster: frozenset[RobotId] = frozenset()
+        """The members that this robot knows; empty while it cannot tell. Any thread."""
         super().__init__(names.COORDINATOR_NODE, namespace=f'/{config.me}')
         declare(self, *PARAMETERS)
         self.event_log = EventLog(self, config.me)
@@ -126,6 +132,7 @@ class CoordinatorNode(LifecycleNode):
             self._authority,
             self._contacts,
             self._key_file,
+            verifier=self._verifier,
         )
 
     def keep_time(self) -> None:
@@ -140,12 +147,18 @@ class CoordinatorNode(LifecycleNode):
         machine = self._driver.machine or self._start(now)
         if machine is None:
             return
-        if now.steady >= self._sense_due:
+        is_sensing = now.steady >= self._sense_due
+        if is_sensing:
             self._sense_due = now.steady + 1.0 / number(self, SENSE_RATE)
             self._driver.step(self._sense())
             now = self._driver.now()  # the machine has seen a later time than the one above
         self._driver.tick(machine, now)
-        self._authority.renew(now.steady, machine.robot_view(now).lease_remaining_s)
+        lease_s = machine.robot_view(now).lease_remaining_s
+        self._authority.renew(now.steady, lease_s)
+        if is_sensing:
+            # Only a chain of leaders, which a lease proves, links a squad to the other squads.
+            is_linked = not self._groups or lease_s > 0
+            self.roster = machine.peers | {self._config.me} if is_linked else frozenset()
         if self._contacts and machine.coordinator.is_outdated:
             self._driver.destroy()
             self._open()

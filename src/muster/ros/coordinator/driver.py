@@ -46,6 +46,7 @@ from muster.ros.coordinator.request_desk import RequestDesk
 from muster.ros.coordinator.skill_client import SkillClient
 from muster.ros.faults.simulated_computer import SimulatedComputer
 from muster.runtime.access.key_file import KeyFile
+from muster.runtime.access.signers import Verifier
 from muster.runtime.searcher import Searcher
 from muster.runtime.storage.afresh import open_afresh
 from muster.runtime.storage.log_writer import LogWriter, Outcome
@@ -68,6 +69,7 @@ class Driver:
     clear_zone : tells the body in which zone it may walk.
     contacts : robots of a team that this one is to join, if it belongs to none.
     key_file : of the team, if it has keys.
+    verifier : of operators' signatures, if the team requires them.
 
     Raises
     ------
@@ -87,6 +89,7 @@ class Driver:
         authority: Authority,
         contacts: Sequence[RobotId] = (),
         key_file: KeyFile | None = None,
+        verifier: Verifier | None = None,
     ) -> None:
         self.machine: Host | None = None
         """None until it belongs to a team."""
@@ -131,6 +134,8 @@ class Driver:
             fuse,
             on_request=lambda request: self._hear(RequestReceived(request)),
             is_leader=self._is_leader,
+            verifier=verifier,
+            team_now=self._team_now,
         )
         self._explainer = Explainer(node, config.me, fuse, lambda: self.machine)
         self._hands: dict[type[effects.Effect], Callable[[Any], object]] = {

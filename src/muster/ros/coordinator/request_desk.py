@@ -13,8 +13,9 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 
-from muster_msgs.msg import TaskRequest, TaskResponse
+from muster_msgs.msg import SignedRequest, TaskRequest, TaskResponse
 from rclpy.lifecycle import LifecycleNode
 from rclpy.serialization import deserialize_message
 
@@ -24,6 +25,7 @@ from muster.ros.base import names, qos
 from muster.ros.base.conversions import request_from_msg, response_to_msg
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
+from muster.runtime.access.signers import UNSIGNED, Verifier
 
 TURN_S = 0.02
 """[s] for which requests are taken up before others have their turn. Were it much less, tasks that
@@ -37,6 +39,8 @@ class RequestDesk:
     ----------
     on_request : called with everything that is a request at all.
     is_leader : whether this robot speaks for the team at the moment.
+    verifier : with one, only requests with a valid signature are passed on.
+    team_now : [s] team time, by which signatures expire.
     """
 
     def __init__(
@@ -46,35 +50,45 @@ class RequestDesk:
         fuse: Fuse,
         on_request: Callable[[Request], None],
         is_leader: Callable[[], bool],
+        verifier: Verifier | None = None,
+        team_now: Callable[[], float] = float,
     ) -> None:
         self._node = node
         self._robot = robot
         self._on_request = on_request
         self._is_leader = is_leader
-        self._pile: deque[bytes] = deque(maxlen=qos.REQUESTS.depth)
-        """Requests as they came; of too many, the oldest are lost, and asked again."""
+        self._verifier = verifier
+        self._team_now = team_now
+        self._pile: deque[tuple[bytes, bool]] = deque(maxlen=qos.REQUESTS.depth)
+        """Requests as they came, and whether signed; of too many, the oldest are lost."""
         self._take_up = fuse.guard(self._take_up_some)
         self._responses = node.create_publisher(
             TaskResponse, names.of_team(node, names.TASK_RESPONSES), qos.REQUESTS
         )
-        self._requests = node.create_subscription(
-            TaskRequest,
-            names.of_team(node, names.TASK_REQUESTS),
-            fuse.guard(self._receive),  # type: ignore[arg-type]
-            qos.REQUESTS,
-            raw=True,
-        )
+        # Signed first: a client that has discovered the plain topic then knows whether to sign.
+        topics = [(SignedRequest, names.SIGNED_REQUESTS)] if verifier is not None else []
+        self._subscriptions = [
+            node.create_subscription(
+                kind,
+                names.of_team(node, topic),
+                fuse.guard(partial(self._receive, is_signed=kind is SignedRequest)),
+                qos.REQUESTS,
+                raw=True,
+            )
+            for kind, topic in (*topics, (TaskRequest, names.TASK_REQUESTS))
+        ]
 
     def destroy(self) -> None:
-        self._node.destroy_subscription(self._requests)
+        for subscription in self._subscriptions:
+            self._node.destroy_subscription(subscription)
         self._node.destroy_publisher(self._responses)
 
     def reply(self, effect: Reply) -> None:
         """Publish an answer; an operator that misses it asks again."""
         qos.try_publish(self._responses, response_to_msg(effect.response, self._robot))
 
-    def _receive(self, serialized: bytes) -> None:
-        self._pile.append(serialized)
+    def _receive(self, serialized: bytes, *, is_signed: bool) -> None:
+        self._pile.append((serialized, is_signed))
         if len(self._pile) == 1:
             self._take_up_later()
 
@@ -85,17 +99,35 @@ class RequestDesk:
     def _take_up_some(self) -> None:
         until = steady_now() + TURN_S
         while self._pile and steady_now() < until:
-            self._consider(self._pile.popleft())
+            self._consider(*self._pile.popleft())
         if self._pile:
             self._take_up_later()
 
-    def _consider(self, serialized: bytes) -> None:
+    def _consider(self, serialized: bytes, is_signed: bool) -> None:
         try:
-            message: TaskRequest = deserialize_message(serialized, TaskRequest)
-        except RuntimeError:  # these bytes are no request
+            signed = deserialize_message(serialized, SignedRequest) if is_signed else None
+            content = serialized if signed is None else bytes(signed.request)
+            message: TaskRequest = deserialize_message(content, TaskRequest)
+        except (RuntimeError, UnicodeDecodeError):  # these bytes are no request
             return
         request = request_from_msg(message)
+        if not isinstance(request, str):
+            request = self._refusal(request, signed) or request
         if not isinstance(request, str):
             self._on_request(request)
         elif self._is_leader():
             self.reply(Reply(Response(message.request_id, False, reason=request)))
+
+    def _refusal(self, request: Request, signed: SignedRequest | None) -> str:
+        if self._verifier is None:
+            return ''
+        if signed is None:
+            return UNSIGNED
+        return self._verifier.request_refusal(
+            request,
+            bytes(signed.request),
+            signed.team,
+            signed.signed_at_ms,
+            bytes(signed.signature),
+            self._team_now(),
+        )

@@ -9,15 +9,14 @@ coordinator no further than the `Authority` that both share goes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 
 from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
-from std_srvs.srv import SetBool
 
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.health.fault_tree import FaultTree
 from muster.core.site.zones import Zones
-from muster.core.types import Pose2D, RobotReport
+from muster.core.types import Pose2D, RobotId, RobotReport
 from muster.ros.base import names
 from muster.ros.base.authority import Authority
 from muster.ros.base.event_log import EventLog
@@ -27,9 +26,11 @@ from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.skills.body import Body
+from muster.ros.skills.estop_server import EstopServer
 from muster.ros.skills.execution import Limits
 from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
 from muster.ros.skills.workplace import Workplace
+from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import SkillFactory
@@ -60,6 +61,8 @@ class SkillsNode(LifecycleNode):
     zones : where the body may walk only when the coordinator says so.
     brake : whether an operator has stopped the robot.
     level : on which it starts.
+    roster : the members of the team that the robot knows. Called on this node's thread.
+    verifier : of operators' signatures, if the team requires them.
     """
 
     def __init__(
@@ -74,6 +77,8 @@ class SkillsNode(LifecycleNode):
         zones: Zones | None = None,
         brake: Brake | None = None,
         level: str = '',
+        roster: Callable[[], Collection[RobotId]] = tuple,
+        verifier: Verifier | None = None,
     ) -> None:
         self.fuse = fuse
         super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
@@ -84,8 +89,9 @@ class SkillsNode(LifecycleNode):
         self._event_log = event_log
         self._zones = zones or Zones()
         self._brake = brake or Brake()
-        # Whatever state the node is in.
-        self.create_service(SetBool, names.ESTOP, self._on_estop)
+        self._estop = EstopServer(
+            self, robot, self._brake, event_log, self._follow_brake, roster, verifier
+        )
         self._body = Body(self, fuse, world.level_of(level), tuple(world.levels))
         self._health = HealthWatch(self, robot, faults, self._body, event_log, fuse)
         self._workplace: Workplace | None = None
@@ -120,21 +126,13 @@ class SkillsNode(LifecycleNode):
         if self._workplace is not None:
             self._workplace.close(reason)
 
-    def _on_estop(self, request: SetBool.Request, response: SetBool.Response) -> SetBool.Response:
-        workplace = self._workplace
-        if request.data:
-            self._brake.pull()
-            if workplace is not None:
-                workplace.freeze(STOPPED)
-            flaw = self._brake.write_down()
-            response.success = True
-            response.message = f'it would forget that if it were restarted: {flaw}' if flaw else ''
-            return response
-        response.message = self._brake.release()
-        response.success = not response.message
-        if response.success and workplace is not None:
-            workplace.thaw()
-        return response
+    def _follow_brake(self) -> None:
+        if self._workplace is None:
+            return
+        if self._brake.is_pulled:
+            self._workplace.freeze(STOPPED)
+        else:
+            self._workplace.thaw()
 
     @guarded_transition
     def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:

@@ -205,7 +205,7 @@ class Team(Strict):
     """A world file: a name in config/worlds, or a path relative to the team file."""
     network: Literal['localhost', 'subnet'] = 'localhost'
     """How far DDS discovery reaches unless ROS_AUTOMATIC_DISCOVERY_RANGE is set: one machine, or
-    the network."""
+    the network. Simulations ignore both."""
     robots: tuple[RobotEntry, ...] = Field(min_length=1)
     skills: dict[str, SkillEntry]
     motion: Motion = Motion()
@@ -216,6 +216,9 @@ class Team(Strict):
     """A health file: a name in config/health, or a path relative to the team file."""
     keys: str = ''
     """The key file of the team, relative to the team file; left out, robots believe everybody."""
+    operators: str = ''
+    """The file of operators' public keys, relative to the team file; left out, requests need no
+    signature."""
     tools: tuple[str, ...] = ()
     """Names of things that one robot at a time can use."""
     costs: tuple[str, ...] = ()
@@ -227,6 +230,15 @@ class Team(Strict):
         twice = sorted({name for name in names if names.count(name) > 1})
         if twice:
             raise ValueError(f'robots: the names {", ".join(twice)} occur more than once')
+        return self
+
+    @model_validator(mode='after')
+    def _signatures_have_team_keys(self) -> Team:
+        if self.operators and not self.keys:
+            raise ValueError(
+                'operators is set but keys is not, so anybody could pose as a robot that forwards '
+                'a verified request; run `muster keys create`, and set keys'
+            )
         return self
 
     @model_validator(mode='after')

@@ -20,6 +20,7 @@ from pathlib import Path
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.team_file import Team
+from muster.runtime.processes.isolation import RANGE, simulation_environment
 
 SIMULATOR = 'simulator'
 """Name of the simulator's process; robots' processes have the names of the robots."""
@@ -94,6 +95,7 @@ def process_specs(
     parameter_file: Path | None = None,
     restart: RestartPolicy = RestartPolicy(),
     inherited: Mapping[str, str] | None = None,
+    allows_network: bool = False,
 ) -> tuple[ProcessSpec, ...]:
     """The processes of a team, the simulator first.
 
@@ -112,7 +114,9 @@ def process_specs(
     parameter_file : ROS parameters for the nodes of the robots.
     restart : policy for robots. The simulator is never restarted: the world would begin anew.
     inherited : environment that the processes will inherit. A discovery range set there wins over
-        the team file's `network`.
+        the team file's `network`, except in a simulation.
+    allows_network : a simulation may discover other computers. Any team that follows `/clock`
+        counts as a simulation.
 
     Raises
     ------
@@ -122,10 +126,11 @@ def process_specs(
     names = [robot.name for robot in team.robots]
     _check_membership(team, robots)
     follows_clock = simulator is not None if use_sim_time is None else use_sim_time
-    environment = _environment(team, domain_id, inherited or {})
+    is_simulated = follows_clock or simulator is not None
+    environment = _environment(team, domain_id, inherited or {}, is_simulated, allows_network)
     specs = []
     if simulator is not None:
-        specs.append(_simulator_spec(team_file, simulator, environment))
+        specs.append(_simulator_spec(team_file, simulator, environment, allows_network))
     ros_arguments = _ros_arguments(follows_clock, parameter_file)
     for name in robots or names:
         arguments = ('--team', str(team_file), '--robot', name, '--data', str(data_folder))
@@ -160,10 +165,17 @@ def namespace_of(robot: str, *above: str) -> str:
 
 
 def inference_spec(
-    team: Team, robot: str, ladder: str, shares: bool, inherited: Mapping[str, str] | None = None
+    team: Team,
+    robot: str,
+    ladder: str,
+    shares: bool,
+    inherited: Mapping[str, str] | None = None,
+    *,
+    use_sim_time: bool = False,
+    allows_network: bool = False,
 ) -> ProcessSpec:
     """The process that runs a robot's models; with `shares`, robots of its squad answer for it,
-    too. `inherited` is as for `process_specs`.
+    too. The other parameters are as for `process_specs`.
 
     Raises
     ------
@@ -179,7 +191,7 @@ def inference_spec(
         package='muster',
         executable='muster_inference',
         arguments=('--robot', robot, '--ladder', ladder, *sharing),
-        environment=_environment(team, None, inherited or {}),
+        environment=_environment(team, None, inherited or {}, use_sim_time, allows_network),
         robot=robot,
     )
 
@@ -210,30 +222,40 @@ def _check_membership(team: Team, robots: Sequence[str]) -> None:
 
 
 def _simulator_spec(
-    team_file: Path, options: SimulatorOptions, environment: Mapping[str, str]
+    team_file: Path,
+    options: SimulatorOptions,
+    environment: Mapping[str, str],
+    allows_network: bool,
 ) -> ProcessSpec:
     window = ('--gui',) if options.has_window else ()
     company = ('--hoist-needs-company',) if options.hoist_needs_company else ()
     film = ('--film', str(options.film)) if options.film is not None else ()
     world = ('--seed', str(options.seed), '--rate', str(options.rate), *window, *company, *film)
+    network = ('--allow-network',) if allows_network else ()
     return ProcessSpec(
         name=SIMULATOR,
         package='muster_sim',
         executable='muster_sim',
-        arguments=('--team', str(team_file), *world),
+        arguments=('--team', str(team_file), *world, *network),
         environment=environment,
         restart=RestartPolicy(limit=0),
     )
 
 
 def _environment(
-    team: Team, domain_id: int | None, inherited: Mapping[str, str]
+    team: Team,
+    domain_id: int | None,
+    inherited: Mapping[str, str],
+    is_simulated: bool,
+    allows_network: bool,
 ) -> Mapping[str, str]:
     environment = {'PYTHONUNBUFFERED': '1'}
     if domain_id is not None:
         environment['ROS_DOMAIN_ID'] = str(domain_id)
-    if 'ROS_AUTOMATIC_DISCOVERY_RANGE' not in inherited:
-        environment['ROS_AUTOMATIC_DISCOVERY_RANGE'] = DISCOVERY_RANGES[team.network]
+    if is_simulated:
+        environment |= simulation_environment(inherited, allows_network=allows_network)
+    elif RANGE not in inherited:
+        environment[RANGE] = DISCOVERY_RANGES[team.network]
     return environment
 
 

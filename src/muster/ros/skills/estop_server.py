@@ -1,0 +1,147 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A robot's emergency stop on ROS: the team's topic, and a `std_srvs/SetBool` service.
+
+Anybody may stop the robot. In a team with `operators`, a release must be signed together with a
+challenge that changes at every stop and every restart, so a recorded release is useless later.
+The robot records each stop and release as an event.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Collection
+
+from muster_msgs.msg import EstopRequest, EstopResponse
+from rclpy.node import Node
+from rclpy.serialization import deserialize_message
+from std_srvs.srv import SetBool
+
+from muster.core.coordinator.base.effects import Report
+from muster.core.types import RequestId, RobotId, Severity, asked_by
+from muster.ros.base import names, qos
+from muster.ros.base.event_log import EventLog
+from muster.runtime.access.signers import UNSIGNED, Role, Verifier
+from muster.runtime.access.signing_key import release_content
+from muster.runtime.brake import Brake
+
+REMEMBERED = 256
+"""Requests whose repetitions are recognised."""
+ID_LENGTH = 256
+"""Characters of a request id that are remembered and recorded."""
+
+
+class EstopServer:
+    """Serves one robot, in every lifecycle state.
+
+    Parameters
+    ----------
+    on_change : makes the body follow the brake.
+    roster : the members of the team that the robot knows.
+    verifier : None where releases need no signature.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        robot: RobotId,
+        brake: Brake,
+        event_log: EventLog,
+        on_change: Callable[[], None],
+        roster: Callable[[], Collection[RobotId]],
+        verifier: Verifier | None,
+    ) -> None:
+        self._robot = robot
+        self._brake = brake
+        self._event_log = event_log
+        self._on_change = on_change
+        self._roster = roster
+        self._verifier = verifier
+        self._challenge = secrets.token_hex(16)
+        self._done: dict[tuple[RequestId, bool], None] = {}
+        self._responses = node.create_publisher(
+            EstopResponse, names.of_team(node, names.TEAM_ESTOP_RESPONSES), qos.INBOX
+        )
+        node.create_subscription(
+            EstopRequest,
+            names.of_team(node, names.TEAM_ESTOP),
+            self._on_request,  # type: ignore[arg-type]
+            qos.INBOX,
+            raw=True,
+        )
+        node.create_service(SetBool, names.ESTOP, self._on_call)
+
+    def _on_call(self, request: SetBool.Request, response: SetBool.Response) -> SetBool.Response:
+        if request.data:
+            response.success, response.message = True, self._stop('')
+        else:
+            response.message = UNSIGNED if self._verifier is not None else self._release('')
+            response.success = not response.message
+        return response
+
+    def _on_request(self, serialized: bytes) -> None:
+        try:
+            request: EstopRequest = deserialize_message(serialized, EstopRequest)
+        except (RuntimeError, UnicodeDecodeError):
+            return
+        if request.robots and self._robot not in request.robots:
+            return
+        request_id = request.request_id[:ID_LENGTH]
+        response = EstopResponse(request_id=request.request_id, robot=self._robot)
+        if not request.release:
+            response.success, response.message = True, self._stop(request_id)
+        elif (request_id, True) in self._done:
+            # A late copy must not undo a newer stop.
+            response.success = not self._brake.is_pulled
+            response.message = '' if response.success else 'it was stopped again since'
+        elif self._verifier is not None and not request.signature:
+            response.message, response.challenge = UNSIGNED, self._challenge
+        else:
+            response.message = self._refusal(request) or self._release(request_id)
+            response.success = not response.message
+        response.roster = sorted(self._roster())
+        qos.try_publish(self._responses, response)
+
+    def _refusal(self, request: EstopRequest) -> str:
+        if self._verifier is None:
+            return ''
+        if request.challenge != self._challenge:
+            return 'it was stopped or restarted after this release was signed: release it again'
+        content = release_content(self._robot, self._challenge, request.request_id)
+        signature = bytes(request.signature)
+        return self._verifier.refusal(request.request_id, Role.OPERATOR, content, signature)
+
+    def _stop(self, request_id: RequestId) -> str:
+        """Stop, even for a known id. Returns a warning, or nothing."""
+        if not (self._brake.is_pulled and (request_id, False) in self._done):
+            self._brake.pull()
+            self._on_change()
+            self._challenge = secrets.token_hex(16)
+            data = self._note(request_id, is_release=False)
+            self._event_log.tell(
+                Report('robot_stopped', Severity.WARNING, subject=self._robot, data=data)
+            )
+        flaw = self._brake.write_down()
+        return f'it would forget that if it were restarted: {flaw}' if flaw else ''
+
+    def _release(self, request_id: RequestId) -> str:
+        """Returns why the robot stays stopped, or nothing."""
+        flaw = self._brake.release()
+        if not flaw:
+            self._on_change()
+            data = self._note(request_id, is_release=True)
+            self._event_log.tell(Report('robot_released', subject=self._robot, data=data))
+        return flaw
+
+    def _note(self, request_id: RequestId, *, is_release: bool) -> dict[str, object]:
+        """Remember a request; returns the data of its event."""
+        if request_id:
+            self._done[request_id, is_release] = None
+            if len(self._done) > REMEMBERED:
+                del self._done[next(iter(self._done))]
+        return {
+            'by': asked_by(request_id),
+            'request_id': request_id,
+            'is_verified': is_release and self._verifier is not None,
+        }

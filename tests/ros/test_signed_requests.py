@@ -1,0 +1,157 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A robot process with and without `operators`: requests, stops and releases over DDS."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from muster_msgs.msg import EstopRequest, EstopResponse, SignedRequest, Stop, TaskRequest, TaskSpec
+from std_srvs.srv import SetBool
+from test_trust import has_keys
+from wire import PATIENCE_S, Body, RobotProcesses, Wire
+
+from muster.cli.arguments.options import account
+from muster.cli.client.brakes import Brakes, Pull
+from muster.cli.client.team_link import TeamLink
+from muster.cli.terminal.exits import RefusedError
+from muster.core.types import Leave, Pause, Pose2D, SetPause
+from muster.ros.base import names, qos
+from muster.runtime.access.signers import UNSIGNED, Role, Signer, write_signers
+from muster.runtime.access.signing_key import create_key
+
+pytestmark = [pytest.mark.ros]
+
+
+@pytest.fixture
+def key_file(robots: RobotProcesses, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """Starts a team of one in which this account is the operator alice."""
+    path = tmp_path / 'alice.key'
+    monkeypatch.setenv('MUSTER_OPERATOR_KEY', str(path))
+    signer = Signer(Role.OPERATOR, create_key(path, 'alice').public_key)
+    write_signers(tmp_path / 'trio.operators', {'alice': signer})
+    robots.only('r1')
+    has_keys(robots.team_file)
+    robots.team_file.write_text(f'{robots.team_file.read_text()}operators: trio.operators\n')
+    robots.start('r1')
+    return path
+
+
+def pulled(wire: Wire, brakes: Brakes, *, is_pulled: bool, by: str) -> Pull:
+    pull = Pull(brakes, is_pulled=is_pulled, by=by)
+    wire.until(lambda: pull.ask(['r1']) or not pull.silent, 'an answer')
+    return pull
+
+
+def recorded(wire: Wire) -> list[tuple[str, str, bool]]:
+    """Stops and releases, as r1 has told them."""
+    events = [one for one in wire.events if one.kind in ('robot_stopped', 'robot_released')]
+    assert all(one.robot == one.subject == 'r1' and one.sequence for one in events)
+    data = [json.loads(one.data) for one in events]
+    return [(one.kind, it['by'], it['is_verified']) for one, it in zip(events, data, strict=True)]
+
+
+def call(wire: Wire, *, is_stopped: bool) -> SetBool.Response:
+    client = wire.node.create_client(SetBool, '/r1/estop')
+    wire.until(client.service_is_ready, 'the service')
+    answer = client.call_async(SetBool.Request(data=is_stopped))
+    wire.until(answer.done, 'the answer of the service')
+    return answer.result()
+
+
+def test_only_signed_requests_count_and_only_once(key_file: Path, wire: Wire) -> None:
+    Body(wire.node, 'r1', Pose2D(0.0, 0.0))
+    heard: list[SignedRequest] = []
+    with TeamLink({}) as link:
+        link.find_team(PATIENCE_S)
+        node = link.session.node
+        node.create_subscription(SignedRequest, names.SIGNED_REQUESTS, heard.append, qos.REQUESTS)
+        again = node.create_publisher(SignedRequest, names.SIGNED_REQUESTS, qos.REQUESTS)
+        link.ask(SetPause(f'{account()}/hold', Pause.HOLDING), PATIENCE_S, '')
+        link.ask(SetPause('resume', Pause.NONE), PATIENCE_S, '')
+        with pytest.raises(RefusedError, match='alice has the role operator'):
+            link.ask(Leave('leave', 'r1'), PATIENCE_S, '')
+
+        answers: list[str] = []
+        link.hear_responses(lambda response: answers.append(response.request_id))
+        replayed = f'{account()}/hold'
+        assert link.session.spin_until(
+            lambda: again.publish(heard[0]) or link.session.spin(0.1) or replayed in answers,
+            PATIENCE_S,
+        )
+        key_file.unlink()
+        with pytest.raises(RefusedError, match='muster operators keygen'):
+            link.ask(SetPause('keyless', Pause.HOLDING), PATIENCE_S, '')
+
+    spec = TaskSpec(kind='go_to', stops=[Stop(place='east')])
+
+    def unsigned() -> list[str]:
+        wire.requests.publish(TaskRequest(request_id='alice/unsigned', spec=spec))
+        return [one.reason for one in wire.responses if one.request_id == 'alice/unsigned']
+
+    wire.until(unsigned, 'a refusal')
+    assert set(unsigned()) == {UNSIGNED}
+    wire.until(lambda: 'team_resumed' in wire.kinds(), 'the events')
+    (pause,) = (one for one in wire.events if one.kind == 'team_paused')
+    assert json.loads(pause.data)['by'] == 'alice'
+    assert 'task_submitted' not in wire.kinds()
+
+
+def test_anybody_stops_but_a_release_needs_a_fresh_signature(
+    key_file: Path, robots: RobotProcesses, wire: Wire
+) -> None:
+    stopped = robots.data / 'r1' / 'stopped'
+    sent: list[EstopRequest] = []
+    answers: list[EstopResponse] = []
+    wire.node.create_subscription(EstopRequest, names.TEAM_ESTOP, sent.append, qos.INBOX)
+    wire.node.create_subscription(
+        EstopResponse, names.TEAM_ESTOP_RESPONSES, answers.append, qos.INBOX
+    )
+    brakes = Brakes(wire.node)
+    wire.until(lambda: 'r1' in wire.status, 'the robot')
+    assert pulled(wire, brakes, is_pulled=True, by='visitor').done == {'r1': ''}
+    assert call(wire, is_stopped=False).message == UNSIGNED
+    assert stopped.exists()
+    assert pulled(wire, brakes, is_pulled=False, by=account()).done == {'r1': ''}
+    assert not stopped.exists()
+    assert call(wire, is_stopped=True).success
+    wire.until(lambda: len(recorded(wire)) == 3, 'the events')
+    assert recorded(wire) == [
+        ('robot_stopped', 'visitor', False),
+        ('robot_released', 'alice', True),
+        ('robot_stopped', '', False),
+    ]
+
+    release = next(one for one in sent if one.signature)
+
+    def is_refused(reason: str) -> bool:
+        brakes.publisher.publish(release)
+        return any(reason in one.message for one in answers)
+
+    wire.until(lambda: is_refused('stopped again since'), 'a refusal of the replay')
+    robots.stop('r1')
+    robots.start('r1')
+    wire.until(lambda: is_refused('stopped or restarted'), 'a refusal after the restart')
+    key_file.unlink()
+    assert 'keygen' in pulled(wire, brakes, is_pulled=False, by=account()).refused['r1']
+    assert stopped.exists()
+
+
+def test_a_stop_of_all_names_the_members_that_are_silent(
+    robots: RobotProcesses, wire: Wire
+) -> None:
+    robots.start('r1')
+    wire.until(lambda: 'r1' in wire.status, 'the robot')
+    brakes = Brakes(wire.node)
+    stop = Pull(brakes, is_pulled=True, by='bob', is_for_all=True)
+    wire.until(lambda: stop.ask(()) or stop.done, 'an answer')
+    assert stop.knows_roster and stop.silent == {'r2', 'r3'}
+    assert pulled(wire, brakes, is_pulled=False, by='bob').done == {'r1': ''}
+    wire.until(lambda: len(recorded(wire)) >= 2, 'the events')
+    assert recorded(wire)[:2] == [
+        ('robot_stopped', 'bob', False),
+        ('robot_released', 'bob', False),
+    ]
