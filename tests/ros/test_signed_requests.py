@@ -155,3 +155,18 @@ def test_a_stop_of_all_names_the_members_that_are_silent(
         ('robot_stopped', 'bob', False),
         ('robot_released', 'bob', False),
     ]
+
+
+def test_a_recorder_of_the_signed_topic_does_not_make_a_team_require_keys(
+    robots: RobotProcesses, wire: Wire
+) -> None:
+    robots.only('r1')
+    robots.start('r1')
+    wire.node.create_subscription(SignedRequest, names.SIGNED_REQUESTS, pytest.fail, qos.REQUESTS)
+    with TeamLink({}) as link:
+        link.find_team(PATIENCE_S)
+        node = link.session.node
+        assert link.session.spin_until(
+            lambda: node.count_subscribers(names.SIGNED_REQUESTS) > 0, PATIENCE_S
+        )
+        assert link.ask(SetPause('hold', Pause.HOLDING), PATIENCE_S, '').accepted

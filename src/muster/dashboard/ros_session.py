@@ -91,7 +91,7 @@ class RosSession:
 
     def wake(self) -> None:
         """Have `spin_until` look at its condition now. Any thread."""
-        self._executor.wake()
+        self._executor.create_task(lambda: None)
 
     def spin(self, seconds: float) -> None:
         """Let callbacks run for a while."""

@@ -5,4 +5,4 @@
 uint8[] request               # a TaskRequest, serialized as CDR
 string team                   # name of the team that it is for
 int64 signed_at_ms            # [ms] team time, from the stamp of /team/status
-uint8[] signature             # Ed25519 of "muster request 1\n<team>\n<signed_at_ms>\n" followed by request
+uint8[] signature             # Ed25519 of four parts joined by newlines: the text muster request 1, team, signed_at_ms, request

@@ -23,9 +23,12 @@ from muster.core.types import ConfigurationError, Request, RequestId, Response
 from muster.dashboard.observer import TeamObserver
 from muster.ros.base import qos
 from muster.ros.base.conversions import request_to_msg
-from muster.ros.base.names import SIGNED_REQUESTS, TASK_REQUESTS, of_team
+from muster.ros.base.names import COORDINATOR_NODE, SIGNED_REQUESTS, TASK_REQUESTS, of_team
 from muster.runtime.access.signing_key import own_key, request_content
 from muster.runtime.faults.failures import Failure, parameters_of
+
+_UNKNOWN_NODE = '_NODE_NAME_UNKNOWN_'
+"""The name of a node in the ROS graph until its discovery is complete."""
 
 
 class Requester:
@@ -46,6 +49,7 @@ class Requester:
     ) -> None:
         self._desk = desk
         self._on_sent = on_sent
+        self._node = node
         self._observer = observer
         self._own_ids: dict[RequestId, RequestId] = {}
         self._signed = node.create_publisher(
@@ -64,9 +68,14 @@ class Requester:
 
     def work(self) -> None:
         """Send what is due. Call it a few times a second."""
-        if not self.listeners:
+        if self._desk.is_clear or not self.listeners:
             return
-        observer = self._observer if self._signed.get_subscription_count() else None
+        # Recorders subscribe to the signed topic in any team, robots only where it is required.
+        subscribers = self._node.get_subscriptions_info_by_topic(self._signed.topic_name)
+        nodes = {one.node_name for one in subscribers}
+        if COORDINATOR_NODE not in nodes and _UNKNOWN_NODE in nodes:
+            return
+        observer = self._observer if COORDINATOR_NODE in nodes else None
         if observer is not None and not observer.is_current:
             return  # the team's time is not known yet
         for sending in self._desk.due(time.monotonic()):

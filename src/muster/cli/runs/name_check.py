@@ -44,7 +44,7 @@ def require_unused_names(robots: Collection[RobotId], environment: Mapping[str, 
                 for robot in robots
                 if node.count_publishers(f'/{robot}/{names.ODOMETRY}')
                 or node.count_subscribers(f'/{robot}/{names.COMMAND}')
-                or node.count_subscribers(names.inbox_of(robot))
+                or node.count_publishers(f'/{robot}/{names.STATUS}')
             ]
 
         if session.spin_until(lambda: bool(in_use()), LISTEN_S):

@@ -18,7 +18,7 @@ from muster.ros.base import names, qos
 
 AHEAD_S = 2.0
 """[s] from the making of a publisher to its first message: listeners need a moment to find it."""
-STEERING = (names.INBOX, names.COMMAND, 'task_requests')
+STEERING = (names.INBOX, names.COMMAND, 'task_requests', 'signed_requests', names.ESTOP)
 """Last parts of topics that would have robots do something; they are not published."""
 
 

@@ -170,7 +170,13 @@ class CoordinatorNode(LifecycleNode):
         if now.node == 0.0:
             if now.steady - self._clock_missed_at > CLOCK_PATIENCE_S:
                 self._clock_missed_at = now.steady
-                self.get_logger().warning('waiting for /clock: is the simulator running?')
+                hint = (
+                    'its publisher is discovered; unless the simulator is paused, restart this '
+                    'robot, since DDS may be writing to the shared memory of a killed process'
+                    if self.count_publishers('/clock')
+                    else 'is the simulator running?'
+                )
+                self.get_logger().warning(f'waiting for /clock: {hint}')
             return None
         if self._is_started:
             self._driver.apply(now)
