@@ -23,7 +23,7 @@ from muster.ros.base import names, qos
 from muster.runtime.access.signers import UNSIGNED, Role, Signer, write_signers
 from muster.runtime.access.signing_key import create_key
 
-pytestmark = [pytest.mark.ros]
+pytestmark = [pytest.mark.ros, pytest.mark.slow]
 
 
 @pytest.fixture
