@@ -187,11 +187,20 @@ class TeamObserver:
 
     def _hear_robot(self, message: ros.RobotStatus) -> None:
         known = self.robots.get(message.robot)
+        if known is not None and message.incarnation > known.incarnation:
+            self._end_alerts_of_files(message.robot)
         if known is None or message.incarnation >= known.incarnation:
             self.robots[message.robot] = on_level(
                 robot_of(message), self._levels.get(message.robot, '')
             )
             self.heard_at[message.robot] = time.monotonic()
+
+    def _end_alerts_of_files(self, robot: RobotId) -> None:
+        """A restarted robot has read its files anew, and knows nothing of its earlier alerts."""
+        for code in ('files_differ', 'unknown_work', 'other_constants'):
+            alert = self.alerts.get((robot, code))
+            if alert is not None and alert.steady <= self.heard_at[robot]:
+                del self.alerts[robot, code]
 
     def _hear_event(self, message: ros.Event) -> None:
         self._tell(record_of_event(message, time.monotonic()))

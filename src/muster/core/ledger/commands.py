@@ -111,6 +111,8 @@ class RefuseRequest(msgspec.Struct, frozen=True, tag='refuse'):
     request_id: RequestId
     reason: str
     at: float
+    work: int = 0
+    """Digest of what was asked for (`receipts.work_digest`); 0 if it is not known."""
 
 
 # Orders of the group above
@@ -345,6 +347,8 @@ class DescribeRobot(msgspec.Struct, frozen=True, tag='describe'):
     robot: RobotId
     profile: RobotProfile
     at: float = 0.0
+    files: dict[str, int] = {}
+    """Digests of the skills, tools, docks and costs in its files."""
 
 
 # What the leader sees
@@ -373,6 +377,10 @@ class ForgetTasks(msgspec.Struct, frozen=True, tag='forget_tasks'):
     """The newest of those that have ended stay, however old."""
     before: float
     """[s] node time at which the others had ended."""
+    at: float = 0.0
+    remember_s: float = 0.0
+    """[s] for which answers that are dropped leave a receipt. 0: the rule of release 0.1, which
+    keeps neither receipts nor the outcomes of dropped tasks."""
 
 
 class RecallTask(msgspec.Struct, frozen=True, tag='recall'):
@@ -413,6 +421,23 @@ class JoinRobot(msgspec.Struct, frozen=True, tag='join'):
     robot: RobotId
     incarnation: int
     at: float
+    features: int = 0
+    """Bits of `Feature` that its release has; of a squad, that all its robots have."""
+
+
+class EnableFeatures(msgspec.Struct, frozen=True, tag='features'):
+    """Every robot of the team has these ledger features: they are in use from this entry on."""
+
+    features: int
+    at: float
+
+
+class RecordLog(msgspec.Struct, frozen=True, tag='record_log'):
+    """The log of a robot that replicates this ledger holds a start with this mark."""
+
+    robot: RobotId
+    incarnation: int
+    mark: int
 
 
 class LoseRobot(msgspec.Struct, frozen=True, tag='lose'):
@@ -511,6 +536,8 @@ Command: TypeAlias = (
     | AdmitRobot
     | ForgetRobot
     | JoinRobot
+    | EnableFeatures
+    | RecordLog
     | LoseRobot
     | DissolveUnit
     | MergeUnit

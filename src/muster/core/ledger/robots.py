@@ -11,12 +11,15 @@ from muster.core.ledger.commands import (
     AdmitRobot,
     DescribeRobot,
     DissolveUnit,
+    EnableFeatures,
     ForgetRobot,
     FoundGroup,
     JoinRobot,
     LoseRobot,
+    RecordLog,
     RecoverTeam,
 )
+from muster.core.ledger.features import names
 from muster.core.ledger.homes import forget_squad
 from muster.core.ledger.resources import free_all
 from muster.core.ledger.state import (
@@ -75,6 +78,8 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
         return Applied()
     del state.members[robot]
     state.tickets.pop(robot, None)
+    state.features.pop(robot, None)
+    state.files.pop(robot, None)
     state.leaving -= {robot}
     if robot in state.moving:  # to another squad; the group above says who waits at home
         state.moving = {one: step for one, step in state.moving.items() if one != robot}
@@ -90,6 +95,8 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
 def describe(state: LedgerState, command: DescribeRobot) -> Applied:
     """A robot of the group has other capabilities or amounts than it had."""
     robot = command.robot
+    if robot in state.members and command.files:
+        state.files[robot] = command.files
     if robot not in state.members or state.members[robot] == command.profile:
         return Applied()
     known = state.members[robot]
@@ -107,6 +114,10 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
     known = state.roster.get(robot)
     if known is not None and command.incarnation < known.incarnation:
         return Applied()
+    if command.features:
+        state.features[robot] = command.features
+    else:
+        state.features.pop(robot, None)
     if known == RosterEntry(command.incarnation, True):
         return Applied()
     changes = [Change('robot_joined', robot=robot, data={'incarnation': command.incarnation})]
@@ -116,6 +127,20 @@ def join(state: LedgerState, command: JoinRobot) -> Applied:
     state.roster[robot] = RosterEntry(command.incarnation, True)
     state.tickets.pop(robot, None)
     return Applied(tuple(changes))
+
+
+def enable_features(state: LedgerState, command: EnableFeatures) -> Applied:
+    """Use more features from now on. None is ever disabled."""
+    added = command.features & ~state.enabled
+    state.enabled |= added
+    return Applied((Change('features_enabled', detail=names(added)),) if added else ())
+
+
+def record_log(state: LedgerState, command: RecordLog) -> Applied:
+    """Keep the identity of a replica's log, unless a later start of it is known."""
+    if command.incarnation > state.logs.get(command.robot, (0, 0))[0]:
+        state.logs[command.robot] = (command.incarnation, command.mark)
+    return Applied()
 
 
 def lose(state: LedgerState, command: LoseRobot) -> Applied:

@@ -29,15 +29,18 @@ from muster.core.coordinator.base.events import (
     StorageFailed,
 )
 from muster.core.coordinator.base.views import DiskView
+from muster.core.coordinator.base.wire import version_to_send
 from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
+from muster.core.ledger.history import Archive
 from muster.core.types import GroupId, Instant, RobotId, Severity
 from muster.ros.base.authority import Authority
 from muster.ros.base.diagnostics import disk_view
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
+from muster.ros.coordinator.archive_service import ArchiveService
 from muster.ros.coordinator.bulletin import Bulletin
 from muster.ros.coordinator.explainer import Explainer
 from muster.ros.coordinator.key_watch import KeyWatch
@@ -49,6 +52,7 @@ from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 from muster.runtime.searcher import Searcher
 from muster.runtime.storage.afresh import open_afresh
+from muster.runtime.storage.archive import FILE_NAME
 from muster.runtime.storage.log_writer import LogWriter, Outcome
 from muster.runtime.storage.wal import WriteAheadLog
 
@@ -126,6 +130,7 @@ class Driver:
             self._keys = KeyWatch(node, key_file, fuse, event_log)
         doorkeeper = self._keys.doorkeeper if self._keys is not None else None
         self._mail = Mail(node, config, fuse, event_log, self._hear, doorkeeper)
+        self._mail.on_other_release = self._on_other_release
         self._skills = SkillClient(node, fuse, self.step)
         self._bulletin = Bulletin(node, status_period_s, self._disk_views)
         self._desk = RequestDesk(
@@ -137,7 +142,9 @@ class Driver:
             verifier=verifier,
             team_now=self._team_now,
         )
-        self._explainer = Explainer(node, config.me, fuse, lambda: self.machine)
+        archive_file = log_folder.parent / FILE_NAME
+        self._archive = ArchiveService(node, archive_file, config.archive_s, event_log)
+        self._explainer = Explainer(node, config.me, fuse, lambda: self.machine, self._archive)
         self._hands: dict[type[effects.Effect], Callable[[Any], object]] = {
             effects.Persist: lambda effect: self._writers[effect.group].submit(effect),
             effects.Send: self._mail.send,
@@ -146,6 +153,7 @@ class Driver:
             effects.ClearZone: authority.clear,
             effects.Reroute: authority.reroute,
             effects.Search: self._searcher.submit,
+            Archive: self._archive.submit,
             effects.Reply: self._desk.reply,
             effects.Report: event_log.tell,
             effects.Warn: event_log.warn,
@@ -161,6 +169,7 @@ class Driver:
                 folder = self._logs[group].folder
                 self._node.get_logger().error(f'the disk hangs: {folder} was not closed')
         self._computer.destroy()
+        self._archive.destroy()
         for part in (self._desk, self._explainer, self._mail, self._skills, self._bulletin):
             part.destroy()
         if self._keys is not None:
@@ -221,6 +230,7 @@ class Driver:
 
     def _note_life(self, machine: Host) -> None:
         """A robot that another squad takes in begins a new life without a new process."""
+        self._mail.version = version_to_send(machine.coordinator.ledger.enabled)
         life = machine.coordinator.incarnation
         if life != self._life:
             self._life = life
@@ -261,6 +271,10 @@ class Driver:
     def _perform(self, wanted: Iterable[effects.Effect]) -> None:
         for effect in wanted:
             self._hands[type(effect)](effect)
+
+    def _on_other_release(self, robot: RobotId, reason: str) -> None:
+        if self.machine is not None:
+            self.machine.coordinator.release_alert.refused(robot, reason, steady_now())
 
     def _is_leader(self) -> bool:
         return self.is_listening and self.machine is not None and self.machine.leads_team

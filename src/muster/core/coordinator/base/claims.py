@@ -26,6 +26,7 @@ from muster.core.ledger.commands import (
     ReadyForTask,
     ReserveResources,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task, wants_credit
 from muster.core.types import RobotId, TaskId, TaskState
@@ -79,7 +80,9 @@ class Claims:
         if leader and now >= self._due:
             self._due = now + REPEAT_S
             for claim in self._open.values():
-                self._outbox.send(leader, ClaimMade(claim))
+                # A leader without the feature would drop the whole envelope, heartbeat included.
+                if not isinstance(claim, NoteCargo) or self._ledger.all_have(Feature.CARGO):
+                    self._outbox.send(leader, ClaimMade(claim))
 
     def next_tick(self) -> float:
         return self._due if self._open else math.inf
@@ -100,8 +103,10 @@ class Claims:
                 return ledger.reservation_of(self._me, kind) is None
             case FreeResources(number=number):
                 return number in ledger.reservations
-            case DescribeRobot(profile=profile):
-                return ledger.members.get(self._me, profile) != profile
+            case DescribeRobot(profile=profile, files=files):
+                keeps_files = ledger.all_have(Feature.FILES) and self._me in ledger.members
+                is_unrecorded = keeps_files and bool(files) and ledger.files.get(self._me) != files
+                return is_unrecorded or ledger.members.get(self._me, profile) != profile
             case CreditTask(task_id=task_id):
                 task = ledger.tasks.get(task_id)
                 return task is not None and wants_credit(task, claim.robot, claim.spec)
