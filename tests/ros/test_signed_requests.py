@@ -15,6 +15,7 @@ from test_trust import has_keys
 from wire import PATIENCE_S, Body, RobotProcesses, Wire
 
 from muster.cli.arguments.options import account
+from muster.cli.client.archive_reader import archived_actions
 from muster.cli.client.brakes import Brakes, Pull
 from muster.cli.client.team_link import TeamLink
 from muster.cli.terminal.exits import RefusedError
@@ -112,6 +113,7 @@ def test_anybody_stops_but_a_release_needs_a_fresh_signature(
     )
     brakes = Brakes(wire.node)
     wire.until(lambda: 'r1' in wire.status, 'the robot')
+    wire.until(lambda: wire.team is not None, 'a leader')
     assert pulled(wire, brakes, is_pulled=True, by='visitor').done == {'r1': ''}
     assert call(wire, is_stopped=False).message == UNSIGNED
     assert stopped.exists()
@@ -124,6 +126,11 @@ def test_anybody_stops_but_a_release_needs_a_fresh_signature(
         ('robot_released', 'alice', True),
         ('robot_stopped', '', False),
     ]
+
+    with TeamLink({}) as link:
+        link.find_team(PATIENCE_S)
+        archived = [(one.operation, one.by) for one in archived_actions(link, (), 10)]
+    assert archived == [('estop', 'visitor'), ('release', 'alice'), ('estop', '')]
 
     release = next(one for one in sent if one.signature)
 

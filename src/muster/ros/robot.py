@@ -132,6 +132,7 @@ class Robot:
             team_model.robot(robot).level,
             lambda: self._coordinator.roster,
             verifier,
+            lambda records: self._coordinator.archive(records),
         )
         if interfaces is not None:
             pilot = Nav2(self._skills, self._fuse, interfaces.action)

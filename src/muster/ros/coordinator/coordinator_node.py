@@ -18,6 +18,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
+from muster.core.ledger.history import Archive
 from muster.core.types import Instant, RobotId, StorageError
 from muster.ros.base import names
 from muster.ros.base.authority import Authority
@@ -69,6 +70,8 @@ class CoordinatorNode(LifecycleNode):
         self._contacts = contacts
         self._key_file = key_file
         self._verifier = verifier
+        self.archive: Callable[[Archive], None] = lambda records: None
+        """Queues records for the archive, once the node is configured. Any thread."""
         self.roster: frozenset[RobotId] = frozenset()
         """The members that this robot knows; empty while it cannot tell. Any thread."""
         super().__init__(names.COORDINATOR_NODE, namespace=f'/{config.me}')
@@ -134,6 +137,7 @@ class CoordinatorNode(LifecycleNode):
             self._key_file,
             verifier=self._verifier,
         )
+        self.archive = self._driver.archive
 
     def keep_time(self) -> None:
         """Call it between callbacks. The timer waits for its turn behind everything that has been

@@ -175,6 +175,10 @@ class Driver:
         if self._keys is not None:
             self._keys.destroy()
 
+    def archive(self, records: Archive) -> None:
+        """Queue records for the archive. Any thread."""
+        self._archive.submit(records)
+
     def now(self) -> Instant:
         """On the robot's own clocks. The wall clock is read once: somebody may set it later."""
         steady, ahead_s = steady_now(), self._wall_ahead_s

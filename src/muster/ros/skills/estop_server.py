@@ -5,7 +5,7 @@
 
 Anybody may stop the robot. In a team with `operators`, a release must be signed together with a
 challenge that changes at every stop and every restart, so a recorded release is useless later.
-The robot records each stop and release as an event.
+The robot records each stop and release as an event and in its archive.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from rclpy.serialization import deserialize_message
 from std_srvs.srv import SetBool
 
 from muster.core.coordinator.base.effects import Report
+from muster.core.ledger.history import Action, Archive
 from muster.core.types import RequestId, RobotId, Severity, asked_by
 from muster.ros.base import names, qos
 from muster.ros.base.event_log import EventLog
@@ -40,6 +41,7 @@ class EstopServer:
     on_change : makes the body follow the brake.
     roster : the members of the team that the robot knows.
     verifier : None where releases need no signature.
+    archive : queues records for the robot's archive.
     """
 
     def __init__(
@@ -51,6 +53,7 @@ class EstopServer:
         on_change: Callable[[], None],
         roster: Callable[[], Collection[RobotId]],
         verifier: Verifier | None,
+        archive: Callable[[Archive], None],
     ) -> None:
         self._robot = robot
         self._brake = brake
@@ -58,6 +61,7 @@ class EstopServer:
         self._on_change = on_change
         self._roster = roster
         self._verifier = verifier
+        self._archive = archive
         self._challenge = secrets.token_hex(16)
         self._done: dict[tuple[RequestId, bool], None] = {}
         self._responses = node.create_publisher(
@@ -135,13 +139,19 @@ class EstopServer:
         return flaw
 
     def _note(self, request_id: RequestId, *, is_release: bool) -> dict[str, object]:
-        """Remember a request; returns the data of its event."""
+        """Remember and archive a request; returns the data of its event."""
         if request_id:
             self._done[request_id, is_release] = None
             if len(self._done) > REMEMBERED:
                 del self._done[next(iter(self._done))]
-        return {
-            'by': asked_by(request_id),
-            'request_id': request_id,
-            'is_verified': is_release and self._verifier is not None,
-        }
+        by, is_verified = asked_by(request_id), is_release and self._verifier is not None
+        action = Action(
+            request_id=f'{request_id}@{self._robot}',  # one request, but one record for each robot
+            at=self._event_log.team_now(),
+            by=by,
+            operation='release' if is_release else 'estop',
+            accepted=True,
+            arguments={'robot': self._robot, 'is_verified': is_verified},
+        )
+        self._archive(Archive(actions=(action,)))
+        return {'by': by, 'request_id': request_id, 'is_verified': is_verified}

@@ -15,6 +15,7 @@ from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackRet
 
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.health.fault_tree import FaultTree
+from muster.core.ledger.history import Archive
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, RobotId, RobotReport
 from muster.ros.base import names
@@ -63,6 +64,7 @@ class SkillsNode(LifecycleNode):
     level : on which it starts.
     roster : the members of the team that the robot knows. Called on this node's thread.
     verifier : of operators' signatures, if the team requires them.
+    archive : queues records for the robot's archive.
     """
 
     def __init__(
@@ -79,6 +81,7 @@ class SkillsNode(LifecycleNode):
         level: str = '',
         roster: Callable[[], Collection[RobotId]] = tuple,
         verifier: Verifier | None = None,
+        archive: Callable[[Archive], None] = lambda records: None,
     ) -> None:
         self.fuse = fuse
         super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
@@ -90,7 +93,7 @@ class SkillsNode(LifecycleNode):
         self._zones = zones or Zones()
         self._brake = brake or Brake()
         self._estop = EstopServer(
-            self, robot, self._brake, event_log, self._follow_brake, roster, verifier
+            self, robot, self._brake, event_log, self._follow_brake, roster, verifier, archive
         )
         self._body = Body(self, fuse, world.level_of(level), tuple(world.levels))
         self._health = HealthWatch(self, robot, faults, self._body, event_log, fuse)
