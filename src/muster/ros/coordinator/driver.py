@@ -49,6 +49,7 @@ from muster.ros.coordinator.request_desk import RequestDesk
 from muster.ros.coordinator.skill_client import SkillClient
 from muster.ros.faults.simulated_computer import SimulatedComputer
 from muster.runtime.access.key_file import KeyFile
+from muster.runtime.access.signers import Verifier
 from muster.runtime.searcher import Searcher
 from muster.runtime.storage.afresh import open_afresh
 from muster.runtime.storage.archive import FILE_NAME
@@ -72,6 +73,7 @@ class Driver:
     clear_zone : tells the body in which zone it may walk.
     contacts : robots of a team that this one is to join, if it belongs to none.
     key_file : of the team, if it has keys.
+    verifier : of operators' signatures, if the team requires them.
 
     Raises
     ------
@@ -91,6 +93,7 @@ class Driver:
         authority: Authority,
         contacts: Sequence[RobotId] = (),
         key_file: KeyFile | None = None,
+        verifier: Verifier | None = None,
     ) -> None:
         self.machine: Host | None = None
         """None until it belongs to a team."""
@@ -136,6 +139,8 @@ class Driver:
             fuse,
             on_request=lambda request: self._hear(RequestReceived(request)),
             is_leader=self._is_leader,
+            verifier=verifier,
+            team_now=self._team_now,
         )
         archive_file = log_folder.parent / FILE_NAME
         self._archive = ArchiveService(node, archive_file, config.archive_s, event_log)
@@ -169,6 +174,10 @@ class Driver:
             part.destroy()
         if self._keys is not None:
             self._keys.destroy()
+
+    def archive(self, records: Archive) -> None:
+        """Queue records for the archive. Any thread."""
+        self._archive.submit(records)
 
     def now(self) -> Instant:
         """On the robot's own clocks. The wall clock is read once: somebody may set it later."""

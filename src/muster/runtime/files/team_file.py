@@ -219,7 +219,7 @@ class Team(Strict):
     """A world file: a name in config/worlds, or a path relative to the team file."""
     network: Literal['localhost', 'subnet'] = 'localhost'
     """How far DDS discovery reaches unless ROS_AUTOMATIC_DISCOVERY_RANGE is set: one machine, or
-    the network."""
+    the network. Simulations ignore both."""
     robots: tuple[RobotEntry, ...] = Field(min_length=1)
     skills: dict[str, SkillEntry]
     motion: Motion = Motion()
@@ -231,6 +231,9 @@ class Team(Strict):
     """A health file: a name in config/health, or a path relative to the team file."""
     keys: str = ''
     """The key file of the team, relative to the team file; left out, robots believe everybody."""
+    operators: str = ''
+    """The file of operators' public keys, relative to the team file; left out, requests need no
+    signature."""
     tools: tuple[str, ...] = ()
     """Names of things that one robot at a time can use."""
     costs: tuple[str, ...] = ()
@@ -248,6 +251,11 @@ class Team(Strict):
             yield f'robots: the names {", ".join(twice)} occur more than once'
         if self.motion.flaw:
             yield f'motion: {self.motion.flaw}'
+        if self.operators and not self.keys:
+            yield (
+                'operators is set but keys is not, so anybody could pose as a robot that forwards '
+                'a verified request; run `muster keys create`, and set keys'
+            )
         for number, robot in enumerate(self.robots):
             if robot.motion is not None and (flaw := self.motion_of(robot).flaw):
                 yield f'robots[{number}].motion: {flaw}'
