@@ -27,12 +27,18 @@ def old(tmp_path: Path) -> str:
     folder = tmp_path / RELEASE
     if shutil.which('git') is None:
         pytest.skip('git is not installed')
-    export = ['git', '-C', str(ROOT), 'archive', RELEASE, 'src', 'sim', 'config']
+    export = ['git', '-C', str(ROOT), 'archive', RELEASE, 'src', 'sim', 'config', 'package.xml']
     archive = subprocess.run(export, capture_output=True, check=False)
     if archive.returncode:
         pytest.skip(f'commit {RELEASE} is not in this clone: fetch the whole history')
     folder.mkdir()
     subprocess.run(['tar', '-x', '-C', str(folder)], input=archive.stdout, check=True)
+    # Hides the installed entry points, which name modules of this release.
+    info = folder / 'src' / 'muster-0.1.0.dist-info'
+    info.mkdir()
+    (info / 'METADATA').write_text('Name: muster\nVersion: 0.1.0\n')
+    skills = '[muster.skills]\ngo_to = muster_sim.skills.go_to:GoTo\n'
+    (info / 'entry_points.txt').write_text(skills)
     paths = [str(folder / 'src'), str(folder / 'sim')]
     return (
         f'{NO_NUMBA}; sys.path[:0] = {paths!r}; import muster\n'
