@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.arguments.quantities import Duration
+from muster.cli.terminal.output import echo
 
 if TYPE_CHECKING:
     from muster.runtime.files.world_file import World
@@ -211,7 +212,7 @@ def render(run: Path, output: Path, **wishes: Any) -> None:
             yield from shown
 
     film(run, output, watch=watch, **wishes)
-    click.echo(f'{output}: {output.stat().st_size / 1000:.0f} kB')
+    echo(f'{output}: {output.stat().st_size / 1000:.0f} kB')
 
 
 def _give(world: World, output: Path | None, comment: str) -> None:
@@ -222,7 +223,7 @@ def _give(world: World, output: Path | None, comment: str) -> None:
     world = mark_narrow(derive_roadmap(world))
     text = world_text(world, f'Generated: {comment}.')
     if output is None:
-        click.echo(text, nl=False)
+        echo(text, nl=False)
         return
     _write(
         output,
@@ -235,4 +236,4 @@ def _write(path: Path, text: str, detail: str = 'written') -> None:
     from muster.sites.writing import write_files
 
     write_files({path: text.encode()})
-    click.echo(f'{path}: {detail}')
+    echo(f'{path}: {detail}')

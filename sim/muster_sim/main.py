@@ -14,6 +14,7 @@ import click
 
 from muster.cli.arguments.options import network_option
 from muster.cli.arguments.quantities import Duration
+from muster.cli.terminal.output import echo
 from muster.core.types import ConfigurationError, MusterError
 from muster.runtime.processes.isolation import simulation_environment
 
@@ -107,5 +108,5 @@ def main() -> None:
     try:
         cli.main(args=options, prog_name='muster_sim')
     except MusterError as error:
-        click.echo(f'muster_sim: {error}', err=True)
+        echo(f'muster_sim: {error}', err=True)
         sys.exit(2 if isinstance(error, ConfigurationError) else 1)

@@ -94,9 +94,9 @@ def test_a_revocation_or_a_damaged_list_counts_at_once(file: Path) -> None:
 
 def test_files_of_a_newer_format_are_refused(file: Path) -> None:
     for path, read in ((file, lambda: read_signers(file)), (own_key_path(), own_key)):
-        assert json.loads(path.read_text())['version'] == 1
-        path.write_text('{"version": 2}')
-        with pytest.raises(ConfigurationError, match=r'format version 2.*upgrade muster'):
+        assert json.loads(path.read_text())['format_version'] == 1
+        path.write_text('{"format_version": 2}')
+        with pytest.raises(ConfigurationError, match=r'format 2.*newer release'):
             read()
 
 

@@ -15,6 +15,7 @@ import click
 from click.core import ParameterSource
 
 from muster.cli.arguments.import_options import import_options
+from muster.cli.terminal.output import echo
 
 IMPORT_OPTIONS = ('graph', 'keep_offset', 'map_file', 'vehicle_type')
 OPTIONS = (
@@ -58,9 +59,9 @@ def site_options(argument: str) -> Callable[[Callable[..., Any]], Callable[..., 
             folder = _new_folder(given.get('runs'))
             trial = write_trial(loaded.world, folder, robots, tasks or 1, given.get('seed', 0))
             found = ', '.join(f'{kind}: {count}' for kind, count in loaded.found.items())
-            click.echo(f'{site.name} has {found}; the generated files are in {folder}', err=True)
+            echo(f'{site.name} has {found}; the generated files are in {folder}', err=True)
             if loaded.left_out:
-                click.echo('Parts of it were left out: `muster import` lists them.', err=True)
+                echo('Parts of it were left out: `muster import` lists them.', err=True)
             if argument != 'team':
                 return command(**{**given, argument: str(trial.scenario_file)})
             work = trial.scenario_file if tasks else None

@@ -10,9 +10,8 @@ import subprocess
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
-import click
-
 from muster.cli.checkup.findings import Finding
+from muster.cli.terminal.output import echo
 
 
 def mend(
@@ -38,7 +37,7 @@ def mend(
         done.add(one.mend)
         status = run(one.mend)
         if status:
-            click.echo(f'{one.name}: `{command}` has failed with status {status}', err=True)
+            echo(f'{one.name}: `{command}` has failed with status {status}', err=True)
         is_changed = is_changed or not status
     return is_changed
 

@@ -8,15 +8,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-import click
-
 from muster.cli.arguments.options import (
     asked_again,
     new_request_id,
     request_id_option,
     timeout_option,
 )
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
     from muster.cli.client.team_link import TeamLink
@@ -60,4 +58,4 @@ def order(
     if as_json:
         print_json(response)
     else:
-        click.echo(said.format(task=response.task_id) + more)
+        echo(said.format(task=response.task_id) + more)

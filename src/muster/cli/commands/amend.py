@@ -18,7 +18,7 @@ from muster.cli.arguments.options import (
 from muster.cli.arguments.stops import StopType
 from muster.cli.arguments.task_options import check_together, given_fields, task_options
 from muster.cli.terminal.exits import RefusedError
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
     from muster.core.ledger.task import Task
@@ -89,7 +89,7 @@ def amend(
     if as_json:
         print_json(response)
     else:
-        click.echo(f'{response.task_id} amended')
+        echo(f'{response.task_id} amended')
 
 
 def _find(task_id: str, tasks: tuple[Task, ...]) -> Task:

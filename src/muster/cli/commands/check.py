@@ -13,7 +13,7 @@ import click
 
 from muster.cli.arguments.import_options import import_options
 from muster.cli.terminal.exits import ExitCode
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
     pass
@@ -51,11 +51,11 @@ def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) 
         for report in reports:
             for finding in report.findings:
                 name = click.format_filename(finding.file)
-                click.echo(f'{name}: {finding.severity.value}: {finding.message}')
+                echo(f'{name}: {finding.severity.value}: {finding.message}')
             counts = (
                 f'{count} {severity.value}{"s" * (count != 1)}'
                 for severity in Severity
                 if (count := report.count(severity))
             )
-            click.echo(f'{click.format_filename(report.file)}: {", ".join(counts) or "ok"}')
+            echo(f'{click.format_filename(report.file)}: {", ".join(counts) or "ok"}')
     sys.exit(ExitCode.OK if is_ok else ExitCode.USAGE)

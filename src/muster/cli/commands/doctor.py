@@ -11,7 +11,7 @@ import sys
 import click
 
 from muster.cli.terminal.exits import ExitCode
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 
 @click.command()
@@ -31,7 +31,7 @@ def doctor(fix: bool, yes: bool, as_json: bool) -> None:
 
     if fix and as_json and not yes:
         raise click.UsageError('--fix asks, and --json leaves no room for that; give --yes too')
-    findings = examine(lambda name: None if as_json else click.echo(f'{name} ...', err=True))
+    findings = examine(lambda name: None if as_json else echo(f'{name} ...', err=True))
     if as_json:
         print_json({'is_fit': all(one.is_well for one in findings), 'checks': findings})
     else:

@@ -12,7 +12,7 @@ import click
 
 from muster.cli.arguments.options import account, timeout_option
 from muster.cli.terminal.exits import NoTeamError, OutcomeUnknownError, RefusedError
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
     from muster.cli.client.brakes import Brakes, Pull
@@ -113,9 +113,9 @@ def _record(session: RosSession, brakes: Brakes, pull: Pull) -> None:
 def _tell_delay(pull: Pull, left_s: float) -> None:
     """Say what is awaited: whoever wants robots to stop may have to go to their switches."""
     if not pull.is_begun:
-        click.echo(f'No robot found yet: looking for {left_s:.0f} s more', err=True)
+        echo(f'No robot found yet: looking for {left_s:.0f} s more', err=True)
     elif pull.silent:
-        click.echo(f'No answer yet from {", ".join(sorted(pull.silent))}: asking on', err=True)
+        echo(f'No answer yet from {", ".join(sorted(pull.silent))}: asking on', err=True)
 
 
 def _tell_outcome(pull: Pull, release: bool, as_json: bool) -> None:
@@ -129,4 +129,4 @@ def _tell_outcome(pull: Pull, release: bool, as_json: bool) -> None:
             }
         )
     elif pull.done:
-        click.echo(f'{", ".join(sorted(pull.done))}: {"may go on" if release else "stopped"}')
+        echo(f'{", ".join(sorted(pull.done))}: {"may go on" if release else "stopped"}')

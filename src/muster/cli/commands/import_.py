@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.arguments.import_options import import_options
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
     from muster.sites import Site
@@ -67,11 +67,11 @@ def import_(
         written = [click.format_filename(path) for path in contents]
         print_json(report | {'notes': site.notes, 'written': written})
         return
-    click.echo(report_text(site, file))
+    echo(report_text(site, file))
     for path in contents:
-        click.echo(f'Wrote {click.format_filename(path)}')
+        echo(f'Wrote {click.format_filename(path)}')
     if not output:
-        click.echo('No world file was written; pass -o world.yaml for one.')
+        echo('No world file was written; pass -o world.yaml for one.')
 
 
 def report_text(site: Site, file: Path) -> str:

@@ -13,7 +13,7 @@ import click
 from muster.cli.arguments.options import timeout_option
 from muster.cli.arguments.quantities import Angle, Duration
 from muster.cli.terminal.exits import FailedError, OutcomeUnknownError, RefusedError
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.terminal.output import echo, json_option, print_json
 from muster.core.types import ConfigurationError
 from muster.runtime.faults.failures import (
     FAILURES,
@@ -56,7 +56,7 @@ def option_of(field: str) -> str:
 
 def _show_list(context: click.Context, parameter: click.Parameter, is_wanted: bool) -> None:
     if is_wanted and not context.resilient_parsing:
-        click.echo(failure_list())
+        echo(failure_list())
         context.exit()
 
 
@@ -147,7 +147,7 @@ def _inject(wanted: Failure, timeout: float, as_json: bool) -> None:
     if as_json:
         print_json(bite)
     elif bite.accepted and bite.has_bitten:
-        click.echo(f'{wanted.failure} bit {wanted.robot}: {bite.detail}')
+        echo(f'{wanted.failure} bit {wanted.robot}: {bite.detail}')
     if not bite.accepted:
         raise RefusedError(f'refused: {bite.detail}')
     if not bite.has_bitten:

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.terminal.exits import ExitCode, FailedError, RefusedError
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 if TYPE_CHECKING:
     from diagnostic_msgs.msg import DiagnosticArray
@@ -187,7 +187,7 @@ def distribute(file: Path, places: tuple[str, ...], as_json: bool) -> None:
     for place in places:
         troubles[place] = deliver(file, place)
         if not as_json:
-            click.echo(f'{place}: {troubles[place] or "has it"}', err=bool(troubles[place]))
+            echo(f'{place}: {troubles[place] or "has it"}', err=bool(troubles[place]))
     if as_json:
         print_json({place: {'has_it': not why, 'why': why} for place, why in troubles.items()})
     failures = [place for place, trouble in troubles.items() if trouble]
@@ -217,7 +217,7 @@ def _tell(keys: TeamKeys, text: str, as_json: bool) -> None:
     if as_json:
         print_json(_described(keys))
     else:
-        click.echo(text)
+        echo(text)
 
 
 def _described(team: TeamKeys) -> dict[str, Any]:

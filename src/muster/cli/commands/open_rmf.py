@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import click
 
+from muster.cli.terminal.output import echo
+
 
 @click.command()
 @click.option(
@@ -51,5 +53,5 @@ def open_rmf(fleet: str, level: str, server: str, beside_dispatcher: bool) -> No
 
     terms = Terms(fleet=fleet, level=level, is_alone=not beside_dispatcher)
     environment = team_environment()
-    click.echo("Open-RMF's requests are taken; Ctrl-C ends that, not the team")
-    serve(environment, messages, terms, server, lambda text: click.echo(text, err=True))
+    echo("Open-RMF's requests are taken; Ctrl-C ends that, not the team")
+    serve(environment, messages, terms, server, lambda text: echo(text, err=True))

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.core.types import ConfigurationError
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ def add(name: str, observer: bool, as_json: bool) -> None:
     if as_json:
         print_json({'name': name, 'token': token})
     else:
-        click.echo(token)
+        echo(token)
 
 
 @operators.command()
@@ -74,7 +74,7 @@ def list_operators(as_json: bool) -> None:
         print_json(known)
         return
     if not known:
-        click.echo('Nobody but whoever serves the page. `muster operators add NAME` lets others.')
+        echo('Nobody but whoever serves the page. `muster operators add NAME` lets others.')
         return
     table = Table('name', 'may', 'since', box=None)
     for one in known:
@@ -110,7 +110,7 @@ def log(last: int, as_json: bool) -> None:
         who = deed['who'] or 'somebody'
         refusal = f'   refused: {deed["refusal"]}' if 'refusal' in deed else ''
         wanted = msgspec.json.encode(deed['wanted']).decode()
-        click.echo(f'{at}  {who} at {deed["address"]}  {deed["kind"]} {wanted}{refusal}')
+        echo(f'{at}  {who} at {deed["address"]}  {deed["kind"]} {wanted}{refusal}')
 
 
 @operators.command()
@@ -125,7 +125,7 @@ def link(port: int | None, as_json: bool) -> None:
     if as_json:
         print_json({'address': address})
     else:
-        click.echo(address)
+        echo(address)
 
 
 @operators.command()
@@ -150,7 +150,7 @@ def keygen(name: str, as_json: bool) -> None:
     if as_json:
         print_json({'name': name, 'public_key': key.public_key, 'file': path})
     else:
-        click.echo(key.public_key)
+        echo(key.public_key)
 
 
 @operators.command()

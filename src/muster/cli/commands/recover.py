@@ -13,7 +13,7 @@ from pathlib import Path
 import click
 
 from muster.cli.terminal.exits import RefusedError
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.terminal.output import echo, json_option, print_json
 
 ACCEPT = '--i-accept-data-loss'
 
@@ -62,7 +62,7 @@ def recover(folder: Path, survivors: str, because: str, is_accepted: bool, as_js
     if as_json:
         print_json({'is_recovered': is_accepted, 'survivors': names, 'before': survivor})
     elif is_accepted:
-        click.echo(done_text(survivor, names))
+        echo(done_text(survivor, names))
     if not is_accepted:
         raise RefusedError(
             f'{loss_text(survivor, names)}\nNothing was changed. To go on so, add {ACCEPT}.'

@@ -17,7 +17,7 @@ from muster.cli.arguments.seeds import Seeds
 from muster.cli.arguments.site_options import site_options
 from muster.cli.runs.preflight import check_before_run
 from muster.cli.terminal.exits import ExitCode
-from muster.cli.terminal.output import json_option
+from muster.cli.terminal.output import echo, json_option
 from muster.cli.terminal.run_progress import RunProgress
 from muster.cli.terminal.simulation_report import failure_text, team_summary
 
@@ -64,10 +64,10 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     check_before_run(stage.team, stage.world)
     ignored = ignored_in(stage)
     if ignored and not as_json:
-        click.echo('\n  '.join(('This rehearsal ignores or approximates:', *ignored)), err=True)
+        echo('\n  '.join(('This rehearsal ignores or approximates:', *ignored)), err=True)
     if trace:
         run = rehearse_one((file, seeds[0]))
-        click.echo('\n'.join(run.trace))
+        echo('\n'.join(run.trace))
         sys.exit(ExitCode.FAILED if run.violation else ExitCode.OK)
     began = time.monotonic()
     shown = RunProgress(len(seeds))
@@ -81,15 +81,15 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
         import msgspec
 
         told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
-        click.echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
+        echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
     else:
         verdict = 'every task done, all invariants held' if failure is None else 'one FAILED'
         runs = '1 run' if result.runs == 1 else f'{result.runs} runs'
-        click.echo(f'{scenario}: {runs} in {took_s:.1f} s: {verdict}')
-        click.echo(team_summary(result))
+        echo(f'{scenario}: {runs} in {took_s:.1f} s: {verdict}')
+        echo(team_summary(result))
         if failure is not None:
             repeat = f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed} --trace'
             faults = [line.strip() for line in failure.trace if FAULT_MARK in line]
             text = failure_text(failure.seed, failure.violation, faults, failure.trace, repeat)
-            click.echo(text, err=True)
+            echo(text, err=True)
     sys.exit(ExitCode.OK if failure is None else ExitCode.FAILED)

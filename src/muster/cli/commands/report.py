@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from muster.cli.terminal.output import json_option
+from muster.cli.terminal.output import echo, json_option
 
 
 @click.command()
@@ -52,7 +52,7 @@ def report(run: Path, out: Path | None, team_file: str, as_json: bool) -> None:
         if as_json:
             print_json({'page': target, **story.figures()})
         else:
-            click.echo(where)
+            echo(where)
         return
     summary = judge_folder(run)
     if as_json:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import click
 
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 LISTENS_S = 2.5
 """[s] in which whoever leads the team tells of its resources."""
@@ -33,6 +33,6 @@ def resources(as_json: bool) -> None:
     if as_json:
         print_json([msgspec.to_builtins(one) for one in shown])
     elif not shown:
-        click.echo('the team has no docks, zones or tools')
+        echo('the team has no docks, zones or tools')
     else:
         print_rich(resources_table(shown))

@@ -20,7 +20,7 @@ import click
 from muster.cli.arguments.quantities import Duration
 from muster.cli.arguments.seeds import Seeds
 from muster.cli.terminal.exits import ExitCode
-from muster.cli.terminal.output import json_option
+from muster.cli.terminal.output import echo, json_option
 from muster.cli.terminal.run_progress import RunProgress
 from muster.cli.terminal.simulation_report import (
     failure_text,
@@ -139,12 +139,12 @@ def simulate(
     took_s = time.monotonic() - began
     failure = result.failure
     if as_json:
-        click.echo(json.dumps(_as_json(result, group, robots, seconds, took_s)))
+        echo(json.dumps(_as_json(result, group, robots, seconds, took_s)))
     else:
-        click.echo(headline(result.runs, seconds, took_s, failure is not None))
-        click.echo(_summary(result))
+        echo(headline(result.runs, seconds, took_s, failure is not None))
+        echo(_summary(result))
         if failure is not None:
-            click.echo(_failure(failure, seconds), err=True)
+            echo(_failure(failure, seconds), err=True)
     sys.exit(ExitCode.OK if failure is None else ExitCode.FAILED)
 
 
@@ -163,7 +163,7 @@ def _trace(is_team: bool, seed: int, robots: int | None, squads: int, seconds: f
         run = TeamRun(seed, robots, seconds, squads=squads).run()
     else:
         run = GroupRun(seed, robots, seconds).run()
-    click.echo('\n'.join(run.trace))
+    echo('\n'.join(run.trace))
     return ExitCode.FAILED if run.violation else ExitCode.OK
 
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 if TYPE_CHECKING:
     from rich.table import Table
@@ -115,7 +115,7 @@ def split(
         return
     print_rich(_table(shown))
     if recipe:
-        click.echo(f'Written. Ask for: {recipe}')
+        echo(f'Written. Ask for: {recipe}')
 
 
 def _table(shown: list[Plan]) -> Table:

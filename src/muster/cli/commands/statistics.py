@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.terminal.output import echo, json_option, print_json
 
 FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 
@@ -48,4 +48,4 @@ def statistics(questions: Path, write: Path, as_json: bool) -> None:
     if as_json:
         print_json({'file': write, 'questions': len(rows), 'values': training.mean.size})
     else:
-        click.echo(f'{write}: {len(rows)} questions of {training.mean.size} values')
+        echo(f'{write}: {len(rows)} questions of {training.mean.size} values')

@@ -13,7 +13,7 @@ from typing import Any
 import click
 
 from muster.cli.terminal.exits import ExitCode, FailedError, RefusedError
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 ACCEPT = '--i-accept-data-loss'
 
@@ -99,6 +99,6 @@ def repair(folder: Path, is_accepted: bool, owner: str, only_robot: bool, as_jso
     if as_json:
         print_json({'is_repaired': aside is not None, 'before': before, 'set_aside': aside})
     elif aside is None:
-        click.echo(f'{folder}: nothing is damaged, and nothing was changed')
+        echo(f'{folder}: nothing is damaged, and nothing was changed')
     else:
-        click.echo(repaired_text(before, aside, only_robot))
+        echo(repaired_text(before, aside, only_robot))

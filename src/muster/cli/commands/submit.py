@@ -18,7 +18,7 @@ from muster.cli.arguments.task_options import (
     task_options,
 )
 from muster.cli.terminal.exits import FailedError, LeftAloneError, NoTeamError
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 if TYPE_CHECKING:
     from muster.cli.client.team_link import TeamLink
@@ -81,13 +81,11 @@ def submit(stops: tuple[Stop, ...], request_id: str, **options: Any) -> None:
             if options['as_json']:
                 print_json(response)
             else:
-                click.echo(f'{response.task_id} accepted (request {request_id})')
+                echo(f'{response.task_id} accepted (request {request_id})')
             return
         try:
             if not options['as_json']:
-                click.echo(
-                    f'{response.task_id} accepted (request {request_id}), waiting ...', err=True
-                )
+                echo(f'{response.task_id} accepted (request {request_id}), waiting ...', err=True)
             task = _wait(link, response.task_id)
         except KeyboardInterrupt:
             raise LeftAloneError(

@@ -13,7 +13,7 @@ import click
 from muster.cli.arguments.options import asked_again, new_request_id
 from muster.cli.arguments.quantities import Duration
 from muster.cli.terminal.exits import FailedError, LeftAloneError
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 if TYPE_CHECKING:
     from muster.core.ledger.task import Task
@@ -66,15 +66,15 @@ def submit_all(
             link.find_robots({robot.name for robot in stage.team.robots}, wait_for_robots)
         team = link.find_team()
         if team.team != stage.team.team:
-            click.echo(f'{scenario} is for the team {stage.team.team}, not {team.team}', err=True)
+            echo(f'{scenario} is for the team {stage.team.team}, not {team.team}', err=True)
         stage = read_scenario(stage.scenario_file)  # its moments count from now
         work = stage.scenario if faults else stage.scenario.model_copy(update={'faults': ()})
         batch = request_id or new_request_id()
         # Not a slash: the part of an id before its last slash is taken for the operator's name.
         director = Director(work, batch, random.Random(0), separator=':')
-        guest = Guest(link, director, lambda line: click.echo(line, err=True))
+        guest = Guest(link, director, lambda line: echo(line, err=True))
         if not request_id:
-            click.echo(
+            echo(
                 'warning: running this again would do every task again. To repeat it safely: '
                 + asked_again(batch),
                 err=True,

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.terminal.exits import RefusedError
-from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 if TYPE_CHECKING:
     from muster.cli.client.team_link import TeamLink
@@ -71,12 +71,12 @@ def tasks(
         print_json([task_fields(task) for task in shown])
         return
     if not shown:
-        click.echo('no tasks' if not states else f'no tasks are {" or ".join(states)}')
+        echo('no tasks' if not states else f'no tasks are {" or ".join(states)}')
     else:
         print_rich(tasks_table(shown, now))
     older = team.tasks_done + team.tasks_failed + team.tasks_cancelled - listed
     if older > 0 and listed >= KEPT and not (archived or task_ids):
-        click.echo(f'{older} older tasks have left the ledger: see --archived', err=True)
+        echo(f'{older} older tasks have left the ledger: see --archived', err=True)
 
 
 def _find(

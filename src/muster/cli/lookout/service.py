@@ -12,7 +12,6 @@ import signal
 import sys
 from pathlib import Path
 
-import click
 from aiohttp import web
 
 from muster.cli.arguments.options import account
@@ -21,7 +20,7 @@ from muster.cli.lookout.address import is_loopback, shown_address
 from muster.cli.lookout.certificate import Certificate
 from muster.cli.lookout.follower import Follower
 from muster.cli.lookout.own_folder import DEEDS, OPERATORS, REFUSALS, own_folder
-from muster.cli.terminal.output import print_json
+from muster.cli.terminal.output import echo, print_json
 from muster.core.types import ConfigurationError
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience
@@ -79,9 +78,9 @@ async def serve(
         if as_json:
             print_json({'address': where})
         else:
-            click.echo(f'The team is on {where}   Ctrl-C ends the page, not the team')
+            echo(f'The team is on {where}   Ctrl-C ends the page, not the team')
         if context is None and not is_loopback(host):
-            click.echo(
+            echo(
                 'Tokens of operators cross the network as they are: give a --certificate and its '
                 '--private-key',
                 err=True,
@@ -98,7 +97,7 @@ async def serve(
 def _deeds(folder: Path) -> Deeds:
     if os.access(folder, os.W_OK):
         return Deeds(folder / DEEDS, folder / REFUSALS)
-    click.echo(f'What is done from the page is not noted: {folder} cannot be written', err=True)
+    echo(f'What is done from the page is not noted: {folder} cannot be written', err=True)
     return Deeds(None, None)
 
 

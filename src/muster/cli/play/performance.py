@@ -11,7 +11,6 @@ import sys
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-import click
 import msgspec
 from rich import box
 from rich.table import Table
@@ -27,7 +26,7 @@ from muster.cli.play.summary import RunFacts, RunSummary, progress_bounds
 from muster.cli.runs.preflight import check_before_run
 from muster.cli.runs.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
 from muster.cli.terminal.exits import FailedError
-from muster.cli.terminal.output import print_json, print_rich
+from muster.cli.terminal.output import echo, print_json, print_rich
 from muster.dashboard.views import Board, View, view_of
 from muster.invariants.record import RUN_ENDED, RUN_READY, RUN_STARTED
 from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
@@ -60,7 +59,7 @@ def play_all(performance: Performance, repeat: int) -> bool:
     for number in range(repeat):
         one = replace(performance, seed=performance.seed + number)
         if repeat > 1:
-            click.echo(f'run {number + 1} of {repeat}, seed {one.seed}', err=True)
+            echo(f'run {number + 1} of {repeat}, seed {one.seed}', err=True)
         folder, summary = _play_once(one, stage)
         summaries.append((folder, summary))
         if not performance.as_json:
@@ -149,10 +148,10 @@ def _play(run: TeamRun, board: Board, view: View, director: Director) -> None:
 
 def _announce(performance: Performance, scenario: Scenario, folder: Path) -> None:
     if not performance.has_view and not performance.as_json:
-        click.echo(f'{scenario.title}: playing, recorded in {folder} ...', err=True)
+        echo(f'{scenario.title}: playing, recorded in {folder} ...', err=True)
     if performance.is_random_kill:
         fault = scenario.faults[0]
-        click.echo(
+        echo(
             f'seed {performance.seed}: {fault.target} is killed after {fault.at:.1f} s and '
             f'returns {fault.restart_after_s:.1f} s later',
             err=True,

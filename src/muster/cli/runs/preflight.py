@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-import click
+from muster.cli.terminal.output import echo
 
 if TYPE_CHECKING:
     from muster.runtime.files.team_file import Team
@@ -19,4 +19,4 @@ def check_before_run(team: Team, world: World) -> None:
     from muster.sites.checking import require_runnable
 
     for line in require_runnable(world, team.world):
-        click.echo(f'muster: warning: {line}', err=True)
+        echo(f'muster: warning: {line}', err=True)

@@ -13,14 +13,12 @@ from dataclasses import dataclass
 from itertools import chain
 from pathlib import Path
 
-import click
-
 from muster.cli.client.live_runs import LiveRuns, given_domain, run_folder
 from muster.cli.client.team_link import FIND_S
 from muster.cli.lookout.address import plain_address, shown_address
 from muster.cli.lookout.port import free_port
 from muster.cli.terminal.exits import FailedError
-from muster.cli.terminal.output import print_json
+from muster.cli.terminal.output import echo, print_json
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import kept_plan
 from muster.dashboard.recording.folder import said_in
@@ -98,7 +96,7 @@ def project(order: Projection) -> None:
             player.restart_clock()
         if order.as_json:
             print_json({'domain_id': live.domain_id, 'dashboard': address})
-        click.echo(f'Playing {order.recording}: {where}   Ctrl-C ends it', err=True)
+        echo(f'Playing {order.recording}: {where}   Ctrl-C ends it', err=True)
         _play(session, player, page, stop)
 
 
@@ -107,9 +105,9 @@ def _play(session: RosSession, player: Player, page: Supervisor | None, stop: St
         player.play()
         session.spin(TURN_S)
         _check(page)
-    click.echo(f'{player.published} messages were published', err=True)
+    echo(f'{player.published} messages were published', err=True)
     if page is not None and not stop.is_set:
-        click.echo('The recording has ended; the page stays until Ctrl-C', err=True)
+        echo('The recording has ended; the page stays until Ctrl-C', err=True)
         while not stop.is_set:
             session.spin(0.2)
             _check(page)

@@ -10,12 +10,10 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-import click
-
 from muster.cli.client.live_runs import LiveRuns, given_domain, run_folder, team_environment
 from muster.cli.runs.team_run import new_folder
 from muster.cli.terminal.exits import FailedError
-from muster.cli.terminal.output import print_json
+from muster.cli.terminal.output import echo, print_json
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import keep_plan
 from muster.dashboard.recording.folder import Limits, Recording, files_in
@@ -70,7 +68,7 @@ def record_team(order: Order, *, as_json: bool) -> bool:
             with RosSession('muster_record', environment) as session:
                 listener = Listener(session.node, (*TOLD, *order.also), recording.add)
                 domain = os.environ.get('ROS_DOMAIN_ID', '0')
-                click.echo(f'Recording ROS domain {domain} in {folder}   Ctrl-C ends it', err=True)
+                echo(f'Recording ROS domain {domain} in {folder}   Ctrl-C ends it', err=True)
                 _listen(session, listener, recording, stop)
     except OSError as error:
         raise FailedError(f'{folder}: cannot be written ({error.strerror})') from error
@@ -83,9 +81,7 @@ def record_team(order: Order, *, as_json: bool) -> bool:
     if as_json:
         print_json(result)
     else:
-        click.echo(
-            '{messages} messages of {topics} topics; files in {folder}: {files}'.format(**result)
-        )
+        echo('{messages} messages of {topics} topics; files in {folder}: {files}'.format(**result))
     return recording.messages > 0
 
 
@@ -99,7 +95,7 @@ def _listen(
         recording.flush()
         for topic in listener.troubles.keys() - told:
             told.add(topic)
-            click.echo(f'{topic} is left out: {listener.troubles[topic]}', err=True)
+            echo(f'{topic} is left out: {listener.troubles[topic]}', err=True)
 
 
 def mend_files(folder: Path, *, as_json: bool) -> None:
@@ -116,12 +112,12 @@ def mend_files(folder: Path, *, as_json: bool) -> None:
         elif recording.mended:
             _tell_mended(recording.mended)
         else:
-            click.echo(f'{folder}: every file is complete')
+            echo(f'{folder}: every file is complete')
 
 
 def _tell_mended(paths: list[Path]) -> None:
     for path in paths:
-        click.echo(f'{path}: its recorder was killed; it is complete again', err=True)
+        echo(f'{path}: its recorder was killed; it is complete again', err=True)
 
 
 def _plan_here(environment: dict[str, str]) -> Path | None:

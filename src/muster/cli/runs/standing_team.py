@@ -9,8 +9,6 @@ import random
 import sys
 from pathlib import Path
 
-import click
-
 from muster.cli.lookout.address import plain_address, shown_address
 from muster.cli.lookout.port import free_port
 from muster.cli.play.director import Director
@@ -18,7 +16,7 @@ from muster.cli.play.player import Player
 from muster.cli.runs.preflight import check_before_run
 from muster.cli.runs.team_run import RunPlan, TeamRun, new_folder
 from muster.cli.terminal.exits import FailedError
-from muster.cli.terminal.output import print_json
+from muster.cli.terminal.output import echo, print_json
 from muster.dashboard.views import Board, view_of
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import find_config
@@ -73,7 +71,7 @@ def run_until_stopped(
         try:
             _run(plan, stop, is_quiet, as_json, director)
         except KeyboardInterrupt:
-            click.echo(f'team {team.team}: stopped', err=True)
+            echo(f'team {team.team}: stopped', err=True)
 
 
 def _run(
@@ -84,7 +82,7 @@ def _run(
         where = f'logs in {folder}, ROS_DOMAIN_ID={run.live.domain_id}'
         if plan.dashboard_port is not None:
             where = f'{shown_address(plan.dashboard_port, sys.stderr)}   {where}'
-        click.echo(f'team {team.team}: starting, {where}', err=True)
+        echo(f'team {team.team}: starting, {where}', err=True)
         board = Board(f'team {team.team}', run.observer, footer=f'{where}   Ctrl-C stops the team')
         with view_of(board, is_wanted=not is_quiet) as view:
             run.recorder.listen(view.hear)
@@ -99,7 +97,7 @@ def _run(
                 player.begin()
             board.started_at = run.now
             if is_quiet:
-                click.echo(f'team {team.team}: ready', err=True)
+                echo(f'team {team.team}: ready', err=True)
             if as_json:
                 port = plan.dashboard_port
                 print_json(
@@ -118,5 +116,5 @@ def _run(
                 show()
                 for name in run.dead.keys() - given_up:
                     given_up.add(name)
-                    click.echo(run.dead[name], err=True)
+                    echo(run.dead[name], err=True)
         raise FailedError('every robot was given up:\n' + '\n'.join(run.dead.values()))

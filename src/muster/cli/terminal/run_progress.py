@@ -9,7 +9,7 @@ import sys
 import time
 from typing import TYPE_CHECKING
 
-import click
+from muster.cli.terminal.output import echo
 
 if TYPE_CHECKING:
     from muster.simulation.consensus.run import GroupResult
@@ -34,8 +34,8 @@ class RunProgress:
         self._told_at = now
         rate = done / max(now - self._began, 1e-3)
         text = f'{done}{self._total} runs, seed {result.seed}, {rate:.1f} runs a second'
-        click.echo(f'\r{text}' if self._is_terminal else text, err=True, nl=not self._is_terminal)
+        echo(f'\r{text}' if self._is_terminal else text, err=True, nl=not self._is_terminal)
 
     def close(self) -> None:
         if self._is_terminal:
-            click.echo('\r\033[K', err=True, nl=False)
+            echo('\r\033[K', err=True, nl=False)

@@ -17,6 +17,7 @@ from typing import Annotated
 
 import msgspec
 
+from muster.core.formats import SIGNING
 from muster.core.types import (
     Amend,
     Cancel,
@@ -29,7 +30,7 @@ from muster.core.types import (
     Submit,
     TakeBack,
 )
-from muster.runtime.access.signing_key import VERSION, decode_versioned, request_content
+from muster.runtime.access.signing_key import decode_versioned, request_content
 
 FRESH_S = 60.0
 """[s] of team time for which a signed request is valid. Within it, the ledger's record of request
@@ -64,7 +65,7 @@ class Signer(msgspec.Struct, frozen=True):
 
 
 class _Content(msgspec.Struct, frozen=True):
-    version: int
+    format_version: int
     operators: dict[str, Signer]
 
 
@@ -81,7 +82,7 @@ def read_signers(path: Path) -> dict[str, Signer]:
 
 def write_signers(path: Path, signers: Mapping[str, Signer]) -> None:
     """Replace the file atomically; ConfigurationError if it cannot be written."""
-    content = msgspec.json.format(msgspec.json.encode(_Content(VERSION, dict(signers))))
+    content = msgspec.json.format(msgspec.json.encode(_Content(SIGNING.version, dict(signers))))
     draft = path.with_name(f'{path.name}.new')
     try:
         with draft.open('wb') as file:

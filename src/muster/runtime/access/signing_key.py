@@ -17,26 +17,21 @@ from typing import TYPE_CHECKING, TypeVar
 import click
 import msgspec
 
+from muster.core.formats import SIGNING, version_of
 from muster.core.types import UNREADABLE, ConfigurationError, RequestId, RobotId
 
 if TYPE_CHECKING:
     from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
-VERSION = 1
-"""Of the formats of key files and of the team's list of operators."""
 KEY_BYTES = 32
 KEY_VARIABLE = 'MUSTER_OPERATOR_KEY'
 _Content = TypeVar('_Content')
 
 
-class _Header(msgspec.Struct):
-    version: int
-
-
 class SigningKey(msgspec.Struct, frozen=True, kw_only=True):
     """The content of a key file."""
 
-    version: int = VERSION
+    format_version: int = SIGNING.version
     name: str
     secret: bytes
 
@@ -127,13 +122,8 @@ def create_key(path: Path, name: str) -> SigningKey:
 
 def decode_versioned(path: Path, content: bytes, kind: type[_Content]) -> _Content:
     """Decode a JSON file; ConfigurationError if it is damaged or of a newer format."""
+    SIGNING.check(version_of(content), path)
     try:
-        version = msgspec.json.decode(content, type=_Header).version
-        if version <= VERSION:
-            return msgspec.json.decode(content, type=kind)
+        return msgspec.json.decode(content, type=kind)
     except UNREADABLE as error:
         raise ConfigurationError(f'{path} is damaged ({error}): restore or replace it') from error
-    raise ConfigurationError(
-        f'{path} has format version {version}, but this muster reads up to {VERSION}: upgrade '
-        'muster'
-    )
