@@ -8,6 +8,7 @@
 
 import json
 import tarfile
+from contextlib import closing
 from pathlib import Path
 
 import msgspec
@@ -21,7 +22,10 @@ from muster.dashboard.recording import mcap_file
 from muster.invariants import Record, encode_line, read_history
 from muster.runtime.access.key_file import read_keys, write_keys
 from muster.runtime.access.operators import OperatorsFile, Right
+from muster.runtime.access.signers import read_signers
+from muster.runtime.access.signing_key import KEY_VARIABLE, own_key
 from muster.runtime.files.team_file import read_team
+from muster.runtime.storage.archive import ArchiveFile, Query
 from muster.runtime.storage.system_calls import SystemCalls
 from muster.runtime.storage.wal import WriteAheadLog
 from muster.runtime.storage.wal_format import SegmentHeader, read_header
@@ -84,6 +88,14 @@ def test_event_logs_recordings_and_team_files_open(stored):
     assert '/team/events' in topics
     team, world = read_team(stored / 'trio_checkpoint/team.yaml')
     assert (len(team.robots), len(world.places)) == (3, 24)
+
+
+@pytest.mark.parametrize('stored', ['0.2.0'], indirect=True)
+def test_signing_keys_and_the_archive_open(stored, monkeypatch):
+    monkeypatch.setenv(KEY_VARIABLE, str(stored / 'added/alice.key'))
+    assert read_signers(stored / 'added/signers.json')['alice'].public_key == own_key().public_key
+    with closing(ArchiveFile(stored / 'added/archive.sqlite', keep_s=100.0)) as archive:
+        assert [task.id for task in archive.find(Query()).tasks] == ['task_0001']
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import shutil
 from pathlib import Path
+from typing import Any
 
 import yaml
 
@@ -31,7 +32,7 @@ def keep_plan(team_file: Path, folder: Path) -> None:
         find_config(team.world, 'worlds', beside=team_file.parent), folder / WORLD_FILE
     )
     # Nodes keep every scalar as it was typed, which loading and dumping would not.
-    document = yaml.compose(decode(read_bytes(team_file), str(team_file)), yaml.SafeLoader)
+    document: Any = yaml.compose(decode(read_bytes(team_file), str(team_file)), yaml.SafeLoader)
     document.value = [pair for pair in document.value if pair[0].value != 'world']
     document.value.append((_text_node('world'), _text_node(WORLD_FILE)))
     (folder / TEAM_FILE).write_text(yaml.serialize(document, allow_unicode=True), encoding='utf-8')

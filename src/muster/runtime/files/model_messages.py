@@ -72,9 +72,10 @@ def mistakes_of(error: ValidationError, given: Any, model: type[BaseModel]) -> d
 def _locate(error: ErrorDetails, value: Any) -> Location:
     """The error's location without the names that pydantic gives the members of a union."""
     steps: list[str | int] = []
+    step: Any
     for step in error['loc']:
-        is_index = isinstance(value, (list, tuple)) and isinstance(step, int)
-        if (is_index and step < len(value)) or (isinstance(value, dict) and step in value):
+        is_index = isinstance(value, (list, tuple)) and step in range(len(value))
+        if is_index or (isinstance(value, dict) and step in value):
             steps.append(step)
             value = value[step]
     if error['type'] == 'missing':

@@ -42,7 +42,7 @@ class Strict(BaseModel):
     @classmethod
     def model_validate(cls: type[Model], obj: Any, **options: Any) -> Model:
         with _collector_paused():
-            return super().model_validate(obj, **options)  # type: ignore[misc, no-any-return]
+            return super().model_validate(obj, **options)
 
 
 @contextmanager
