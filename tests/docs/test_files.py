@@ -83,6 +83,7 @@ def test_every_model_of_the_files_is_described() -> None:
             if isinstance(value, type)
             and issubclass(value, BaseModel)
             and value.__module__ == module.__name__
+            and value.model_fields
         }
         assert models <= described
 

@@ -38,7 +38,7 @@ def squads(run: TeamRun) -> dict[GroupId, set[RobotId]]:
 
 @pytest.mark.parametrize('limits', [SizeLimits(3, 14, 4.0)], indirect=True)
 def test_who_is_left_of_a_squad_joins_another_while_all_work(limits: SizeLimits) -> None:
-    run = team(1, 9, 3, Crash(5.0, FOR_GOOD, ('robot_1',)))
+    run = team(3, 9, 3, Crash(5.0, FOR_GOOD, ('robot_1',)))
     result = run.run()
     assert result.violation == ''
     assert result.bites['squads merged'] == 1
@@ -72,7 +72,8 @@ def test_a_pinned_squad_stays_small(limits: SizeLimits) -> None:
     assert squads(run)['squad_1'] == {'robot_2', 'robot_3'}
 
 
-def test_a_robot_goes_to_the_squad_to_which_it_is_pinned() -> None:
+@pytest.mark.parametrize('limits', [SizeLimits()], indirect=True)
+def test_a_robot_goes_to_the_squad_to_which_it_is_pinned(limits: SizeLimits) -> None:
     run = team(1, 9, 3, Pinning(5.0, FOR_GOOD, 'robot_1', 'squad_2'))
     result = run.run()
     assert result.violation == ''

@@ -17,7 +17,7 @@ from typing import Any, TypeAlias
 
 import msgspec
 
-from muster.core.formats import EVENT_LOG, FIELD, version_of
+from muster.core import formats
 from muster.core.types import UNREADABLE, ConfigurationError, RobotId, Severity, TaskId
 
 
@@ -103,7 +103,7 @@ class LedgerTask(msgspec.Struct, frozen=True, kw_only=True):
 
 _encoder = msgspec.json.Encoder()
 _decoder = msgspec.json.Decoder(Record)
-_LINE_END = f',"{FIELD}":{EVENT_LOG.version}}}\n'.encode()
+_LINE_END = f',"{formats.FIELD}":{formats.EVENT_LOG.version}}}\n'.encode()
 
 
 def encode_line(record: Record) -> bytes:
@@ -126,7 +126,7 @@ def read_history(path: Path) -> list[Record]:
     history = []
     for number, line in enumerate(lines, start=1):
         if not line.endswith(_LINE_END):
-            EVENT_LOG.check(version_of(line), f'{path}: line {number}')
+            formats.EVENT_LOG.check(formats.version_of(line), f'{path}: line {number}')
         try:
             history.append(_decoder.decode(line))
         except UNREADABLE as error:
