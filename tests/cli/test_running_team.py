@@ -126,7 +126,7 @@ def test_all_that_a_task_may_ask_for_arrives(start):
     assert demanding == {
         **plain,
         'kind': 'lift',
-        'stops': [{'place': 'pick_north', 'pose': {'x': 0.0, 'y': 0.0, 'yaw': 0.0}}],
+        'stops': [{'place': 'pick_north', 'pose': {'x': 0.0, 'y': 0.0, 'yaw': 0.0, 'level': ''}}],
         'capabilities': ['walk'],
         'robots_needed': 2,
         'duration_s': 20.0,
