@@ -100,7 +100,7 @@ class Trial:
                 operation=TaskRequest.SUBMIT,
                 spec=TaskSpec(
                     kind='go_to',
-                    stops=[Stop(place=f'p{ROBOTS.index(robot)}1')],
+                    stops=[Stop(place=f'p{ROBOTS.index(robot)}_1')],
                     robots_needed=1,
                     exclusive=True,
                     retries=100,
