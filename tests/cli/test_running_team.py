@@ -171,7 +171,7 @@ def test_a_change_replaces_what_is_given_and_leaves_the_rest(start):
     assert (result.returncode, result.stdout) == (0, 'task_0001 amended\n'), result.stderr
     (task,) = json.loads(muster('tasks', '--json').stdout)
     assert task['amended'] == task['spec'] | {
-        'stops': [{'place': '', 'pose': {'x': 1.0, 'y': 2.0, 'yaw': 0.0}}],
+        'stops': [{'place': '', 'pose': {'x': 1.0, 'y': 2.0, 'yaw': 0.0, 'level': ''}}],
         'priority': 0,
         'retries': 0,
         'deadline_s': 0.0,
