@@ -51,7 +51,8 @@ def test_what_one_team_is_told_the_other_does_not_hear(
         wire.until(lambda: away.listen() or condition(), what)
 
     def is_ready(one: Wire) -> bool:
-        return one.team is not None and one.team.has_quorum and one.team.robots[0].is_fit
+        is_heard = one.team is not None and 'r1' in one.status
+        return is_heard and one.team.has_quorum and one.team.robots[0].is_fit
 
     until(lambda: is_ready(wire), 'the team')
     until(lambda: is_ready(away), 'the other team')
@@ -65,6 +66,7 @@ def test_what_one_team_is_told_the_other_does_not_hear(
     assert not wire.responses and 'task_submitted' not in wire.kinds()
     assert wire.tasks is None or not wire.tasks.tasks
 
+    until(lambda: away.tasks is not None and away.tasks.tasks, 'the task in the list')
     (task_id,) = (task.id for task in away.tasks.tasks)
     inquiry = Inquiry(wire.node, task_id)
     until(inquiry.is_over, 'an answer')

@@ -76,6 +76,9 @@ class Probe:
             self._listen(name, kind, f'/one/{name}')
         self._listen('clock', Clock, '/clock')
         self._velocity = self.node.create_publisher(Twist, '/one/cmd_vel', qos_profile_sensor_data)
+        # Made early and kept: Fast DDS drops the response to a client that it has not matched yet.
+        inject = '/sim/inject_failure'
+        self._clients = {inject: self.node.create_client(InjectFailure, inject)}
         self._command: Twist | None = None
         self.node.create_timer(0.05, self._publish)
         self._executor = EventsExecutor()
@@ -105,11 +108,12 @@ class Probe:
         return self.simulator.communicate(timeout=DEADLINE_S)[1]
 
     def call(self, kind: type, service: str, request: object) -> Any:
-        client = self.node.create_client(kind, service)
+        if service not in self._clients:
+            self._clients[service] = self.node.create_client(kind, service)
+        client = self._clients[service]
         self.wait(client.service_is_ready, service)
         answer = client.call_async(request)
         self.wait(answer.done, f'an answer of {service}')
-        self.node.destroy_client(client)
         return answer.result()
 
     def inject(self, failure: str, **fields: object) -> InjectFailure.Response:
