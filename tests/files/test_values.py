@@ -5,19 +5,20 @@
 
 import codecs
 import math
+import re
 import time
 from datetime import datetime, timezone
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from ruamel.yaml import YAML
 
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import keep_plan
 from muster.runtime.files.scenario_file import Arrival
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.text_file import InputWarning
+from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_document import parse_yaml
 from muster.runtime.files.yaml_values import Notes, typed
 
@@ -60,11 +61,42 @@ def test_a_switch_of_old_yaml_among_parameters_gets_a_warning(task, text, value)
     )
     | st.sampled_from(['true', 'False', 'TRUE', 'tRue', 'null', '~', '.inf', '-.Inf', 'NO', 'y'])
 )
-def test_parameters_are_read_as_another_library_reads_yaml_1_2(scalar):
+def test_parameters_are_read_by_the_core_schema_of_yaml_1_2(scalar):
     text = f'parameters:\n  x: {scalar}\n'
     ours = typed(parse_yaml(text).value, Arrival, Notes())['parameters']['x']
-    theirs = YAML(typ='safe', pure=True).load(text)['parameters']['x']
-    assert (ours, type(ours)) == (theirs, type(theirs))
+    expected = by_the_specification(scalar)
+    assert (ours, type(ours)) == (expected, type(expected))
+
+
+def by_the_specification(text):
+    """Section 10.3.2 of YAML 1.2.2."""
+    table = {
+        'null|Null|NULL|~': lambda: None,
+        'true|True|TRUE|false|False|FALSE': lambda: text[0] in 'tT',
+        '[-+]?[0-9]+': lambda: int(text),
+        '0o[0-7]+|0x[0-9a-fA-F]+': lambda: int(text, 0),
+        r'[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?': lambda: float(text),
+        r'[-+]?\.(inf|Inf|INF)': lambda: float(text.replace('.', '')),
+    }
+    return next((value() for form, value in table.items() if re.fullmatch(form, text)), text)
+
+
+@pytest.mark.parametrize(
+    'text', ['1_2', '-_', '0_', '2026-12-25', '=', '.', pytest.param('9' * 5000, id='long')]
+)
+def test_a_parameter_that_only_resembles_a_number_stays_text(text):
+    read = typed(parse_yaml(f'parameters:\n  x: {text}\n').value, Arrival, Notes())
+    assert read['parameters']['x'] == text
+
+
+def test_a_floor_beyond_the_limit_is_refused_and_one_of_two_kilometres_is_read():
+    def floor(metres):
+        return World(name='w', bounds=(5e5, 4e6, 5e5 + metres, 4e6 + 10), places={})
+
+    assert floor(2_000).bounds[2] == 502_000
+    for metres in (20_001, 1e300, math.inf, math.nan):
+        with pytest.raises(ValueError, match='20 km'):
+            floor(metres)
 
 
 def test_numbers_are_names_of_places(read):

@@ -53,3 +53,27 @@ def test_requests_leave_the_others_their_turn(
         assert clock[0] - before <= request_desk.TURN_S + LOOK_S
     assert heard == asked
     assert turns > 3
+
+
+def test_requests_beyond_the_limit_raise_an_alert_until_the_rest_are_read(monkeypatch, tmp_path):
+    later, heard, alerts, subscribed = [], [], [], []
+    monkeypatch.setattr(request_desk.names, 'of_team', lambda node, topic: topic)
+    node = SimpleNamespace(
+        executor=SimpleNamespace(create_task=later.append),
+        create_publisher=lambda *_: None,
+        create_subscription=lambda *args, **_: subscribed.append(args[2]),
+    )
+    fuse = Fuse(SimpleNamespace(fatal=pytest.fail), tmp_path / 'crash.txt')
+    request_desk.RequestDesk(node, 'r1', fuse, heard.append, lambda: True, warn=alerts.append)
+    for number in range(2_005):
+        assert len(alerts) == (number > 2_000)
+        request = TaskRequest(request_id=f'q{number}', operation=TaskRequest.CANCEL)
+        subscribed[0](serialize_message(request))
+    while later:
+        later.pop(0)()
+    assert [one.request_id for one in heard] == [f'q{number}' for number in range(5, 2_005)]
+    assert [(one.code, one.is_active) for one in alerts] == [
+        ('too_many_requests', True),
+        ('too_many_requests', False),
+    ]
+    assert '2,000' in alerts[0].text

@@ -14,6 +14,7 @@ from pydantic import ValidationError
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import Floor
+from muster.runtime.files.limits import MAX_EXTENT_M
 from muster.runtime.files.occupancy import decode_map, to_world
 from muster.runtime.files.site_entries import SpeedLimit
 from muster.runtime.files.world_file import Door, Point, World, ZoneEntry
@@ -24,8 +25,6 @@ from muster.sites.walkable import clear_lanes, clear_places, merge_stacked
 
 MARGIN_M = 2.0
 """[m] of floor around everything that a file places."""
-MAX_EXTENT_M = 20_000.0
-"""[m] across a site; a larger one has a wrong unit or a stray point."""
 
 
 def assemble(draft: Draft, format_name: str) -> Site:

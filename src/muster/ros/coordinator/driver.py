@@ -141,6 +141,7 @@ class Driver:
             is_leader=self._is_leader,
             verifier=verifier,
             team_now=self._team_now,
+            warn=event_log.warn,
         )
         archive_file = log_folder.parent / FILE_NAME
         self._archive = ArchiveService(node, archive_file, config.archive_s, event_log)

@@ -19,7 +19,7 @@ from muster_msgs.msg import SignedRequest, TaskRequest, TaskResponse
 from rclpy.lifecycle import LifecycleNode
 from rclpy.serialization import deserialize_message
 
-from muster.core.coordinator.base.effects import Reply
+from muster.core.coordinator.base.effects import Reply, Warn
 from muster.core.types import Request, Response, RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import request_from_msg, response_to_msg
@@ -41,6 +41,7 @@ class RequestDesk:
     is_leader : whether this robot speaks for the team at the moment.
     verifier : with one, only requests with a valid signature are passed on.
     team_now : [s] team time, by which signatures expire.
+    warn : raises and clears the alert that requests come faster than the robot reads them.
     """
 
     def __init__(
@@ -52,6 +53,7 @@ class RequestDesk:
         is_leader: Callable[[], bool],
         verifier: Verifier | None = None,
         team_now: Callable[[], float] = float,
+        warn: Callable[[Warn], None] = lambda alert: None,
     ) -> None:
         self._node = node
         self._robot = robot
@@ -59,6 +61,8 @@ class RequestDesk:
         self._is_leader = is_leader
         self._verifier = verifier
         self._team_now = team_now
+        self._warn = warn
+        self._is_overloaded = False
         self._pile: deque[tuple[bytes, bool]] = deque(maxlen=qos.REQUESTS.depth)
         """Requests as they came, and whether signed; of too many, the oldest are lost."""
         self._take_up = fuse.guard(self._take_up_some)
@@ -88,6 +92,13 @@ class RequestDesk:
         qos.try_publish(self._responses, response_to_msg(effect.response, self._robot))
 
     def _receive(self, serialized: bytes, *, is_signed: bool) -> None:
+        if len(self._pile) == self._pile.maxlen and not self._is_overloaded:
+            self._is_overloaded = True
+            text = (
+                f'more than the limit of {self._pile.maxlen:,} requests wait to be read, so the '
+                'oldest are dropped: send fewer at once, and repeat those that get no answer'
+            )
+            self._warn(Warn('too_many_requests', True, text))
         self._pile.append((serialized, is_signed))
         if len(self._pile) == 1:
             self._take_up_later()
@@ -102,6 +113,9 @@ class RequestDesk:
             self._consider(*self._pile.popleft())
         if self._pile:
             self._take_up_later()
+        elif self._is_overloaded:
+            self._is_overloaded = False
+            self._warn(Warn('too_many_requests', False, 'all requests have been read'))
 
     def _consider(self, serialized: bytes, is_signed: bool) -> None:
         try:

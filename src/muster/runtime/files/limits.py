@@ -11,6 +11,8 @@ MAX_ENTRIES = 2_000_000
 MAX_DEPTH = 64
 MAX_ITEMS = {'places': 60_000, 'tasks': 100_000}
 """By the name of a top-level field."""
+MAX_EXTENT_M = 20_000.0
+"""[m] across a site; a larger one has a wrong unit or a stray point."""
 ALIAS_FACTOR, MIN_ALIAS_CHARACTERS, MAX_ALIAS_CHARACTERS = 20, 1_000_000, 20_000_000
 MAX_MISTAKES = 50
 """That are listed for one file."""

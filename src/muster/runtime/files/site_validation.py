@@ -8,13 +8,25 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from muster.runtime.files.limits import MAX_EXTENT_M
+
 
 def site_mistakes(world: Any) -> Iterator[str]:
     """Every broken reference in a `World`, each with its remedy."""
+    yield from _too_large(world)
     yield from _unknown_places(world)
     yield from _unknown_levels(world)
     yield from _lane_mistakes(world)
     yield from _lift_mistakes(world)
+
+
+def _too_large(world: Any) -> Iterator[str]:
+    x_min, y_min, x_max, y_max = world.bounds
+    if not (x_max - x_min <= MAX_EXTENT_M and y_max - y_min <= MAX_EXTENT_M):
+        yield (
+            f'bounds: the floor is wider than the limit of {MAX_EXTENT_M / 1000:g} km; give '
+            'x_min, y_min, x_max and y_max in metres'
+        )
 
 
 def _unknown_places(world: Any) -> Iterator[str]:

@@ -5,7 +5,7 @@
 
 So `007` is a name in a name's field and 7 in a number's, and `no` is false only for a switch.
 Fields whose name ends in `_s` take durations. Only where the model allows anything (a skill's
-parameters) does a scalar's look decide, by the core schema of YAML 1.2.
+parameters) does a scalar's look decide, as ruamel.yaml resolves YAML 1.2.
 """
 
 from __future__ import annotations
@@ -30,12 +30,11 @@ Time = Annotated[float, 'time']
 """[s]; files may also give a moment, which the model receives as a datetime."""
 
 _NULLS = frozenset(('', '~', 'null', 'Null', 'NULL'))
-_BOOLEANS = {one: one[0] in 'tT' for one in ('true', 'True', 'TRUE', 'false', 'False', 'FALSE')}
 _OLD_BOOLEANS = {'yes': True, 'on': True, 'no': False, 'off': False}
 """Of YAML 1.1."""
 _INTEGER = re.compile(r'[-+]?([0-9]{1,300}|[0-9]{1,3}(_[0-9]{3}){1,9})')
-_PREFIXED = re.compile(r'0o[0-7]{1,300}|0x[0-9a-fA-F]{1,200}')
-_FLOAT = re.compile(r'[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?|[-+]?\.(inf|Inf|INF)')
+_GROUPED = re.compile(r'[-+]?[0-9]{1,3}(_[0-9]{3})+(\.[0-9]*)?')
+_LONGEST_NUMBER = 300
 
 
 @dataclass
@@ -171,16 +170,35 @@ def _anything(value: Any, at: Location, notes: Notes) -> Any:
         return [_anything(one, (*at, index), notes) for index, one in enumerate(value)]
     if type(value) is not str:
         return str(value)
-    if value in _BOOLEANS:
-        return _BOOLEANS[value]
     if value.lower() in _OLD_BOOLEANS:
         # Files written for YAML 1.1 keep their switches; NO and ON are more likely codes.
         meaning = _OLD_BOOLEANS[value.lower()] if value.islower() or value.istitle() else value
         read_as = 'text' if meaning == value else str(meaning).lower()
         notes.warnings[at] = f'{value} is read as {read_as}; write true or false, or "{value}"'
         return meaning
-    if _INTEGER.fullmatch(value):
-        return int(value)
-    if _PREFIXED.fullmatch(value):
-        return int(value, 0)
-    return parse_number(value) if _FLOAT.fullmatch(value) else _text(value, at, notes)
+    # `1_000` is a number, but `1_2` is more likely a name.
+    is_text = len(value) > _LONGEST_NUMBER or ('_' in value and not _GROUPED.fullmatch(value))
+    return value if is_text else _yaml_1_2()(value)
+
+
+@functools.cache
+def _yaml_1_2() -> Callable[[str], Any]:
+    """What a plain scalar means in YAML 1.2. Dates stay text, because JSON has none."""
+    from ruamel.yaml import YAML
+    from ruamel.yaml.nodes import ScalarNode
+
+    reader = YAML(typ='safe', pure=True)
+    resolver, constructor = reader.resolver, reader.constructor
+    constructors = {
+        f'tag:yaml.org,2002:{name}': getattr(constructor, f'construct_yaml_{name}')
+        for name in ('null', 'bool', 'int', 'float')
+    }
+
+    def meaning(text: str) -> Any:
+        tag = str(resolver.resolve(ScalarNode, text, (True, False)))
+        try:
+            return constructors[tag](ScalarNode(tag, text))
+        except (KeyError, ValueError):
+            return text
+
+    return meaning
