@@ -54,6 +54,11 @@ class Authority:
         word = self._cleared
         return word if now < self._word.exclusive_until else ClearZone('', word.order)
 
+    def deadline(self, is_exclusive: bool, patience_s: float) -> float:
+        """[s] steady time at which work must stop without a renewal; see `why_not`."""
+        word = self._word
+        return min(word.heard_at + patience_s, word.exclusive_until if is_exclusive else math.inf)
+
     def why_not(self, is_exclusive: bool, patience_s: float, now: float) -> str:
         """Why work must stop; empty while it may go on.
 
