@@ -23,6 +23,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'Team files': team_file.Team,
     'robots': team_file.RobotEntry,
     'skills': team_file.SkillEntry,
+    'ros': team_file.CallEntry,
     'motion': team_file.Motion,
     'coordination': team_file.Coordination,
     'between_squads': team_file.BetweenSquads,

@@ -12,6 +12,7 @@ without touching muster.
 
 from __future__ import annotations
 
+import abc
 import enum
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
@@ -152,6 +153,26 @@ class Skill(Protocol):
         """Advance by one period. Must return at once; called no more after it has given an
         outcome."""
         ...
+
+
+class BackgroundSkill(abc.ABC):
+    """A skill whose work goes on between its steps, such as a goal on an action server.
+
+    The team learns that its attempt has ended only when nothing is `running` any more.
+    """
+
+    @abc.abstractmethod
+    def step(self, body: BodyView) -> SkillStep:
+        """See `Skill`."""
+
+    @abc.abstractmethod
+    def cancel(self) -> None:
+        """The attempt has ended, for whatever reason: stop its work. Must return at once."""
+
+    @property
+    @abc.abstractmethod
+    def running(self) -> str:
+        """The name of what may still be working; empty when nothing is."""
 
 
 SkillFactory = Callable[[TaskSpec, World], Skill]

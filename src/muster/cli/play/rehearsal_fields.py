@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from pydantic import BaseModel
 
 from muster.cli.play.rehearsal_faults import FALLS, STOPS
+from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.scenario_file import Stage
 
 HONOURED: Mapping[str, str] = {
@@ -22,6 +23,7 @@ HONOURED: Mapping[str, str] = {
     'RobotEntry': 'name squad start level home capabilities quantities motion battery',
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
     'SkillEntry': 'requires stops duration_s power_w needs tools',
+    'CallEntry': '',
     'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '
     'lease_s clock_drift lease_grace_s seat_patience_s bid_timeout_s schedule_capacity',
     'BetweenSquads': 'most_squads report_s detection_s lease_s dissolve_after_s fewest_robots '
@@ -49,6 +51,7 @@ HONOURED: Mapping[str, str] = {
 """Names of fields, by model."""
 
 _NO_PHYSICS = 'bodies have no physics'
+_NO_SERVERS = 'no server is called: a task is its stops and its duration'
 IGNORED: Mapping[str, Mapping[str, str]] = {
     'Team': {
         'network': 'the network is simulated',
@@ -58,6 +61,8 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
     },
     'Retention': {'archive_days': 'nothing is archived'},
     'RobotEntry': {'model': _NO_PHYSICS, 'tier': _NO_PHYSICS},
+    'SkillEntry': {'ros': _NO_SERVERS},
+    'CallEntry': dict.fromkeys(CallEntry.model_fields, _NO_SERVERS),
     'World': {
         'stairs': 'they are walked like level floor',
         'parcels': 'a delivery visits its stops, and nothing is carried',

@@ -28,7 +28,7 @@ from muster.core.types import (
     separation,
 )
 from muster.ros.base.authority import Authority
-from muster.runtime.skills import BodyView, Skill, SkillStep, Trouble
+from muster.runtime.skills import BackgroundSkill, BodyView, Skill, SkillStep, Trouble
 
 FAILURES = (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
 
@@ -78,6 +78,16 @@ class Execution:
         self._follow_cargo(step, body)
         self.last = step
         return step
+
+    def cancel(self) -> None:
+        """The attempt has ended: stop what its skill has left running."""
+        if isinstance(self._skill, BackgroundSkill):
+            self._skill.cancel()
+
+    @property
+    def running(self) -> str:
+        """The name of what its skill has running outside its steps; empty for nothing."""
+        return self._skill.running if isinstance(self._skill, BackgroundSkill) else ''
 
     def _follow_cargo(self, step: SkillStep, body: BodyView) -> None:
         if step.carries and self.cargo is None:

@@ -16,16 +16,20 @@ from muster_msgs.action import ExecuteTask
 from rclpy.action import ActionServer, CancelResponse, GoalResponse
 from rclpy.action.server import ServerGoalHandle
 from rclpy.lifecycle import LifecycleNode
+from rclpy.timer import Timer
 
 from muster.core.types import ConfigurationError, MusterError, Outcome
 from muster.ros.base import names
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
+from muster.ros.base.steady_timer import steady_timer
 from muster.ros.skills.execution import Execution
 from muster.ros.skills.fencing import Fence
 from muster.runtime.skills import SkillStep, Trouble
 
 FEEDBACK_S = 0.25
+STOPPING_S = 0.02
+"""[s] between checks that the work of an ended attempt has stopped."""
 
 
 class NotHereError(MusterError):
@@ -55,7 +59,9 @@ class SkillServer:
         """Whether goals are taken."""
         self.execution: Execution | None = None
         """The attempt to be stepped."""
+        self._node = node
         self._fuse = fuse
+        self._stopping: Timer | None = None
         self._begin = begin
         self._fence = Fence()
         self._goal: ServerGoalHandle | None = None
@@ -76,17 +82,20 @@ class SkillServer:
         )
 
     def destroy(self) -> None:
+        self._stop_waiting()
         self._server.destroy()
 
     def tell(self, step: SkillStep) -> None:
         """The execution has made a step. After one with an outcome it is forgotten."""
         if step.outcome is not None:
             self._finish(step)
-        elif self._goal is not None and steady_now() >= self._feedback_due:
+        else:
+            self._give_feedback(step.progress, step.activity)
+
+    def _give_feedback(self, progress: float, activity: str) -> None:
+        if self._goal is not None and steady_now() >= self._feedback_due:
             self._feedback_due = steady_now() + FEEDBACK_S
-            feedback: Any = ExecuteTask.Feedback(
-                progress=float(step.progress), activity=step.activity
-            )
+            feedback: Any = ExecuteTask.Feedback(progress=float(progress), activity=activity)
             self._goal.publish_feedback(feedback)
 
     def _judge(self, goal: ExecuteTask.Goal) -> GoalResponse:
@@ -117,9 +126,30 @@ class SkillServer:
         result from its callback, and polls one that awaits without pause.
         """
         assert self._goal is not None
-        self.execution = None
+        ended, self.execution = self.execution, None
         self._last_step = last
-        self._goal.execute()
+        if ended is not None:
+            ended.cancel()
+        if ended is not None and ended.running:
+            # The result frees the task for other robots, so it waits for the work to stop (I1).
+            wait = self._fuse.guard(lambda: self._wait_for(ended))
+            self._stopping = steady_timer(self._node, STOPPING_S, wait)
+        else:
+            self._goal.execute()
+
+    def _wait_for(self, ended: Execution) -> None:
+        if self._stopping is None or self._goal is None:
+            return
+        if ended.running:
+            self._give_feedback(self._last_step.progress, f'waiting for {ended.running} to stop')
+        else:
+            self._stop_waiting()
+            self._goal.execute()
+
+    def _stop_waiting(self) -> None:
+        if self._stopping is not None:
+            self._node.destroy_timer(self._stopping)
+            self._stopping = None
 
     def _conclude(self, goal: ServerGoalHandle) -> ExecuteTask.Result:
         last = self._last_step

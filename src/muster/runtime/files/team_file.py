@@ -22,6 +22,7 @@ from muster.core.hierarchy.base.plan import MOST_UNITS
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
+from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
 from muster.runtime.files.share import find_config
 from muster.runtime.files.text_file import warn
@@ -113,6 +114,8 @@ class SkillEntry(Strict):
     """Least amounts that a robot must have."""
     tools: tuple[str, ...] = ()
     """Some of the team's."""
+    ros: CallEntry | None = None
+    """The ROS action or service that performs it; left out, an installed skill does."""
 
     @model_validator(mode='after')
     def _some_number_of_stops_fits(self) -> SkillEntry:
@@ -120,6 +123,10 @@ class SkillEntry(Strict):
         if not 0 <= fewest <= most:
             raise ValueError(
                 f'stops is [{fewest}, {most}], but must be the fewest and the most of a task'
+            )
+        if self.ros is not None and self.ros.needs_stop and not fewest:
+            raise ValueError(
+                f'ros.goal uses a stop of the task, but stops is [0, {most}]; require at least one'
             )
         return self
 

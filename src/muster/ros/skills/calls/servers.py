@@ -1,0 +1,208 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+
+"""Clients of the action servers and services behind skills, and the calls made to them.
+
+A call has an `end` once its outcome is known. It `is_running` for as long as the server may still
+be working on it, which can be longer: after a cancel request, or a timeout.
+"""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+from typing import Any
+
+from action_msgs.msg import GoalStatus
+from rclpy.action import ActionClient
+from rclpy.node import Node
+
+from muster.core.types import Outcome
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.ros.skills.calls.goals import GoalWatch, as_uuid, new_goal_id
+from muster.ros.skills.calls.mapping import CallMapping
+from muster.runtime.files.call_entry import SERVICE_TIMEOUT_S
+
+ANSWER_S = 5.0
+"""[s] that a server may take to appear, or to accept a goal."""
+CHECK_S = 1.0
+"""[s] between checks that the server of a running call is still there."""
+
+
+@dataclass(frozen=True)
+class End:
+    outcome: Outcome
+    detail: str
+
+
+class Call:
+    """One goal or request that has been sent."""
+
+    def __init__(self, name: str, mapping: CallMapping) -> None:
+        self.name = name
+        self.end: End | None = None
+        self.is_running = True
+        self.progress = 0.0
+        self.activity = ''
+        self.cancelled_at = math.inf
+        """[s] steady time from which on nobody wants it."""
+        self.goal_id = b''
+        self._mapping = mapping
+        self._sent_at = self._checked_at = steady_now()
+
+    def cancel(self) -> None:
+        self.cancelled_at = min(self.cancelled_at, steady_now())
+        self.tick()
+
+    def tick(self) -> None:
+        """Notice timeouts and a lost server, and repeat a cancel request."""
+        raise NotImplementedError
+
+    def _is_check_due(self) -> bool:
+        if steady_now() - self._checked_at < CHECK_S:
+            return False
+        self._checked_at = steady_now()
+        return True
+
+    def _finish(self, outcome: Outcome, detail: str) -> None:
+        self.end = self.end or End(outcome, detail)
+        self.is_running = False
+
+    def _finish_with(self, result: Any) -> None:
+        detail = self._mapping.detail(result)
+        if self._mapping.is_success(result):
+            self._finish(Outcome.SUCCEEDED, detail)
+        else:
+            self._finish(Outcome.TASK_FAILED, f'{self.name} failed: {detail}')
+
+
+class ActionCall(Call):
+    """One goal."""
+
+    def __init__(self, server: ActionServerLink, goal: Any) -> None:
+        super().__init__(server.name, server.mapping)
+        self.goal_id = new_goal_id(server.prefix)
+        self._server = server
+        self._handle: Any = None
+        self._servers = server.watch.servers()
+        guard = server.fuse.guard
+        answer = server.client.send_goal_async(
+            goal, feedback_callback=guard(self._on_feedback), goal_uuid=as_uuid(self.goal_id)
+        )
+        answer.add_done_callback(guard(self._on_answer))
+
+    def tick(self) -> None:
+        if not self.is_running:
+            return
+        now, timeout_s = steady_now(), self._mapping.entry.timeout_s
+        if timeout_s and now - self._sent_at > timeout_s and self.end is None:
+            self.end = End(Outcome.TASK_FAILED, f'{self.name} took more than {timeout_s:g} s')
+            self.cancelled_at = min(self.cancelled_at, now)
+        if self._handle is None:
+            # If the server takes the goal up after all, the host cancels it as a leftover.
+            if now - self._sent_at > ANSWER_S:
+                self._finish(Outcome.ROBOT_FAILED, f'{self.name} did not answer the goal')
+            return
+        if math.isfinite(self.cancelled_at):
+            self._server.watch.cancel(self.goal_id)
+        if not self._is_check_due():
+            return
+        if not self._server.is_ready():
+            self._finish(Outcome.ROBOT_FAILED, f'the server of {self.name} is gone')
+        elif self._server.watch.servers() != self._servers:
+            self._ask_for_result()  # a restarted server answers that it does not know the goal
+
+    def _ask_for_result(self) -> None:
+        self._handle.get_result_async().add_done_callback(self._server.fuse.guard(self._on_result))
+
+    def _on_answer(self, answer: Any) -> None:
+        handle = answer.result()
+        if handle is None or not handle.accepted:
+            self._finish(Outcome.ROBOT_FAILED, f'{self.name} rejected the goal')
+        elif self.is_running:
+            self._handle = handle
+            self._ask_for_result()
+            self.tick()
+
+    def _on_feedback(self, message: Any) -> None:
+        self.progress = self._mapping.progress(message.feedback)
+        self.activity = self._mapping.activity(message.feedback)
+
+    def _on_result(self, answer: Any) -> None:
+        response = answer.result()
+        if response is None:
+            return
+        self._server.watch.forget(self.goal_id)
+        if response.status == GoalStatus.STATUS_SUCCEEDED:
+            self._finish_with(response.result)
+        elif response.status == GoalStatus.STATUS_ABORTED:
+            detail = self._mapping.detail(response.result)
+            self._finish(Outcome.TASK_FAILED, f'{self.name} aborted: {detail}')
+        elif response.status == GoalStatus.STATUS_CANCELED:
+            self._finish(Outcome.ROBOT_FAILED, f'another client cancelled the goal of {self.name}')
+        else:
+            self._finish(Outcome.ROBOT_FAILED, f'the server of {self.name} has lost the goal')
+
+
+class ServiceCall(Call):
+    """One request. ROS cannot cancel it, so it runs until its response or its timeout."""
+
+    def __init__(self, server: ServiceLink, request: Any) -> None:
+        super().__init__(server.name, server.mapping)
+        self._client = server.client
+        self._answer = self._client.call_async(request)
+        self._answer.add_done_callback(server.fuse.guard(self._on_response))
+
+    def tick(self) -> None:
+        if not self.is_running or self._answer.done():
+            return
+        timeout_s = self._mapping.entry.timeout_s or SERVICE_TIMEOUT_S
+        if steady_now() - self._sent_at > timeout_s:
+            self._finish(Outcome.TASK_FAILED, f'{self.name} took more than {timeout_s:g} s')
+        elif self._is_check_due() and not self._client.service_is_ready():
+            self._finish(Outcome.ROBOT_FAILED, f'the server of {self.name} is gone')
+        if not self.is_running:
+            self._client.remove_pending_request(self._answer)
+
+    def _on_response(self, answer: Any) -> None:
+        if (response := answer.result()) is not None:
+            self._finish_with(response)
+
+
+class ActionServerLink:
+    """The client of one task kind's action. `prefix` begins the ids of its goals."""
+
+    def __init__(
+        self,
+        node: Node,
+        fuse: Fuse,
+        name: str,
+        mapping: CallMapping,
+        watch: GoalWatch,
+        prefix: bytes,
+    ) -> None:
+        self.fuse, self.name, self.mapping = fuse, name, mapping
+        self.watch, self.prefix = watch, prefix
+        self.client: Any = ActionClient(node, mapping.type, name)
+
+    def is_ready(self) -> bool:
+        return bool(self.client.server_is_ready())
+
+    def call(self, goal: Any) -> Call:
+        return ActionCall(self, goal)
+
+
+class ServiceLink:
+    """The client of one task kind's service."""
+
+    def __init__(self, node: Node, fuse: Fuse, name: str, mapping: CallMapping) -> None:
+        self.fuse, self.name, self.mapping = fuse, name, mapping
+        self.client: Any = node.create_client(mapping.type, name)
+
+    def is_ready(self) -> bool:
+        return bool(self.client.service_is_ready())
+
+    def call(self, request: Any) -> Call:
+        return ServiceCall(self, request)

@@ -1,0 +1,104 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+
+"""One attempt at a task that an action or service performs: walk to each stop, and call there."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable
+from typing import Any
+
+from muster.core.types import Outcome, TaskSpec
+from muster.ros.base.steady import steady_now
+from muster.ros.skills.calls.mapping import CallMapping
+from muster.ros.skills.calls.servers import ANSWER_S, Call
+from muster.runtime.files.world_file import World
+from muster.runtime.skills import BackgroundSkill, BodyView, SkillFactory, SkillStep, Twist2D
+
+WALK_SHARE = 0.5
+"""Of the progress at each stop."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Binding:
+    """Connects the attempts of one task kind to its server."""
+
+    mapping: CallMapping
+    go_to: SkillFactory
+    why_not_ready: Callable[[], str]
+    """Empty when a call can be made."""
+    call: Callable[[Any, bool], Call]
+    """Sends a goal, for an exclusive task or another."""
+    velocity: Callable[[], Twist2D]
+    """What the server wants of the legs."""
+
+
+class CallSkill(BackgroundSkill):
+    """Raises ConfigurationError if the task does not give what the goal needs."""
+
+    def __init__(self, binding: Binding, spec: TaskSpec, world: World) -> None:
+        self._binding = binding
+        self._is_exclusive = spec.exclusive
+        self._requests = binding.mapping.requests(spec, world)
+        stops = spec.stops if binding.mapping.entry.walk else ()
+        self._walks = [binding.go_to(TaskSpec(kind='go_to', stops=(one,)), world) for one in stops]
+        self._index = self._arrived = 0
+        self._is_walking = False
+        self._call: Call | None = None
+        self._waiting_since = steady_now()
+        self._progress = 0.0
+
+    @property
+    def running(self) -> str:
+        return self._call.name if self._call is not None and self._call.is_running else ''
+
+    def cancel(self) -> None:
+        if self._call is not None:
+            self._call.cancel()
+
+    def step(self, body: BodyView) -> SkillStep:
+        """Advance by one period."""
+        if self._call is not None:
+            return self._follow(self._call)
+        # Checked before the walk too: a robot without the server need not set out.
+        if not self._is_walking and (waiting := self._wait_for_server()):
+            return waiting
+        if self._walks and self._arrived <= self._index:
+            step = self._walks[self._index].step(body)
+            self._is_walking = step.outcome is None
+            progress = self._advance(WALK_SHARE * step.progress)
+            if step.outcome is not Outcome.SUCCEEDED:
+                return dataclasses.replace(step, progress=progress)
+            self._arrived, self._waiting_since = self._index + 1, steady_now()
+            return self.step(body)
+        self._call = self._binding.call(self._requests[self._index], self._is_exclusive)
+        return self._follow(self._call)
+
+    def _wait_for_server(self) -> SkillStep | None:
+        reason = self._binding.why_not_ready()
+        if not reason:
+            return None
+        if steady_now() - self._waiting_since > ANSWER_S:
+            return SkillStep(progress=self._progress, outcome=Outcome.ROBOT_FAILED, detail=reason)
+        return SkillStep(progress=self._progress, activity='waiting for its server')
+
+    def _follow(self, call: Call) -> SkillStep:
+        walked = WALK_SHARE if self._walks else 0.0
+        progress = self._advance(walked + (1.0 - walked) * call.progress)
+        activity = call.activity or f'running {call.name}'
+        if call.end is None:
+            return SkillStep(self._binding.velocity(), progress=progress, activity=activity)
+        self._waiting_since = steady_now()
+        if call.end.outcome is Outcome.SUCCEEDED:
+            progress = self._advance(1.0)
+            if self._index + 1 < len(self._requests):
+                self._index, self._call = self._index + 1, None
+                return SkillStep(progress=progress, activity=activity)
+        return SkillStep(progress=progress, outcome=call.end.outcome, detail=call.end.detail)
+
+    def _advance(self, share: float) -> float:
+        """The progress of the task when the current stop is done to this share."""
+        self._progress = max(self._progress, (self._index + share) / len(self._requests))
+        return self._progress
