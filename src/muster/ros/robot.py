@@ -25,6 +25,7 @@ from muster.ros.base.authority import Authority
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
+from muster.ros.skills.calls.host import CallHost, call_mappings
 from muster.ros.skills.localisation import Localisation
 from muster.ros.skills.nav2 import Nav2, nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
@@ -76,6 +77,7 @@ class Robot:
         interfaces = nav2_interfaces() if has_nav2 else None
         health_file = find_config(team_model.health, 'health', beside=team_file.parent)
         faults = read_health(health_file, config.profile.capabilities)
+        mappings = call_mappings(team_file, team_model, robot, config.profile.capabilities)
         key_file = None
         if team_model.keys:
             key_file = KeyFile(
@@ -139,6 +141,11 @@ class Robot:
             self._skills.teach(piloted_skills(pilot))
             localisation = Localisation(self._skills, self._fuse, interfaces.transforms)
             self._skills.localise(localisation.in_map)
+        if mappings:  # last: they walk with the go_to that the robot has by now
+            grace_s = team_model.coordination.lease_grace_s
+            known = self._skills.skills
+            host = CallHost(self._skills, self._fuse, mappings, known, authority, grace_s)
+            self._skills.teach(host.skills)
 
     def run(self) -> int:
         """Spin until a signal or a fault; returns the exit status."""

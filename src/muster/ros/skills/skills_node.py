@@ -99,6 +99,11 @@ class SkillsNode(LifecycleNode):
         self._health = HealthWatch(self, robot, faults, self._body, event_log, fuse)
         self._workplace: Workplace | None = None
 
+    @property
+    def skills(self) -> Mapping[str, SkillFactory]:
+        """The skills that it has been given so far, by task kind."""
+        return self._skills
+
     def teach(self, skills: Mapping[str, SkillFactory]) -> None:
         """Have tasks of these kinds done this way from the next configuration on."""
         self._skills |= skills
