@@ -23,6 +23,7 @@ pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 
 SKILLS = """
   grasp:
+    stops: [1, 2]
     ros:
       action: grasp
       type: muster_msgs/action/ExecuteTask
@@ -62,7 +63,11 @@ class Site:
     def submit(self, name: str, kind: str, *places: str, **parameters: Any) -> None:
         stops = [Stop(place=place) for place in places]
         spec = TaskSpec(kind=kind, stops=stops, retries=0, parameters=json.dumps(parameters))
-        self.wire.requests.publish(TaskRequest(request_id=name, spec=spec))
+        request = TaskRequest(request_id=name, spec=spec)
+        # A robot that has just started may not hear the first one.
+        timer = self.wire.node.create_timer(0.1, lambda: self.wire.requests.publish(request))
+        self.wire.until(lambda: self.task(name).id, f'the task {name}')
+        timer.cancel()
 
     def result(self, name: str) -> tuple[int, str]:
         self.wire.until(lambda: self.task(name).state >= Task.DONE, f'the end of {name}')
@@ -71,7 +76,6 @@ class Site:
     def begin(self, name: str, order: str = 'endless') -> None:
         before = len(self.events('started'))
         self.submit(name, 'grasp', 'west', object=order)
-        self.wire.until(lambda: self.task(name).id, 'the task')
         self.until('started', before + 1)
         self.wire.until(lambda: self.wire.status['r1'].activity == 'closing', 'feedback')
 
