@@ -52,6 +52,7 @@ nav:
       - guarantees.md
   - Guides:
       - deploying.md
+      - humanoids.md
       - sites.md
       - security.md
       - health.md

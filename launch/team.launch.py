@@ -8,6 +8,7 @@ started is decided by `muster.runtime.processes.process_specs`, as it is for `mu
 """
 
 import os
+import sys
 from pathlib import Path
 
 from launch import LaunchContext, LaunchDescription
@@ -16,12 +17,15 @@ from launch.substitutions import LaunchConfiguration
 from launch_ros.actions import Node
 from launch_ros.substitutions import ExecutableInPackage
 
+from muster.core.types import ConfigurationError
 from muster.ros.base.launching import starting_again
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import (
+    BODIES,
     DASHBOARD_PORT,
     ProcessSpec,
+    body_spec,
     namespace_of,
     process_specs,
 )
@@ -64,6 +68,17 @@ ARGUMENTS = (
         choices=['true', 'false'],
     ),
     DeclareLaunchArgument(
+        'body',
+        default_value='none',
+        description='Also start the body node for this make of robot.',
+        choices=['none', *BODIES],
+    ),
+    DeclareLaunchArgument(
+        'body_interface',
+        default_value='',
+        description="Network interface on which the maker's library reaches the robot.",
+    ),
+    DeclareLaunchArgument(
         'dashboard',
         default_value='false',
         description="Serve the operators' web page on this computer too.",
@@ -79,13 +94,14 @@ ARGUMENTS = (
 
 
 def processes(context: LaunchContext) -> list[ExecuteProcess]:
-    """One action per robot, and one for the page."""
+    """One action per robot, one for the body node, and one for the page."""
     given = {
         argument.name: LaunchConfiguration(argument.name).perform(context)
         for argument in ARGUMENTS
     }
     team_file = find_config(given['team'], 'teams')
     team, _ = read_team(team_file)
+    parameter_file = Path(given['parameters']).resolve() if given['parameters'] else None
     specs = process_specs(
         team,
         team_file,
@@ -95,10 +111,25 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
         use_sim_time=given['use_sim_time'] == 'true',
         have_nav2=given['nav2'] == 'true',
         contacts=given['join'].split(),
-        parameter_file=Path(given['parameters']).resolve() if given['parameters'] else None,
+        parameter_file=parameter_file,
         inherited=os.environ,
         allows_network=given['allow_network'] == 'true',
     )
+    if given['body'] != 'none':
+        if given['use_sim_time'] == 'true':
+            raise ConfigurationError(
+                'body drives a real robot, and use_sim_time is for simulations; leave one out'
+            )
+        body = body_spec(
+            team,
+            team_file,
+            given['robot'],
+            given['body'],
+            interface=given['body_interface'],
+            parameter_file=parameter_file,
+            inherited=os.environ,
+        )
+        specs = (*specs, body)
     # What PushRosNamespace has pushed counts as well, also for processes that are no nodes.
     above = (context.launch_configurations.get('ros_namespace', ''), given['namespace'])
     return [_action(spec, above) for spec in specs]
@@ -112,6 +143,10 @@ def _action(spec: ProcessSpec, above: tuple[str, str]) -> ExecuteProcess:
         if spec.restart.limit
         else None,
     }
+    if spec.is_module:
+        namespace = ['-r', f'__ns:={namespace_of(spec.robot, *above)}']
+        command = [sys.executable, '-m', spec.executable, *spec.arguments, *namespace]
+        return ExecuteProcess(cmd=command, **options)
     if spec.is_node:
         return Node(
             package=spec.package,

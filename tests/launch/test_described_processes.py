@@ -91,6 +91,16 @@ def test_one_robot_gets_its_options(tmp_path):
     assert {'--join=a', '--join=b', '--nav2', 'use_sim_time:=true'} <= set(robot.cmd)
 
 
+@pytest.mark.parametrize('model', ['unitree_g1', 'booster_t1'])
+def test_a_body_node_starts_beside_one_real_robot(model):
+    robot, body = processes('team', robot='g1_2', body=model, body_interface='lo', namespace='a')
+    assert body.cmd[1:4] == ['-m', 'muster.ros.bodies', model]
+    assert (option(body, '--interface'), option(body, '-r')) == ('lo', f'__ns:={robot.namespace}')
+    for wrong in ({}, {'robot': 'g1_2', 'use_sim_time': 'true'}):
+        with pytest.raises(ConfigurationError, match='body'):
+            processes('team', body=model, **wrong)
+
+
 @pytest.mark.parametrize('name', ['team', 'inference'])
 def test_an_unknown_robot_is_refused(name):
     with pytest.raises(ConfigurationError, match='g1_9'):

@@ -30,6 +30,9 @@ DASHBOARD = 'dashboard'
 DASHBOARD_PORT = 6878
 """Where it does, unless told otherwise: MUST on the keys of a telephone."""
 
+BODIES = ('unitree_g1', 'booster_t1')
+"""The robots for which muster has a body node."""
+
 DISCOVERY_RANGES = {'localhost': 'LOCALHOST', 'subnet': 'SUBNET'}
 """ROS_AUTOMATIC_DISCOVERY_RANGE by a team's `network`."""
 
@@ -63,6 +66,8 @@ class ProcessSpec:
     restart: RestartPolicy = RestartPolicy()
     is_node: bool = True
     """It takes ROS arguments; `ros2 launch` adds some to every node."""
+    is_module: bool = False
+    """`executable` is a Python module, run with `python -m`."""
 
 
 @dataclass(frozen=True)
@@ -193,6 +198,46 @@ def inference_spec(
         arguments=('--robot', robot, '--ladder', ladder, *sharing),
         environment=_environment(team, None, inherited or {}, use_sim_time, allows_network),
         robot=robot,
+    )
+
+
+def body_spec(
+    team: Team,
+    team_file: Path,
+    robot: str,
+    model: str,
+    *,
+    interface: str = '',
+    parameter_file: Path | None = None,
+    inherited: Mapping[str, str] | None = None,
+) -> ProcessSpec:
+    """The body node of a real robot. `model` is one of `BODIES`, and `interface` the network
+    interface that leads to it. The other parameters are as for `process_specs`.
+
+    Raises
+    ------
+    ConfigurationError
+        if the robot is not in the team, or is not named in a team of several.
+    """
+    if not robot and len(team.robots) > 1:
+        raise ConfigurationError(
+            f'body:={model} drives one robot, but team {team.team!r} has {len(team.robots)}; '
+            f'name it, as in robot:={team.robots[0].name}'
+        )
+    robot = robot or team.robots[0].name
+    _check_membership(team, (robot,))
+    options = ('--interface', interface) if interface else ()
+    return ProcessSpec(
+        name=f'{robot}_body',
+        package='muster',
+        executable='muster.ros.bodies',
+        arguments=(
+            *(model, '--team', str(team_file), '--robot', robot, *options),
+            *_ros_arguments(False, parameter_file),
+        ),
+        environment=_environment(team, None, inherited or {}, False, False),
+        robot=robot,
+        is_module=True,
     )
 
 

@@ -1,0 +1,91 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+
+"""`python -m muster.ros.bodies`: the body node of one real robot.
+
+It ends with 0 after SIGINT or SIGTERM, with `EX_CONFIG` (78) when starting it again would not
+help, and with `EX_SOFTWARE` (70) when its link process has ended.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import signal
+import sys
+import threading
+
+import rclpy
+from rclpy.executors import SingleThreadedExecutor
+from rclpy.signals import SignalHandlerOptions
+from rclpy.utilities import remove_ros_args
+
+from muster.core.types import ConfigurationError
+from muster.ros.bodies import link
+from muster.ros.bodies.node import BodyNode
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.companion import Companion
+
+HOLD_SHARE = 0.5
+"""Of `lease_grace_s`, for which a command lasts. The rest is left for the robot to brake."""
+MAX_HOLD_S = 0.5
+END_S = 3.0
+"""[s] that the link has to stop the robot and end."""
+
+
+def main() -> int:
+    options = _parser().parse_args(remove_ros_args(sys.argv)[1:])
+    stopping = threading.Event()
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda *_: stopping.set())
+    try:
+        node = _node(options.team, options.robot)
+    except ConfigurationError as error:
+        print(error, file=sys.stderr)
+        return os.EX_CONFIG
+    settings = {'model': options.model, 'interface': options.interface, 'domain': options.domain}
+    node.link = companion = Companion(link.MODULE, settings)
+    executor = SingleThreadedExecutor()
+    executor.add_node(node)
+    while not (stopping.is_set() or companion.is_closed):
+        executor.spin_once(timeout_sec=0.1)
+    companion.end(END_S)
+    executor.shutdown()
+    node.destroy_node()
+    rclpy.shutdown()
+    if stopping.is_set():
+        return os.EX_OK
+    if companion.process.returncode == os.EX_CONFIG:
+        return os.EX_CONFIG
+    print(f'the link to the robot ended with {companion.process.returncode}', file=sys.stderr)
+    return os.EX_SOFTWARE
+
+
+def _node(team_name: str, robot: str) -> BodyNode:
+    team, _ = read_team(find_config(team_name, 'teams'))
+    known = [one.name for one in team.robots]
+    if robot not in known:
+        raise ConfigurationError(
+            f'{robot!r} is not in team {team.team!r}, whose robots are {", ".join(known)}'
+        )
+    rclpy.init(args=sys.argv, signal_handler_options=SignalHandlerOptions.NO)
+    hold_s = min(HOLD_SHARE * team.coordination.lease_grace_s, MAX_HOLD_S)
+    return BodyNode(robot, team.start_pose(robot), hold_s)
+
+
+def _parser() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(
+        prog='python -m muster.ros.bodies', description='Connect a real humanoid to muster.'
+    )
+    parser.add_argument('model', choices=list(link.MAKERS))
+    parser.add_argument('--team', required=True, help='file, or name of one in config/teams')
+    parser.add_argument('--robot', required=True, help='name of the robot in the team file')
+    parser.add_argument('--interface', default='', help='network interface to the robot')
+    parser.add_argument('--domain', type=int, default=0, help="DDS domain of the maker's topics")
+    return parser
+
+
+if __name__ == '__main__':
+    sys.exit(main())

@@ -1,0 +1,85 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+
+"""The Booster T1, through `booster_robotics_sdk_python`."""
+
+from __future__ import annotations
+
+import math
+import socket
+from typing import Any, ClassVar
+
+import psutil
+
+from muster.core.types import ConfigurationError
+from muster.ros.bodies.maker import Report, Velocity, import_library
+
+REMEDY = 'pip install "booster-robotics-sdk-python>=1.6.3"'
+ON_BOARD = '127.0.0.1'
+
+
+class BoosterT1:
+    """See `Maker`."""
+
+    COMMANDS_EXPIRE: ClassVar[bool] = False
+
+    def __init__(self, interface: str, domain: int) -> None:
+        self._sdk = import_library('booster_robotics_sdk_python', REMEDY)
+        needed = ('B1BatteryStateSubscriber', 'B1FallDownStateSubscriber')
+        has_all = all(hasattr(self._sdk, name) for name in needed)
+        if not (has_all and hasattr(self._sdk.B1LocoClient, 'MoveCommand')):
+            raise ConfigurationError(f'booster_robotics_sdk_python is too old; {REMEDY}')
+        self._address = _address_of(interface or ON_BOARD)
+        self._sdk.ChannelFactory.Instance().Init(domain, self._address)
+        self._client = self._sdk.B1LocoClient()
+        self._client.Init()
+        self._subscribers: list[Any] = []
+
+    def listen(self, report: Report) -> None:
+        sdk = self._sdk
+        upright = sdk.FallDownStateType.IS_READY
+        self._subscribers = [
+            sdk.B1OdometerStateSubscriber(lambda at: report('pose', [at.x, at.y, at.theta])),
+            sdk.B1BatteryStateSubscriber(lambda state: report('battery', [state.soc, math.nan])),
+            sdk.B1FallDownStateSubscriber(
+                lambda state: report('is_fallen', state.fall_down_state != upright)
+            ),
+        ]
+        for subscriber in self._subscribers:
+            subscriber.InitChannel()
+
+    def move(self, velocity: Velocity, duration_s: float) -> str:
+        # The same request as Move(), without its wait for an answer, which could delay a stop.
+        try:
+            self._client.MoveCommand(*velocity)
+        except RuntimeError as error:
+            return f'the T1 does not take velocities ({error}); check that it is on'
+        return ''
+
+    def check(self) -> str:
+        try:
+            mode = self._client.GetMode().mode
+        except RuntimeError as error:
+            return f'the T1 does not answer on {self._address} ({error}); check that it is on'
+        if mode not in (self._sdk.RobotMode.kWalking, self._sdk.RobotMode.kSoccer):
+            return f'the T1 is in the mode {mode.name}; put it into its walking mode'
+        return ''
+
+
+def _address_of(interface: str) -> str:
+    """The library wants an address of this computer, and accepts any other in silence."""
+    known = [
+        (name, one.address)
+        for name, addresses in psutil.net_if_addrs().items()
+        for one in addresses
+        if one.family == socket.AF_INET
+    ]
+    for name, address in known:
+        if interface in (name, address):
+            return address
+    listed = ', '.join(f'{name} ({address})' for name, address in known)
+    raise ConfigurationError(
+        f'{interface!r} is no network interface of this computer; set body_interface to one of '
+        f'{listed}'
+    )

@@ -1,0 +1,47 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+
+"""What the link process needs of a maker's client library."""
+
+from __future__ import annotations
+
+import importlib
+from collections.abc import Callable
+from typing import Any, ClassVar, Protocol
+
+from muster.core.types import ConfigurationError
+
+Velocity = tuple[float, float, float]
+"""[m/s, m/s, rad/s] forward, left, counterclockwise."""
+STANDING: Velocity = (0.0, 0.0, 0.0)
+
+Report = Callable[[str, Any], None]
+"""Takes a reading, on any thread: `pose` as [x, y, yaw] in the robot's odometry frame, `battery`
+as [percent, degrees Celsius or nan], or `is_fallen`."""
+
+
+class Maker(Protocol):
+    """One robot. No method changes its mode: standing up is left to its operator."""
+
+    COMMANDS_EXPIRE: ClassVar[bool]
+    """The robot stops by itself when the duration of a command is over."""
+
+    def __init__(self, interface: str, domain: int) -> None:
+        """Connect. Raises ConfigurationError when the library or the interface is missing."""
+
+    def listen(self, report: Report) -> None:
+        """Pass on the robot's readings from now on."""
+
+    def move(self, velocity: Velocity, duration_s: float) -> str:
+        """Command a velocity. Returns the robot's refusal, or nothing."""
+
+    def check(self) -> str:
+        """Why the robot cannot walk; empty when it can. May wait for an answer."""
+
+
+def import_library(name: str, remedy: str) -> Any:
+    try:
+        return importlib.import_module(name)
+    except Exception as error:  # native libraries fail to load with errors of their own
+        raise ConfigurationError(f'{name} cannot be imported ({error}); {remedy}') from error

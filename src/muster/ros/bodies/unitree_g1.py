@@ -1,0 +1,97 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+
+"""The Unitree G1, through `unitree_sdk2py`."""
+
+from __future__ import annotations
+
+import socket
+from typing import Any, ClassVar
+
+import psutil
+
+from muster.core.types import ConfigurationError
+from muster.ros.bodies.maker import Report, Velocity, import_library
+
+REMEDY = "install unitreerobotics/unitree_sdk2_python from the maker's GitHub repository"
+INTERNAL_NETWORK = '192.168.123.'
+CALL_TIMEOUT_S = 0.1
+"""[s] The library waits in steps of this length for a listener, so a longer timeout would let it
+send a command after its time."""
+FALLEN_RAD = 1.0
+"""[rad] of roll or pitch. The G1 does not report falls."""
+NOT_WALKING = {0: 'zero torque', 1: 'damping', 3: 'sitting'}
+"""By the id of the state in the robot's state machine."""
+_UNANSWERED = (3102, 3104)
+"""Error codes of the client: not sent, and timed out."""
+
+
+class UnitreeG1:
+    """See `Maker`."""
+
+    COMMANDS_EXPIRE: ClassVar[bool] = True
+
+    def __init__(self, interface: str, domain: int) -> None:
+        self._channel = import_library('unitree_sdk2py.core.channel', REMEDY)
+        loco = import_library('unitree_sdk2py.g1.loco.g1_loco_client', REMEDY)
+        if not hasattr(loco.LocoClient, 'GetFsmId'):
+            raise ConfigurationError(f'unitree_sdk2py is too old to have GetFsmId; {REMEDY}')
+        self._interface = interface or _internal_interface()
+        try:
+            self._channel.ChannelFactoryInitialize(domain, self._interface)
+        except Exception as error:  # the library raises no narrower class
+            raise ConfigurationError(
+                f'unitree_sdk2py cannot use the network interface {self._interface!r}; name one '
+                'that is up with body_interface:=NAME'
+            ) from error
+        self._client = loco.LocoClient()
+        self._client.SetTimeout(CALL_TIMEOUT_S)
+        self._client.Init()
+        self._subscribers: list[Any] = []
+
+    def listen(self, report: Report) -> None:
+        def on_odometry(state: Any) -> None:
+            roll, pitch, yaw = state.imu_state.rpy
+            report('pose', [state.position[0], state.position[1], yaw])
+            report('is_fallen', max(abs(roll), abs(pitch)) > FALLEN_RAD)
+
+        def on_battery(state: Any) -> None:
+            report('battery', [state.soc, max(state.temperature)])
+
+        go = import_library('unitree_sdk2py.idl.unitree_go.msg.dds_', REMEDY)
+        humanoid = import_library('unitree_sdk2py.idl.unitree_hg.msg.dds_', REMEDY)
+        for topic, kind, handler in (
+            ('rt/odommodestate', go.SportModeState_, on_odometry),
+            ('rt/lf/bmsstate', humanoid.BmsState_, on_battery),
+        ):
+            self._subscribers.append(self._channel.ChannelSubscriber(topic, kind))
+            self._subscribers[-1].Init(handler)
+
+    def move(self, velocity: Velocity, duration_s: float) -> str:
+        # Not Move(): its command lasts a whole second.
+        code = self._client.SetVelocity(*velocity, duration_s)
+        return '' if code in (0, *_UNANSWERED) else f'the G1 refuses velocities with error {code}'
+
+    def check(self) -> str:
+        code, state = self._client.GetFsmId()
+        if code:
+            return (
+                f'the G1 does not answer on {self._interface} (error {code}); check that it is '
+                'on, and not in debug mode'
+            )
+        if state in NOT_WALKING:
+            return f'the G1 is in its {NOT_WALKING[state]} state; put it into its walking mode'
+        return ''
+
+
+def _internal_interface() -> str:
+    """The library's own choice could be the Wi-Fi, where other robots listen."""
+    for name, addresses in psutil.net_if_addrs().items():
+        for one in addresses:
+            if one.family == socket.AF_INET and one.address.startswith(INTERNAL_NETWORK):
+                return name
+    raise ConfigurationError(
+        f"no network interface is in the G1's network, {INTERNAL_NETWORK}0/24; connect the "
+        'robot, or name the interface with body_interface:=NAME'
+    )
