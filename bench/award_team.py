@@ -19,6 +19,7 @@ from pathlib import Path
 from types import TracebackType
 
 import rclpy
+from geometry_msgs.msg import Twist
 from muster_msgs.msg import Envelope, Event, RobotStatus, Stop, TaskRequest, TaskSpec, TeamStatus
 from nav_msgs.msg import Odometry
 from rclpy.context import Context
@@ -122,6 +123,9 @@ class AwardTeam:
             )
             for number, robot in enumerate(ROBOTS)
         ]
+        for robot in ROBOTS:  # a robot whose commands nobody hears takes no work
+            topic = f'/{robot}/{names.COMMAND}'
+            self._node.create_subscription(Twist, topic, lambda _: None, qos.SENSORS, raw=True)
         self._node.create_timer(0.1, self._sense)
         try:
             self._team_file = self._write_files()

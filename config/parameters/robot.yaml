@@ -15,3 +15,7 @@
     sensing_timeout_s: 1.0
     coordinator_timeout_s: 1.0
     least_battery: 0.03
+    motion_timeout_s: 5.0
+    transform_timeout_s: 3.0
+    battery_scale: 0.0
+    nav2_docking: true

@@ -1,49 +1,55 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Odometry in a frame of its own, and where that lies in the map.
-
-The message of transforms is stood in for, with the fields of the real one.
-"""
+"""Lookups along the tf tree."""
 
 from __future__ import annotations
 
 import math
-from types import SimpleNamespace
-from typing import Any
 
 import pytest
-from geometry_msgs.msg import TransformStamped
+from geometry_msgs.msg import Point, Pose, Quaternion, TransformStamped
 
-from muster.core.types import Pose2D
-from muster.ros.skills.localisation import Localisation
+from muster.ros.skills.transform_tree import TransformError, TransformTree
+
+STEP = Pose(position=Point(x=1.0, y=1.0))
 
 
-def transform(parent: str, child: str, x: float, y: float, yaw: float) -> TransformStamped:
+def transform(parent: str, child: str, x: float, y: float, yaw: float = 0.0) -> TransformStamped:
     one = TransformStamped(child_frame_id=child)
-    one.header.frame_id = parent
+    one.header.frame_id, one.header.stamp.sec = parent, 1
     one.transform.translation.x, one.transform.translation.y = x, y
     one.transform.rotation.z, one.transform.rotation.w = math.sin(yaw / 2), math.cos(yaw / 2)
     return one
 
 
-@pytest.fixture
-def localisation() -> Localisation:
-    deaf: Any = SimpleNamespace(create_subscription=lambda *_: None, guard=lambda one: one)
-    return Localisation(deaf, deaf, transforms=None)
+def test_the_chain_may_pass_a_common_parent_and_frames_that_are_upside_down() -> None:
+    tree = TransformTree()
+    flipped = transform('mount', 'odom', 0.0, 0.0)
+    flipped.transform.rotation = Quaternion(x=1.0, w=0.0)
+    for one in (transform('earth', '/map', 1.0, 0.0), flipped):
+        tree.add(one, 0.0)
+    with pytest.raises(TransformError, match='mount'):
+        tree.express(STEP, 'odom', 'map', 0.0)
+    tree.add(transform('earth', 'mount', 5.0, 2.0, math.pi / 2), 0.0)
+    tree.add(transform('earth', 'mount', math.nan, 0.0), 0.0)
+    found = tree.express(STEP, 'odom', 'map', 0.0)
+    assert (found.x, found.y, found.yaw) == pytest.approx((5.0, 3.0, math.pi / 2))
 
 
-def test_a_robot_is_where_its_odometry_says_in_the_frame_that_was_localised(
-    localisation: Localisation,
-) -> None:
-    step = Pose2D(1.0, 0.0, math.pi)
-    assert localisation.in_map(step, 'odom') is None, 'nobody has said yet'
-    assert localisation.in_map(step, 'map') == step
-    quarter = transform('map', 'odom', 5.0, 2.0, math.pi / 2)
-    wheel = transform('odom', 'wheel', 9.0, 9.0, 0.0)
-    lost = transform('map', 'odom', math.nan, 0.0, 0.0)
-    localisation.hear(SimpleNamespace(transforms=[quarter, wheel, lost]))
-    found = localisation.in_map(step, 'odom')
-    assert found is not None
-    assert (found.x, found.y, found.yaw) == pytest.approx((5.0, 3.0, -math.pi / 2))
-    assert localisation.in_map(step, 'wheel') is None
+def test_only_static_transforms_last_and_a_repeated_stamp_renews_nothing() -> None:
+    tree = TransformTree()
+    tree.add(transform('map', 'site', 1.0, 0.0), 0.0, is_static=True)
+    for now in (0.0, 9.0):
+        tree.add(transform('site', 'odom', 1.0, 0.0), now)
+    assert tree.express(STEP, 'site', 'map', 5.0).x == 2.0
+    with pytest.raises(TransformError, match='expired'):
+        tree.express(STEP, 'odom', 'map', 5.0)
+
+
+def test_a_loop_of_frames_is_no_chain() -> None:
+    tree = TransformTree()
+    for parent, child in ('ab', 'ba'):
+        tree.add(transform(parent, child, 0.0, 0.0), 0.0)
+    with pytest.raises(TransformError):
+        tree.express(STEP, 'a', 'map', 0.0)

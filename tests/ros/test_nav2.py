@@ -19,12 +19,14 @@ from typing import Any
 
 import pytest
 import rclpy
-from action_msgs.msg import GoalStatus
+from action_msgs.msg import GoalStatus, GoalStatusArray
 from geometry_msgs.msg import PoseStamped, Twist, TwistStamped
+from muster_msgs.msg import Alert
 from nav_msgs.msg import Odometry
 from rclpy.experimental import EventsExecutor
 from rclpy.lifecycle import LifecycleNode
 from rclpy.logging import get_logger
+from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 from rclpy.task import Future
 
@@ -38,14 +40,19 @@ from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.skill_client import SkillClient
-from muster.ros.skills import nav2
-from muster.ros.skills.nav2 import Nav2, nav2_interfaces
+from muster.ros.skills import nav2_goal
+from muster.ros.skills.nav2 import Nav2Interfaces, nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
-from muster.runtime.files.world_file import World
-from muster.runtime.piloted import piloted_skills
+from muster.runtime.files.world_file import Place, World
+from muster.runtime.skills import installed_skills
 
 PATIENCE_S = 90.0
-WORLD = World(name='hall', bounds=(-9, -9, 9, 9), places={})
+WORLD = World(
+    name='hall',
+    bounds=(-9, -9, 9, 9),
+    places={'a': Place(x=3, y=0, yaw=2.0), 'dock': Place(x=1, y=0, kind='dock')},
+    lanes=(('a', 'dock'),),
+)
 GOAL = TaskSpec(kind='go_to', stops=(Stop(pose=Pose2D(3.0, 1.0, 1.0)),))
 
 
@@ -70,8 +77,8 @@ class GoalHandle:
     def cancel_goal_async(self) -> None:
         self.is_cancelled = True
 
-    def end(self, status: int, error_msg: str = '') -> None:
-        result = SimpleNamespace(error_code=0, error_msg=error_msg)
+    def end(self, status: int, error_msg: str = '', error_code: int = 0) -> None:
+        result = SimpleNamespace(error_code=error_code, error_msg=error_msg)
         self.result.set_result(SimpleNamespace(status=status, result=result))
 
 
@@ -112,8 +119,8 @@ class Stage:
             assert time.monotonic() < deadline, 'did not happen in time'
             self.spin()
 
-    def start(self, attempt: int = 1) -> None:
-        self.client.start(StartTask('t', attempt, GOAL))
+    def start(self, attempt: int = 1, spec: TaskSpec = GOAL) -> None:
+        self.client.start(StartTask('t', attempt, spec))
 
     def end(self, attempt: int = 1) -> SkillEnded:
         """What becomes of an attempt."""
@@ -137,9 +144,10 @@ def stage(domain: None, tmp_path: Path) -> Iterator[Stage]:
     fuse = Fuse(get_logger('stage'), tmp_path / 'crash.txt')
     authority, navigator = Authority(), Navigator()
     node = LifecycleNode('coordinator', namespace='/r1')
-    skills = SkillsNode('r1', WORLD, {}, authority, EventLog(node, 'r1'), fuse, FaultTree({}, ()))
-    pilot = Nav2(skills, fuse, SimpleNamespace(Goal=Goal), lambda *_: navigator)
-    skills.teach(piloted_skills(pilot))
+    log, faults = EventLog(node, 'r1'), FaultTree({}, ())
+    skills = SkillsNode('r1', WORLD, installed_skills(), authority, log, fuse, faults)
+    docks = SimpleNamespace(Goal=SimpleNamespace)
+    skills.use_nav2(Nav2Interfaces(SimpleNamespace(Goal=Goal), docks, docks), lambda *_: navigator)
     executor = EventsExecutor()
     executor.add_node(node)
     executor.add_node(skills)
@@ -157,6 +165,7 @@ def stage(domain: None, tmp_path: Path) -> Iterator[Stage]:
     one = Stage(navigator, client, node, lambda: executor.spin_once(timeout_sec=0.05))
     node.create_subscription(Twist, names.COMMAND, one.commands.append, qos.COMMANDS)
     node.create_timer(0.05, live)
+    skills.set_parameters([Parameter('motion_timeout_s', value=3600.0)])  # it stays in place
     skills.trigger_configure()
     skills.trigger_activate()
     one.until(lambda: one.commands and skills.report().is_fit)
@@ -222,7 +231,7 @@ def test_a_stopped_attempt_moves_the_body_no_more_though_nav2_goes_on(stage: Sta
 def test_what_keeps_nav2_from_driving_is_told(
     stage: Stage, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(nav2, 'PATIENCE_S', 0.3)
+    monkeypatch.setattr(nav2_goal, 'PATIENCE_S', 0.3)
 
     def fails(attempt: int, says: str) -> None:
         stage.start(attempt)
@@ -244,6 +253,79 @@ def test_what_keeps_nav2_from_driving_is_told(
     stage.navigator.goals[-1].end(GoalStatus.STATUS_ABORTED, 'no path to the goal')
     why = '(3.0, 1.0): Nav2 gave up: no path to the goal'
     assert stage.end(4) == SkillEnded('t', 4, Outcome.TASK_FAILED, why)
+
+
+def at(kind: str, place: str) -> TaskSpec:
+    return TaskSpec(kind=kind, stops=(Stop(place=place),))
+
+
+@pytest.mark.ros
+def test_a_result_of_humble_has_no_error_fields(stage: Stage) -> None:
+    drive(stage)
+    stage.start()
+    stage.until(lambda: stage.speed == 0.4)
+    aborted = SimpleNamespace(
+        status=GoalStatus.STATUS_ABORTED, result=SimpleNamespace(result=None)
+    )
+    stage.navigator.goals[0].result.set_result(aborted)
+    end = stage.end()
+    assert end.outcome is Outcome.TASK_FAILED
+    assert 'Nav2 gave up' in end.detail
+
+
+@pytest.mark.ros
+def test_other_skills_walk_by_nav2_and_turn_through_its_collision_monitor(stage: Stage) -> None:
+    asked: list[TwistStamped] = []
+    stage.node.create_subscription(TwistStamped, names.NAV2_INPUT, asked.append, 1)
+    stage.until(lambda: stage.node.count_publishers('/r1/cmd_vel_nav'))
+    stage.navigator.accepts = False
+    stage.start(1, at('inspect', 'a'))
+    assert stage.end(1).outcome is Outcome.ROBOT_FAILED
+    stage.navigator.accepts = True
+    drive(stage)
+    stage.start(2, at('inspect', 'a'))
+    stage.until(lambda: stage.speed == 0.4)
+    assert stage.navigator.goals[-1].goal.pose.pose.position.x == 3.0
+    stage.navigator.goals[-1].end(GoalStatus.STATUS_SUCCEEDED)
+    stage.until(lambda: asked and asked[-1].twist.angular.z > 0.0)
+    count = len(stage.commands)
+    stage.until(lambda: len(stage.commands) > count + 3)
+    assert not any(one.angular.z for one in stage.commands[count:]), 'Nav2 let no turn through'
+
+
+@pytest.mark.ros
+def test_docking_passes_the_gate_and_the_next_walk_undocks(stage: Stage) -> None:
+    goals: Any = stage.navigator.goals
+    drive(stage)
+    stage.start(1, at('charge', 'dock'))
+    stage.until(lambda: stage.speed == 0.4)
+    assert goals[0].goal.dock_id == 'dock'
+    stage.client.stop(StopTask('t', 1, 'cancelled'))
+    stage.until(lambda: goals[0].is_cancelled and stage.speed == 0.0)
+    stage.start(2, at('charge', 'dock'))
+    stage.until(lambda: len(goals) == 2)
+    goals[1].end(GoalStatus.STATUS_ABORTED, error_code=901)
+    stage.until(lambda: len(goals) == 3)
+    assert goals[2].goal.dock_pose.pose.position.x == 1.0
+    for count in (4, 5):
+        goals[-1].end(GoalStatus.STATUS_SUCCEEDED)
+        stage.until(lambda count=count: len(goals) == count)
+    assert goals[3].goal == SimpleNamespace(), 'undock'
+    assert goals[4].goal.pose.pose.position.x == 3.0
+    goals[4].end(GoalStatus.STATUS_SUCCEEDED)
+    assert stage.end(2).outcome is Outcome.SUCCEEDED
+
+
+@pytest.mark.ros
+def test_a_docking_server_that_is_wired_to_the_motors_gets_no_goal(stage: Stage) -> None:
+    stage.node.create_publisher(GoalStatusArray, f'{names.DOCK_ROBOT}/_action/status', 1)
+    stage.node.create_publisher(Twist, names.COMMAND, 1)
+    alerts: list[Alert] = []
+    stage.node.create_subscription(Alert, names.TEAM_ALERTS, alerts.append, qos.ALERTS)
+    stage.start(1, at('charge', 'dock'))
+    stage.until(lambda: stage.navigator.goals and alerts)
+    assert isinstance(stage.navigator.goals[0].goal, Goal)
+    assert alerts[0].code == 'docking_ungated'
 
 
 def test_without_nav2_a_robot_says_where_to_get_it(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -23,6 +23,7 @@ from rclpy.action import ActionClient
 from rclpy.experimental import EventsExecutor
 from rclpy.lifecycle import LifecycleNode
 from rclpy.logging import get_logger
+from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 from std_msgs.msg import Bool
 from std_srvs.srv import SetBool
@@ -144,6 +145,7 @@ def stage(domain: None, tmp_path: Path) -> Iterator[Stage]:
     node.create_subscription(Event, names.TEAM_EVENTS, one.told.append, qos.EVENTS)
     node.create_subscription(Twist, names.COMMAND, one.commands.append, qos.COMMANDS)
     node.create_timer(0.05, live)
+    skills.set_parameters([Parameter('motion_timeout_s', value=3600.0)])  # it stays in place
     skills.trigger_configure()
     skills.trigger_activate()
     one.until(lambda: one.commands and skills.report().is_fit and peer.server_is_ready())

@@ -402,6 +402,8 @@ class RobotReport(_Sparse, frozen=True, kw_only=True):
     """Points on lanes at which it has recently found no way past."""
     is_limping: bool = False
     """It finishes its current task, returns the rest and takes no other."""
+    is_battery_known: bool = True
+    """If not, `battery` is the last known charge, or 1, and is used for planning only."""
 
     @property
     def mode(self) -> tuple[object, ...]:

@@ -6,6 +6,7 @@ all but its last line."""
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable, Iterable, Mapping
 from itertools import pairwise
@@ -22,7 +23,7 @@ from muster.dashboard.tables import stop_name
 from muster.invariants.record import LEDGER_TASK, LedgerTask, Record, encode_line
 
 ROBOT_POSE = 'robot_pose'
-"""subject = robot; data: x, y [m], yaw [rad], battery [0..1], task_id, is_fit."""
+"""subject = robot; data: x, y [m], yaw [rad], battery [0..1] if known, task_id, is_fit."""
 ROTATED_FILES = 4
 """Older parts that a rotating recorder keeps: `events.jsonl.1` is the newest of them."""
 
@@ -114,7 +115,7 @@ def pose_data(view: RobotView) -> dict[str, Any]:
         'y': round(view.pose.y, 3),
         'yaw': round(view.pose.yaw, 3),
         **({'level': view.pose.level} if view.pose.level else {}),
-        'battery': round(view.battery, 4),
+        **({} if math.isnan(view.battery) else {'battery': round(view.battery, 4)}),
         'task_id': view.task_id,
         'is_fit': view.is_fit,
     }

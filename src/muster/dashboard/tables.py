@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping
 
 from rich import box
@@ -245,6 +246,8 @@ def _authority(remaining_s: float) -> Text:
 
 
 def _battery(share: float) -> Text:
+    if math.isnan(share):
+        return Text('unknown', style='dim')
     style = 'red' if share < 0.15 else 'yellow' if share < 0.3 else 'green'
     return Text(f'{share:.1%}', style=style)
 

@@ -9,6 +9,7 @@ simulated team has its tasks shown as of that year.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 from typing import Any
 
@@ -174,9 +175,10 @@ def _robot(
         'status': _robot_status(summary),
         'task_id': summary.task_id,
         'unix_millis_time': _millis(now - summary.silent_s),
-        'battery': min(max(summary.battery, 0.0), 1.0),
         'issues': [{'category': 'unfit', 'detail': flaw}] if flaw else [],
     }
+    if not math.isnan(summary.battery):
+        state['battery'] = min(max(summary.battery, 0.0), 1.0)
     if view is not None:
         pose = view.pose
         state['location'] = {'map': level, 'x': pose.x, 'y': pose.y, 'yaw': pose.yaw}

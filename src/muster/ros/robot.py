@@ -25,8 +25,7 @@ from muster.ros.base.authority import Authority
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
-from muster.ros.skills.localisation import Localisation
-from muster.ros.skills.nav2 import Nav2, nav2_interfaces
+from muster.ros.skills.nav2 import nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
@@ -35,7 +34,6 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
-from muster.runtime.piloted import piloted_skills
 from muster.runtime.skills import installed_skills
 
 SWITCH_S = 0.0005
@@ -135,10 +133,7 @@ class Robot:
             lambda records: self._coordinator.archive(records),
         )
         if interfaces is not None:
-            pilot = Nav2(self._skills, self._fuse, interfaces.action)
-            self._skills.teach(piloted_skills(pilot))
-            localisation = Localisation(self._skills, self._fuse, interfaces.transforms)
-            self._skills.localise(localisation.in_map)
+            self._skills.use_nav2(interfaces)
 
     def run(self) -> int:
         """Spin until a signal or a fault; returns the exit status."""

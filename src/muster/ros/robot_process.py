@@ -70,6 +70,6 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument(
         '--nav2',
         action='store_true',
-        help='Nav2 brings the robot to places, for tasks of kind go_to',
+        help='every skill walks by Nav2',
     )
     return parser

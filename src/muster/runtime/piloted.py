@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""`go_to` for robots that find their way by themselves: Nav2, or whatever else takes a goal.
+"""Walking for robots that find their way by themselves: Nav2, or whatever else takes a goal.
 
 The skill says where to, and a pilot knows how. What the pilot wants of wheels or legs comes back
 through the skill like any other skill's command, so nothing moves the body that muster has not let
@@ -11,8 +11,9 @@ through.
 from __future__ import annotations
 
 import enum
+import itertools
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Protocol
 
@@ -57,6 +58,11 @@ class Leg:
     detail: str = ''
     """Why it ended."""
 
+    @property
+    def trouble(self) -> Trouble:
+        """Why it failed, for programs."""
+        return ENDS[self.getting][1] if self.getting in ENDS else Trouble.NONE
+
 
 class Journey(Protocol):
     """One way to one goal."""
@@ -77,83 +83,79 @@ class Pilot(Protocol):
         ...
 
 
+class DockingPilot(Pilot, Protocol):
+    """A pilot that all skills of a robot use."""
+
+    def can_dock(self) -> bool:
+        """It has a docking controller whose commands pass through muster."""
+        ...
+
+    def dock(self, name: str, pose: Pose2D) -> Journey:
+        """Begin to dock. The next journey begins by undocking."""
+        ...
+
+    def screen(self, command: Twist2D) -> Twist2D:
+        """What collision monitoring leaves of a skill's command. Called after every step."""
+        ...
+
+
 ENTRY_POINT_GROUP = 'muster.piloted_skills'
 """In which other packages name skills that want a pilot."""
 ENDS = {
     Getting.NOWHERE: (Outcome.TASK_FAILED, Trouble.NO_WAY),
-    Getting.ADRIFT: (Outcome.ROBOT_FAILED, Trouble.OTHER),
+    Getting.ADRIFT: (Outcome.ROBOT_FAILED, Trouble.NO_PILOT),
 }
 
 
-class PilotedGoTo:
-    """One attempt: through all stops of a task, in order. Parameters: none.
+class PilotedRoute:
+    """Leads a pilot to one goal.
 
     The pilot plans freely unless the roadmap restricts it: with one-way lanes, speed limits,
     lifts, or closed or blocked lanes, it is led from waypoint to waypoint of the team's route.
     """
 
-    def __init__(self, pilot: Pilot, spec: TaskSpec, world: World) -> None:
-        if not spec.stops:
-            raise ConfigurationError('go_to needs at least one stop')
+    def __init__(self, pilot: Pilot, world: World, goal: Pose2D) -> None:
         self._pilot = pilot
-        self._goals = [_pose_of(stop, world) for stop in spec.stops]
-        self._names = [
-            stop.place or f'({stop.pose.x:.1f}, {stop.pose.y:.1f})' for stop in spec.stops
-        ]
+        self._goal = goal
         self._roadmap = roadmap_of(world)
-        self._planned_for: tuple[int, str, RouteConditions] | None = None
+        self._planned_for: tuple[str, RouteConditions] | None = None
         self._route: tuple[Pose2D, ...] = ()
-        self._at = 0
         self._journey: Journey | None = None
-        self._longest_m = 0.0
-        self._progress = 0.0
-        self._path: tuple[Pose2D, ...] = ()
+        self._under_way = Leg()
 
-    def step(self, body: BodyView) -> SkillStep:
+    def step(self, body: BodyView) -> Leg:
         """Advance by one period."""
-        goal, name = self._goals[self._at], self._names[self._at]
-        self._follow_roadmap(body, goal)
+        self._follow_roadmap(body)
         if not self._route:
-            detail = f'{name}: no open lane leads there'
-            outcome, trouble = ENDS[Getting.NOWHERE]
-            return SkillStep(
-                progress=self._progress, outcome=outcome, detail=detail, trouble=trouble
-            )
+            return Leg(Getting.NOWHERE, detail='no open lane leads there')
+        if body.is_held and self._under_way.path:
+            # A pilot that gets nowhere while a door or a lift is awaited would give up.
+            self._journey = None
+            return self._under_way
         leg = self._go_on(body.wait_at or self._route[0])
-        if body.wait_at is not None:
+        if body.wait_at is not None and self._under_way.path:
             # Where it waits does not matter much, but that it shows where it wants to go.
-            return self._under_way(leg.command, f'waiting on the way to {name}')
-        if leg.getting in ENDS:
-            outcome, trouble = ENDS[leg.getting]
-            return SkillStep(
-                progress=self._progress,
-                outcome=outcome,
-                detail=f'{name}: {leg.detail}',
-                trouble=trouble,
-            )
-        if leg.getting is Getting.THERE:
-            if len(self._route) == 1:
-                return self._arrive(name)
-            self._path = self._route
-            if not self._rides_next():
-                self._route = self._route[1:]
-            return self._under_way(STANDING, f'on the way to {name}')
-        self._longest_m = max(self._longest_m, leg.remaining_m)
-        if leg.remaining_m and len(self._route) == 1:
-            share = 1.0 - leg.remaining_m / self._longest_m
-            self._progress = max(self._progress, (self._at + share) / len(self._goals))
-        self._path = (*(_ahead(leg.path, body.pose) or self._route[:1]), *self._route[1:])
-        return self._under_way(leg.command, f'on the way to {name}')
+            return replace(self._under_way, command=leg.command)
+        if body.wait_at is not None:
+            leg = Leg(command=leg.command)
+        if leg.trouble or (leg.getting is Getting.THERE and len(self._route) == 1):
+            return leg
+        path = (*(_ahead(leg.path, body.pose) or self._route[:1]), *self._route[1:])
+        remaining_m = leg.remaining_m or _length((body.pose, self._route[0]))
+        self._under_way = Leg(remaining_m=remaining_m + _length(self._route), path=path)
+        if leg.getting is Getting.THERE and not self._rides_next():
+            self._route = self._route[1:]
+        return replace(self._under_way, command=leg.command)
 
-    def _follow_roadmap(self, body: BodyView, goal: Pose2D) -> None:
+    def _follow_roadmap(self, body: BodyView) -> None:
         """Keep `_route` at the waypoints that are left."""
-        situation = (self._at, body.pose.level, body.conditions)
+        situation = (body.pose.level, body.conditions)
         if situation != self._planned_for:
             self._planned_for = situation
-            self._route = (goal,)
+            self._route, self._under_way = (self._goal,), Leg()
             if self._roadmap.rules or body.conditions != RouteConditions():
                 self._roadmap.set_conditions(body.conditions)
-                self._route = self._roadmap.variant(access_m=1e6).route(body.pose, goal)
+                self._route = self._roadmap.variant(access_m=1e6).route(body.pose, self._goal)
         while len(self._route) > 1 and not self._rides_next():
             if separation(body.pose, self._route[0]) > PASSED_M:
                 return
@@ -167,16 +169,65 @@ class PilotedGoTo:
             self._journey = self._pilot.set_out(goal)
         return self._journey.step()
 
+
+class Piloting:
+    """Lends one robot's pilot to its skills, for one walk at a time."""
+
+    def __init__(self, pilot: DockingPilot, world: World) -> None:
+        self.pilot = pilot
+        self._world = world
+        self._walker: object = None
+        self._route: PilotedRoute | None = None
+
+    def walk(self, walker: object, goal: Pose2D, body: BodyView) -> Leg:
+        """Advance a walk by one period. A new `walker` ends the walk before."""
+        if self._route is None or walker is not self._walker:
+            self._walker, self._route = walker, PilotedRoute(self.pilot, self._world, goal)
+        return self._route.step(body)
+
+
+class PilotedGoTo:
+    """One attempt: through all stops of a task, in order. Parameters: none."""
+
+    def __init__(self, pilot: Pilot, spec: TaskSpec, world: World) -> None:
+        if not spec.stops:
+            raise ConfigurationError('go_to needs at least one stop')
+        self._routes = [PilotedRoute(pilot, world, _pose_of(stop, world)) for stop in spec.stops]
+        self._names = [
+            stop.place or f'({stop.pose.x:.1f}, {stop.pose.y:.1f})' for stop in spec.stops
+        ]
+        self._at = 0
+        self._longest_m = 0.0
+        self._progress = 0.0
+
+    def step(self, body: BodyView) -> SkillStep:
+        """Advance by one period."""
+        name = self._names[self._at]
+        leg = self._routes[self._at].step(body)
+        if leg.getting in ENDS:
+            outcome, trouble = ENDS[leg.getting]
+            return SkillStep(
+                progress=self._progress,
+                outcome=outcome,
+                detail=f'{name}: {leg.detail}',
+                trouble=trouble,
+            )
+        if leg.getting is Getting.THERE:
+            return self._arrive(name)
+        self._longest_m = max(self._longest_m, leg.remaining_m)
+        if leg.remaining_m:
+            share = 1.0 - leg.remaining_m / self._longest_m
+            self._progress = max(self._progress, (self._at + share) / len(self._routes))
+        activity = f'{"waiting " if body.wait_at else ""}on the way to {name}'
+        return SkillStep(leg.command, progress=self._progress, activity=activity, path=leg.path)
+
     def _arrive(self, name: str) -> SkillStep:
         self._at += 1
-        self._journey, self._longest_m, self._path = None, 0.0, ()
-        self._progress = self._at / len(self._goals)
-        if self._at == len(self._goals):
+        self._longest_m = 0.0
+        self._progress = self._at / len(self._routes)
+        if self._at == len(self._routes):
             return SkillStep(progress=1.0, outcome=Outcome.SUCCEEDED, detail=f'reached {name}')
-        return self._under_way(STANDING, f'at {name}')
-
-    def _under_way(self, command: Twist2D, activity: str) -> SkillStep:
-        return SkillStep(command, progress=self._progress, activity=activity, path=self._path)
+        return SkillStep(progress=self._progress, activity=f'at {name}')
 
 
 def piloted_skills(pilot: Pilot) -> dict[str, SkillFactory]:
@@ -203,3 +254,8 @@ def _ahead(path: tuple[Pose2D, ...], here: Pose2D) -> tuple[Pose2D, ...]:
     """What is left of a way, from the point on it that is nearest."""
     distances = [math.hypot(one.x - here.x, one.y - here.y) for one in path]
     return path[distances.index(min(distances)) :] if path else ()
+
+
+def _length(path: tuple[Pose2D, ...]) -> float:
+    """[m] as seen from above."""
+    return sum(math.hypot(a.x - b.x, a.y - b.y) for a, b in itertools.pairwise(path))

@@ -16,11 +16,14 @@ import enum
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from importlib.metadata import entry_points
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import World
+
+if TYPE_CHECKING:
+    from muster.runtime.piloted import Piloting
 
 ENTRY_POINT_GROUP = 'muster.skills'
 FALLEN = 'fallen '
@@ -46,6 +49,7 @@ class Trouble(enum.IntEnum):
     FELL = 10, 'The robot fell'
     NO_ODOMETRY = 11, 'It does not know where it is'
     BLIND = 12, 'Its camera shows nothing'
+    NO_PILOT = 13, 'Nav2 is absent, inactive or wrongly connected'
     NO_WAY = 20, 'No way leads there'
     WAY_BLOCKED = 21, 'Somebody or something stays in the way'
     OCCUPIED = 22, 'Somebody else stands where it has to'
@@ -114,6 +118,8 @@ class BodyView:
     """Closed and blocked lanes, as bids reckon with them: see `Roadmap.set_conditions`."""
     is_held: bool = False
     """The body waits for a door or a lift on its path, and ignores commands until then."""
+    piloting: Piloting | None = None
+    """Set on a robot that walks by a pilot such as Nav2; `Navigator` then uses it."""
 
 
 @dataclass(frozen=True)

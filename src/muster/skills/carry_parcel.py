@@ -214,7 +214,7 @@ class CarryParcel:
             option = Pose2D(
                 at.x + STAND_OFF_M * math.cos(angle),
                 at.y + STAND_OFF_M * math.sin(angle),
-                0.0,
+                math.remainder(angle + math.pi, math.tau),
                 at.level,
             )
             if self._router.floor_at(at).obstacle_at(option):

@@ -4,11 +4,15 @@
 """charge: walk to a dock, stand there until the battery is charged, and clear the dock for others.
 
 Contact is a matter of standing at the right spot; whether there is any shows in the battery alone.
+A robot whose pilot can dock walks to the place before the dock, and leaves the rest to the pilot.
 """
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.runtime import piloted
 from muster.runtime.files.world_file import DOCK, World
 from muster.runtime.skills import BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
@@ -25,6 +29,8 @@ NO_CONTACT_S = 30.0
 """[s] at the dock without any rise after which it is given up."""
 AT_DOCK_M = 0.4
 """Further from its middle there is no contact."""
+STAGING_M = 1.5
+"""[m] from the dock within which a pilot that can dock takes over."""
 WALK_SHARE = 0.1
 """Of the progress that is shown."""
 
@@ -44,6 +50,9 @@ class Charge:
         self._until = _until(spec)
         self._exit = _way_out(world, self._name)
         self._navigator = Navigator(self._router, self._dock)
+        self._to_exit = Navigator(self._router, self._exit)
+        self._is_staged = False
+        self._docking: piloted.Journey | None = None
         self._approach = Approach(WALK_SHARE)
         self._progress = 0.0
         self._level: float | None = None
@@ -64,17 +73,47 @@ class Charge:
         return self._charge(body, self._level)
 
     def _walk(self, body: BodyView) -> SkillStep:
+        if body.piloting is not None and (self._docking or body.piloting.pilot.can_dock()):
+            return self._dock_by(body.piloting.pilot, body)
         leg = self._navigator.step(body)
         if leg.getting is Getting.NOWHERE:
             return self._fail(f'{self._name}: {leg.detail}', leg.trouble)
         if leg.getting is Getting.THERE:
             if gap(body.pose, self._dock) > AT_DOCK_M:
                 return self._fail(f'{self._name}: somebody stands there', Trouble.OCCUPIED)
-            self._level = self._first_level = body.battery
-            self._rose_s = body.now_s
+            self._begin_charging(body)
         step = self._approach.step(leg, body, f'walking to {self._name}')
         self._progress = step.progress
         return step
+
+    def _dock_by(self, pilot: piloted.DockingPilot, body: BodyView) -> SkillStep:
+        self._is_staged |= gap(body.pose, self._dock) < STAGING_M
+        if not self._is_staged or body.wait_at is not None:
+            self._docking = None
+            leg = self._to_exit.step(body)
+            if leg.getting is Getting.NOWHERE:
+                return self._fail(f'{self._name}: {leg.detail}', leg.trouble)
+            self._is_staged |= leg.getting is Getting.THERE
+            leg = replace(leg, path=(*leg.path, self._dock))
+            step = self._approach.step(leg, body, f'walking to {self._name}')
+            self._progress = step.progress
+            return step
+        self._docking = self._docking or pilot.dock(self._name, self._dock)
+        docking = self._docking.step()
+        if docking.trouble:
+            is_absent = docking.trouble is Trouble.NO_PILOT
+            trouble = docking.trouble if is_absent else Trouble.NO_CONTACT
+            return self._fail(f'{self._name}: {docking.detail}', trouble)
+        if docking.getting is piloted.Getting.THERE:
+            self._begin_charging(body)
+        activity = f'docking at {self._name}'
+        return SkillStep(
+            docking.command, progress=self._progress, activity=activity, path=(self._dock,)
+        )
+
+    def _begin_charging(self, body: BodyView) -> None:
+        self._level = self._first_level = body.battery
+        self._rose_s = body.now_s
 
     def _charge(self, body: BodyView, level: float) -> SkillStep:
         if body.battery >= self._until - NEAR_FULL:

@@ -34,4 +34,6 @@ def failed(
     grip: bool | None = None,
 ) -> SkillStep:
     """The last step of an attempt that came to nothing."""
+    if trouble is Trouble.NO_PILOT:  # another robot may get there, whatever the skill
+        outcome = Outcome.ROBOT_FAILED
     return SkillStep(outcome=outcome, progress=progress, detail=detail, trouble=trouble, grip=grip)

@@ -128,6 +128,10 @@ class Navigator:
 
     def step(self, body: BodyView) -> Leg:
         """Go on by one period."""
+        if body.piloting is not None:
+            leg = body.piloting.walk(self, self.goal, body)
+            getting = Getting.NOWHERE if leg.trouble else Getting[leg.getting.name]
+            return Leg(getting, leg.command, leg.remaining_m, leg.path, leg.detail, leg.trouble)
         here, goal = body.pose, self.goal
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
         self._heed_surroundings(body)

@@ -30,7 +30,7 @@ def draw_energy(
         told = [one for one in history if one.kind == ROBOT_POSE and one.subject == robot]
         axes.plot(
             [one.at - start for one in told],
-            [100 * float(one.data['battery']) for one in told],
+            [100 * float(one.data.get('battery', 'nan')) for one in told],
             color=ROBOT_COLOURS[index % len(ROBOT_COLOURS)],
             linestyle=('-', '--', ':')[index // len(ROBOT_COLOURS) % 3],
             label=robot,

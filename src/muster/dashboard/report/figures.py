@@ -91,7 +91,7 @@ def robot_figures(history: History, robots: Iterable[RobotId]) -> tuple[RobotFig
         told = [one for one in history if one.kind == ROBOT_POSE and one.subject == robot]
         if not told:
             continue
-        batteries = [float(one.data['battery']) for one in told]
+        batteries = [float(one.data['battery']) for one in told if 'battery' in one.data]
         changes = [after - before for before, after in itertools.pairwise(batteries)]
         steps = [
             math.hypot(after.data['x'] - before.data['x'], after.data['y'] - before.data['y'])
@@ -108,7 +108,7 @@ def robot_figures(history: History, robots: Iterable[RobotId]) -> tuple[RobotFig
                 done=sum(one.kind == 'task_done' and one.subject == robot for one in history),
                 busy=at_work / max(told[-1].at - told[0].at, 1e-9),
                 walked_m=sum(step for step in steps if step <= LEAP_M),
-                battery=(batteries[0], batteries[-1]),
+                battery=(batteries[0], batteries[-1]) if batteries else (math.nan, math.nan),
                 spent=-sum(change for change in changes if change < 0),
                 charged=sum(change for change in changes if change > 0),
             )

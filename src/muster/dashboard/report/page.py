@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import base64
+import math
 from collections.abc import Iterable, Sequence
 from datetime import timedelta
 from html import escape
@@ -104,7 +105,9 @@ def _robots(history: History) -> Iterable[str]:
             str(one.done),
             f'{one.busy:.0%}',
             f'{one.walked_m:.0f} m',
-            f'{one.battery[0]:.0%} → {one.battery[1]:.0%}',
+            'unknown'
+            if math.isnan(one.battery[0])
+            else f'{one.battery[0]:.0%} → {one.battery[1]:.0%}',
             f'{one.spent:.1%}',
             f'{one.charged:.1%}',
         )

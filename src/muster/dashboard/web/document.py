@@ -214,7 +214,8 @@ class TeamDocument:
         last = walked.last
         if last is None or math.hypot(x - last[0], y - last[1]) >= STEP_M:
             walked.add(point_of(view.pose))
-        if steady - self._charge_at.get(view.robot, -math.inf) >= CHARGE_S:
+        is_due = steady - self._charge_at.get(view.robot, -math.inf) >= CHARGE_S
+        if is_due and not math.isnan(view.battery):
             self._charge_at[view.robot] = steady
             self._charge[view.robot].add(round(view.battery, 3))
 

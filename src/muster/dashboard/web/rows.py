@@ -49,7 +49,7 @@ def robot_row(
     if summary is not None:
         row |= {
             'squad': summary.squad,
-            'battery': round(summary.battery, 3),
+            **_charge(summary.battery),
             'task': summary.task_id,
             'lost_s': 0 if summary.is_alive else int(summary.silent_s),
             'is_sent_home': summary.is_sent_home,
@@ -61,7 +61,7 @@ def robot_row(
             'y': round(view.pose.y, 2),
             'yaw': round(view.pose.yaw, 2),
             **({'level': view.pose.level} if view.pose.level else {}),
-            'battery': round(view.battery, 3),
+            **_charge(view.battery),
             'task': view.task_id,
             'activity': view.activity,
             'progress': round(view.progress, 2),
@@ -157,3 +157,7 @@ def event_row(record: Record) -> Document:
         'kind': str(headline),
         **{name: value for name, value in told.items() if value},
     }
+
+
+def _charge(share: float) -> Document:
+    return {} if math.isnan(share) else {'battery': round(share, 3)}

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Collection, Iterator
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from geometry_msgs.msg import Pose, PoseArray
+from geometry_msgs.msg import PoseArray
 from muster_msgs.msg import BodyLimits, SensedObjects
 from nav_msgs.msg import Odometry
 from rclpy.lifecycle import LifecycleNode
@@ -25,13 +26,16 @@ from muster.core.types import LEVEL_MARK, Pose2D, RobotReport
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
+from muster.ros.skills.battery import BatteryGauge
+from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
+from muster.ros.skills.transform_tree import TransformError
 from muster.runtime.skills import BodyView, Sight, Twist2D
 
 
 class Body:
     """Subscribed on the skill server's thread; `report` may be asked for on any.
 
-    Odometry is expected in the map frame, unless `to_map` says otherwise. Values that are not
+    Poses are converted to the map from the frame that their message names. Values that are not
     finite are ignored: a broken sensor then shows as one that has fallen silent. With
     `use_sim_time` silence is measured in simulated time: a simulator that stalls, with all that
     moves in it, is no broken sensor.
@@ -40,24 +44,37 @@ class Body:
     ----------
     level : on which the robot is, until its driver names another.
     levels : of the world.
+    transform_timeout_s : [s] age at which a transform expires.
+    battery_scale : the `percentage` of a full battery; 0 to detect it.
     """
 
     def __init__(
-        self, node: LifecycleNode, fuse: Fuse, level: str = '', levels: Collection[str] = ()
+        self,
+        node: LifecycleNode,
+        fuse: Fuse,
+        level: str = '',
+        levels: Collection[str] = (),
+        map_frame: str = MAP,
+        transform_timeout_s: Callable[[], float] = lambda: TIMEOUT_S,
+        battery_scale: Callable[[], float] = lambda: 0.0,
     ) -> None:
         is_simulated = bool(node.get_parameter('use_sim_time').value)
         self.time = partial(_node_time, node) if is_simulated else steady_now
         """[s] Never jumps, and passes as fast as the world does."""
-        self.to_map: Callable[[Pose2D, str], Pose2D | None] = lambda pose, frame: pose
-        """Where a pose of a frame is in the map; None while that is not known."""
+        self.localisation = Localisation(
+            node, node.get_namespace(), self.time, map_frame, transform_timeout_s, fuse.guard
+        )
+        self.frame_problem = ''
+        """Why the newest odometry could not be placed in the map."""
+        self.base_frame = 'base_link'
         self._sensed_at = -math.inf
         self._pose = Pose2D(0.0, 0.0, 0.0, level)
         self._levels = levels
         self._unknown_level = ''
         self.obstacles = ObstacleMemory()
         self._velocity = Twist2D()
-        self.battery = 1.0
-        """[0..1] state of charge."""
+        self.battery = BatteryGauge()
+        self._battery_scale = battery_scale
         self.battery_temperature = math.nan
         """[C]; nan where nobody tells."""
         self.computer_temperature = math.nan
@@ -119,6 +136,11 @@ class Body:
         return math.isfinite(self._sensed_at)
 
     @property
+    def is_upright(self) -> bool:
+        """It neither lies nor sits."""
+        return not (self._is_fallen or self._is_sitting)
+
+    @property
     def pose(self) -> Pose2D:
         """As last sensed."""
         return self._pose
@@ -144,7 +166,7 @@ class Body:
             now_s=now_s,
             pose=self._pose,
             velocity=self._velocity,
-            battery=self.battery,
+            battery=self.battery.charge,
             is_fallen=self._is_fallen,
             neighbours=self._neighbours,
             objects=self._objects,
@@ -164,7 +186,7 @@ class Body:
         handicap = self.handicap()
         return RobotReport(
             pose=self._pose,
-            battery=self.battery,
+            battery=self.battery.charge,
             is_fit=not flaw,
             unfit_reason=flaw,
             has_fallen=self._is_fallen,
@@ -172,11 +194,14 @@ class Body:
             speed_factor=handicap.speed_factor or 1.0,
             obstacles=self.obstacles.points,
             is_limping=handicap.is_limping,
+            is_battery_known=self.battery.is_known(self.time()),
         )
 
     def flaw(self, sensing_timeout_s: float, least_battery: float) -> str:
         """Why the body is not up to any work; empty when it is."""
         age = self.sensed_age()
+        if self.frame_problem and age > sensing_timeout_s:
+            return self.frame_problem
         if math.isinf(age):
             return 'no odometry yet'
         if age > sensing_timeout_s:
@@ -186,7 +211,7 @@ class Body:
             return f'its driver reports the level {self._unknown_level!r}; the world has {known}'
         if self._is_fallen:
             return 'fallen'
-        if self.battery < least_battery:
+        if self.battery.charge < least_battery:
             return f'battery below {least_battery:.0%}'
         handicap = self.handicap()
         if not handicap.speed_factor:
@@ -194,8 +219,13 @@ class Body:
         return ''
 
     def _on_odometry(self, message: Odometry) -> None:
-        told = pose_from_msg(message.pose.pose)
-        pose = None if told is None else self.to_map(told, message.header.frame_id)
+        try:
+            pose = self.localisation.in_map(message.pose.pose, message.header.frame_id)
+        except TransformError as error:
+            self.frame_problem = f'not localised: {error}'
+            return
+        self.frame_problem = ''
+        self.base_frame = message.child_frame_id or self.base_frame
         twist = message.twist.twist
         velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
         if pose is not None and all(map(math.isfinite, (velocity.vx, velocity.vy, velocity.wz))):
@@ -218,15 +248,17 @@ class Body:
                 yield name, Pose2D(one.x, one.y, one.yaw, level)
 
     def _on_battery(self, message: BatteryState) -> None:
-        if math.isfinite(message.percentage):
-            self.battery = min(max(message.percentage, 0.0), 1.0)
+        self.battery.read(message, self.time(), self._battery_scale())
         self.battery_temperature = float(message.temperature)
 
     def _on_computer_temperature(self, message: Temperature) -> None:
         self.computer_temperature = message.temperature
 
     def _on_neighbours(self, message: PoseArray) -> None:
-        poses = map(pose_from_msg, message.poses)
+        poses: list[Pose2D | None] = []
+        with suppress(TransformError):
+            frame = message.header.frame_id
+            poses = [self.localisation.in_map(one, frame) for one in message.poses]
         self._neighbours = tuple(pose for pose in poses if pose is not None)
 
     def _on_objects(self, message: SensedObjects) -> None:
@@ -254,13 +286,3 @@ class Body:
 
 def _node_time(node: LifecycleNode) -> float:
     return float(node.get_clock().now().nanoseconds) * 1e-9
-
-
-def pose_from_msg(message: Pose) -> Pose2D | None:
-    """A pose on the floor: the yaw of the quaternion, whatever its roll and pitch. None when it is
-    not finite."""
-    q = message.orientation
-    sine = 2.0 * (q.w * q.z + q.x * q.y)
-    cosine = 1.0 - 2.0 * (q.y * q.y + q.z * q.z)
-    values = (message.position.x, message.position.y, math.atan2(sine, cosine))
-    return Pose2D(*values) if all(map(math.isfinite, values)) else None

@@ -11,8 +11,7 @@ asks for more, from what its drivers say on /diagnostics: the value `temperature
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Callable, Collection, Iterator
 
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 from rclpy.node import Node
@@ -27,6 +26,7 @@ from muster.ros.base.diagnostics import Level
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.skills.body import Body
+from muster.ros.skills.driver_diagnostics import DriverDiagnostics
 from muster.runtime import computer
 
 PERIOD_S = 1.0
@@ -47,6 +47,8 @@ class HealthWatch:
         body: Body,
         event_log: EventLog,
         fuse: Fuse,
+        hardware_ids: Collection[str] = (),
+        roster: Callable[[], Collection[RobotId]] = tuple,
     ) -> None:
         self._robot = robot
         self._tree = tree
@@ -59,9 +61,8 @@ class HealthWatch:
             DiagnosticArray, names.of_team(node, names.DIAGNOSTICS), qos.DIAGNOSTICS
         )
         if not all(fact.startswith(OWN_FACTS) for fact in self._health.facts):
-            hear = fuse.guard(self._hear_drivers)
-            node.create_subscription(
-                DiagnosticArray, names.of_team(node, names.DIAGNOSTICS), hear, qos.DIAGNOSTICS
+            DriverDiagnostics(
+                node, fuse, event_log, robot, self._health.facts, self._note, hardware_ids, roster
             )
 
     def look(self) -> None:
@@ -77,19 +78,14 @@ class HealthWatch:
 
     def _body_facts(self) -> Iterator[tuple[str, float]]:
         """What the body tells of its computer counts more than what this process can measure."""
-        yield CHARGE, self._body.battery
+        if self._body.battery.is_known(self._body.time()):
+            yield CHARGE, self._body.battery.charge
         yield TEMPERATURE, self._body.battery_temperature
         if math.isfinite(self._body.computer_temperature):
             yield computer.TEMPERATURE, self._body.computer_temperature
 
-    def _hear_drivers(self, message: DiagnosticArray) -> None:
-        now = self._body.time()
-        for status in message.status:
-            if status.hardware_id != self._robot:
-                continue
-            name = status.name.removeprefix(f'{self._robot}: ')
-            for one in status.values:
-                self._health.note(f'{name}/{one.key}', _number(one.value), now)
+    def _note(self, fact: str, value: float) -> None:
+        self._health.note(fact, value, self._body.time())
 
     def _tell_change(self, condition: Condition) -> None:
         is_worse = condition.mode > self._mode
@@ -137,11 +133,3 @@ def health_status(robot: RobotId, tree: FaultTree, condition: Condition) -> Diag
             for value in branch(name, provision.mode.name.lower())
         ],
     )
-
-
-def _number(text: Any) -> float:
-    """nan where it is none."""
-    try:
-        return float(text)
-    except ValueError:
-        return float('nan')

@@ -1,65 +1,131 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Where the odometry of a robot lies in the map.
+"""Converts poses from the frame that their message names into the map frame (REP-105).
 
-Odometry drifts, and is told in a frame of its own (REP-105). Whoever localises the robot sends the
-transform from the map to that frame now and then. muster needs no more of the transform tree than
-this one.
+The tf topics are subscribed only once a pose arrives in another frame than the map. The global
+`/tf` is used only for frames that carry the robot's name: a plain `odom` there may be a peer's.
 """
 
 from __future__ import annotations
 
+import importlib
 import math
+from collections.abc import Callable
+from functools import partial
 from typing import Any
 
-from geometry_msgs.msg import Point, Pose
-from rclpy.lifecycle import LifecycleNode
+import rclpy.node
+from geometry_msgs.msg import Pose
+from rclpy.node import Node
+from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 
 from muster.core.types import Pose2D
-from muster.ros.base import names, qos
-from muster.ros.base.fuse import Fuse
-from muster.ros.skills.body import pose_from_msg
+from muster.ros.base import names
+from muster.ros.skills.transform_tree import TransformError, TransformTree, frame_name
 
 MAP = 'map'
+TIMEOUT_S = 3.0
+DYNAMIC = QoSProfile(depth=100, reliability=ReliabilityPolicy.BEST_EFFORT)
+"""Matches every publisher; deep, because fast joint transforms share the topic."""
+STATIC = QoSProfile(depth=100, durability=DurabilityPolicy.TRANSIENT_LOCAL)
 
 
 class Localisation:
-    """Of one robot.
+    """Follows one robot's tf tree.
 
     Parameters
     ----------
-    transforms : `tf2_msgs.msg.TFMessage`.
+    namespace : of the robot.
+    time : [s] a clock that never jumps.
+    timeout_s : [s] age at which a transform expires.
+    guard : wraps the callbacks.
     """
 
-    def __init__(self, node: LifecycleNode, fuse: Fuse, transforms: Any) -> None:
-        self._frames: dict[str, Pose2D] = {}
-        hear = fuse.guard(self.hear)
-        node.create_subscription(transforms, names.TRANSFORMS, hear, qos.SENSORS)
-        node.create_subscription(transforms, names.FIXED_TRANSFORMS, hear, qos.ALERTS)
+    def __init__(
+        self,
+        node: Node,
+        namespace: str,
+        time: Callable[[], float],
+        map_frame: str = MAP,
+        timeout_s: Callable[[], float] = lambda: TIMEOUT_S,
+        guard: Callable[[Any], Any] = lambda callback: callback,
+    ) -> None:
+        self.map_frame = frame_name(map_frame)
+        self._node = node
+        self._namespace = namespace
+        self._robot = namespace.rpartition('/')[2]
+        self._time = time
+        self._timeout_s = timeout_s
+        self._guard = guard
+        self._tree = TransformTree()
+        self._followed: set[str] = set()
+        self._message_type: Any = None
 
-    def hear(self, message: Any) -> None:
-        """Take the transforms that begin at the map."""
-        for one in message.transforms:
-            if one.header.frame_id != MAP:
-                continue
-            offset, rotation = one.transform.translation, one.transform.rotation
-            place = pose_from_msg(
-                Pose(position=Point(x=offset.x, y=offset.y), orientation=rotation)
+    def in_map(self, pose: Pose, frame_id: str) -> Pose2D | None:
+        """The pose in the map frame, which an empty `frame_id` stands for. None if not finite.
+
+        Raises
+        ------
+        TransformError
+            with the cause and the remedy, if the frame's place in the map is not known.
+        """
+        frame, flat = frame_name(frame_id), pose_from_msg(pose)
+        if flat is None or frame in ('', self.map_frame):
+            return flat
+        self.follow(self._namespace)
+        is_named = frame.startswith((f'{self._robot}/', f'{self._robot}_'))
+        if is_named:
+            self.follow('')
+        if self._message_type is None:
+            raise TransformError(
+                f'frame {frame!r} is not {self.map_frame!r}, and tf2_msgs is not installed: '
+                'install it, or set map_frame if all robots share that frame'
             )
-            if place is not None:
-                self._frames[one.child_frame_id] = place
+        oldest = self._time() - self._timeout_s()
+        try:
+            return self._tree.express(pose, frame, self.map_frame, oldest)
+        except TransformError as error:
+            topic = self._node.resolve_topic_name(f'{self._namespace}/{names.TRANSFORMS}')
+            remedy = f'check that a localiser publishes on {topic}'
+            if is_named:
+                remedy += ' or /tf'
+            elif topic != '/tf' and self._node.count_publishers('/tf'):
+                remedy += ", or remap muster's tf:=/tf and tf_static:=/tf_static"
+            raise TransformError(f'{error}: {remedy}') from None
 
-    def in_map(self, pose: Pose2D, frame: str) -> Pose2D | None:
-        """A pose of another frame; None while nobody has said where that is."""
-        if frame in ('', MAP):
-            return pose
-        origin = self._frames.get(frame)
-        if origin is None:
-            return None
-        cos, sin = math.cos(origin.yaw), math.sin(origin.yaw)
-        return Pose2D(
-            origin.x + cos * pose.x - sin * pose.y,
-            origin.y + sin * pose.x + cos * pose.y,
-            math.remainder(origin.yaw + pose.yaw, math.tau),
-        )
+    def follow(self, namespace: str) -> None:
+        """Subscribe to the tf topics of a namespace, if tf2_msgs is installed."""
+        if namespace in self._followed:
+            return
+        self._followed.add(namespace)
+        try:
+            self._message_type = importlib.import_module('tf2_msgs.msg').TFMessage
+        except ImportError:
+            return
+        for topic, profile in ((names.TRANSFORMS, DYNAMIC), (names.FIXED_TRANSFORMS, STATIC)):
+            hear = self._guard(partial(self._hear, profile is STATIC))
+            # The event of an incompatible publisher can crash rclpy's EventsExecutor.
+            no_events = rclpy.node.SubscriptionEventCallbacks(use_default_callbacks=False)
+            self._node.create_subscription(
+                self._message_type,
+                f'{namespace}/{topic}',
+                hear,
+                profile,
+                event_callbacks=no_events,
+            )
+
+    def _hear(self, is_static: bool, message: Any) -> None:
+        now = self._time()
+        for one in message.transforms:
+            self._tree.add(one, now, is_static=is_static)
+
+
+def pose_from_msg(message: Pose) -> Pose2D | None:
+    """A pose on the floor: the yaw of the quaternion, whatever its roll and pitch. None when it is
+    not finite."""
+    q = message.orientation
+    sine = 2.0 * (q.w * q.z + q.x * q.y)
+    cosine = 1.0 - 2.0 * (q.y * q.y + q.z * q.z)
+    values = (message.position.x, message.position.y, math.atan2(sine, cosine))
+    return Pose2D(*values) if all(map(math.isfinite, values)) else None

@@ -10,19 +10,24 @@ coordinator no further than the `Authority` that both share goes.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
+from dataclasses import replace
+from typing import Any
 
+from rcl_interfaces.msg import ParameterDescriptor
+from rclpy.action import ActionClient
+from rclpy.exceptions import ParameterException
 from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.health.fault_tree import FaultTree
 from muster.core.ledger.history import Archive
 from muster.core.site.zones import Zones
-from muster.core.types import Pose2D, RobotId, RobotReport
+from muster.core.types import ConfigurationError, RobotId, RobotReport
 from muster.ros.base import names
 from muster.ros.base.authority import Authority
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
-from muster.ros.base.parameters import AUTOSTART, Number, declare, number
+from muster.ros.base.parameters import AUTOSTART, Number, Switch, declare, number, switch
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
@@ -30,10 +35,13 @@ from muster.ros.skills.body import Body
 from muster.ros.skills.estop_server import EstopServer
 from muster.ros.skills.execution import Limits
 from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
+from muster.ros.skills.localisation import MAP, TIMEOUT_S
+from muster.ros.skills.nav2 import Nav2, Nav2Interfaces
 from muster.ros.skills.workplace import Workplace
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import World
+from muster.runtime.piloted import Piloting, piloted_skills
 from muster.runtime.skills import SkillFactory
 
 RATE = Number('rate_hz', 20.0, 5.0, 200.0, '[Hz] how often skills are stepped.')
@@ -46,7 +54,20 @@ LEAST_BATTERY = Number(
 COORDINATOR_TIMEOUT = Number(
     'coordinator_timeout_s', 1.0, 0.2, 10.0, '[s] silence of the coordinator that stops all work.'
 )
-PARAMETERS = (AUTOSTART, RATE, SENSING_TIMEOUT, COORDINATOR_TIMEOUT, LEAST_BATTERY)
+MOTION_TIMEOUT = Number(
+    'motion_timeout_s', 5.0, 0.5, 3600.0, '[s] of ignored commands that make the robot unfit.'
+)
+TRANSFORM_TIMEOUT = Number(
+    'transform_timeout_s', TIMEOUT_S, 0.1, 3600.0, '[s] age at which a transform expires.'
+)
+BATTERY_SCALE = Number(
+    'battery_scale', 0.0, 0.0, 100.0, '[1] percentage of a full battery: 1, 100, or 0 to detect.'
+)
+NAV2_DOCKING = Switch('nav2_docking', True, "Charge by Nav2's docking server, where one runs.")
+PARAMETERS = (
+    *(AUTOSTART, RATE, SENSING_TIMEOUT, COORDINATOR_TIMEOUT, LEAST_BATTERY),
+    *(MOTION_TIMEOUT, TRANSFORM_TIMEOUT, BATTERY_SCALE, NAV2_DOCKING),
+)
 STALL_S = 1.0
 """[s] without a step, after which the skill server counts as inactive."""
 
@@ -95,17 +116,45 @@ class SkillsNode(LifecycleNode):
         self._estop = EstopServer(
             self, robot, self._brake, event_log, self._follow_brake, roster, verifier, archive
         )
-        self._body = Body(self, fuse, world.level_of(level), tuple(world.levels))
-        self._health = HealthWatch(self, robot, faults, self._body, event_log, fuse)
+        self._body = Body(
+            self,
+            fuse,
+            world.level_of(level),
+            tuple(world.levels),
+            self._declare_text('map_frame', MAP, 'The tf frame of the world file.'),
+            lambda: number(self, TRANSFORM_TIMEOUT),
+            lambda: number(self, BATTERY_SCALE),
+        )
+        devices = self._declare_text('hardware_ids', [''], "This robot's devices on /diagnostics.")
+        self._health = HealthWatch(
+            self, robot, faults, self._body, event_log, fuse, set(devices) - {''}, roster
+        )
+        self._piloting: Piloting | None = None
         self._workplace: Workplace | None = None
 
     def teach(self, skills: Mapping[str, SkillFactory]) -> None:
         """Have tasks of these kinds done this way from the next configuration on."""
         self._skills |= skills
 
-    def localise(self, to_map: Callable[[Pose2D, str], Pose2D | None]) -> None:
-        """Have odometry of other frames than the map taken: see `Body.to_map`."""
-        self._body.to_map = to_map
+    def use_nav2(
+        self, interfaces: Nav2Interfaces, connect: Callable[..., Any] = ActionClient
+    ) -> None:
+        """Have every skill walk by Nav2 from the next configuration on."""
+        if not switch(self, NAV2_DOCKING):
+            interfaces = replace(interfaces, dock=None, undock=None)
+        pilot = Nav2(self, self.fuse, interfaces, self._body, self._event_log, connect)
+        self._piloting = Piloting(pilot, self._world)
+        self.teach(piloted_skills(pilot))
+
+    def _declare_text(self, name: str, default: Any, description: str) -> Any:
+        """Declare a parameter that is fixed at the start, and return its value."""
+        descriptor = ParameterDescriptor(description=description, read_only=True)
+        try:
+            return self.declare_parameter(name, default, descriptor).value
+        except ParameterException as error:
+            raise ConfigurationError(
+                f'{self.get_fully_qualified_name()}: parameter {name}: {error}'
+            ) from error
 
     def report(self) -> RobotReport:
         """What the coordinator is told of the body. Any thread."""
@@ -115,7 +164,7 @@ class SkillsNode(LifecycleNode):
         if workplace is None or steady_now() - workplace.stepped_at > STALL_S:
             return self._body.report('the skill server is not active')
         flaw = self._body.flaw(number(self, SENSING_TIMEOUT), number(self, LEAST_BATTERY))
-        return self._body.report(flaw)
+        return self._body.report(flaw or workplace.drive.flaw)
 
     def sense(self) -> BodySensed:
         """The same, and where the body is among the zones. Any thread."""
@@ -149,6 +198,8 @@ class SkillsNode(LifecycleNode):
             self._event_log,
             self.fuse,
             self._zones,
+            lambda: number(self, MOTION_TIMEOUT),
+            self._piloting,
         )
         if self._brake.is_pulled:
             self._workplace.freeze(STOPPED)

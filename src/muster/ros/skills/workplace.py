@@ -11,15 +11,15 @@ them.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 
-from geometry_msgs.msg import Twist, Vector3
 from muster_msgs.action import ExecuteTask
 from rclpy.lifecycle import LifecycleNode
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.site.zones import Zones
 from muster.core.types import Cargo, ConfigurationError, Outcome, TaskId, TaskSpec
-from muster.ros.base import names, qos
+from muster.ros.base import names
 from muster.ros.base.authority import Authority
 from muster.ros.base.conversions import spec_from_msg
 from muster.ros.base.event_log import EventLog
@@ -27,6 +27,7 @@ from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.body import Body
 from muster.ros.skills.building_link import BuildingLink
+from muster.ros.skills.drive import Drive
 from muster.ros.skills.execution import Execution, Limits
 from muster.ros.skills.gate import Gate
 from muster.ros.skills.skill_server import NotHereError, SkillServer
@@ -34,6 +35,7 @@ from muster.ros.skills.speed_limit import within_speed_limit
 from muster.ros.skills.switch import Switch
 from muster.runtime.building_access import BuildingAccess
 from muster.runtime.files.world_file import World
+from muster.runtime.piloted import Piloting
 from muster.runtime.skills import Skill, SkillFactory, SkillStep, Trouble, Twist2D
 
 
@@ -45,6 +47,8 @@ class Workplace:
     skills : by task kind.
     limits : what the next attempt will put up with.
     zones : where the body may walk only when the coordinator says so.
+    motion_timeout_s : [s] of ignored commands after which the body is unfit.
+    piloting : how skills walk on a robot that has a pilot.
     """
 
     def __init__(
@@ -58,6 +62,8 @@ class Workplace:
         event_log: EventLog,
         fuse: Fuse,
         zones: Zones,
+        motion_timeout_s: Callable[[], float],
+        piloting: Piloting | None = None,
     ) -> None:
         self.stepped_at = 0.0
         """Steady time of the newest step."""
@@ -77,7 +83,8 @@ class Workplace:
         self._is_open = False
         self._is_frozen = False
         self._owed_grip: bool | None = None
-        self._command = node.create_publisher(Twist, names.COMMAND, qos.COMMANDS)
+        self._piloting = piloting
+        self.drive = Drive(node, body, event_log, motion_timeout_s)
         self._gripper = Switch(node, names.GRIP)
         self._seat = Switch(node, names.SIT)
         self._access = BuildingAccess(world, zones)
@@ -90,11 +97,12 @@ class Workplace:
         self._seat.destroy()
         if self._building is not None:
             self._building.destroy()
-        self._node.destroy_publisher(self._command)
+        self.drive.destroy()
 
     def open(self) -> None:
         """Take goals from now on, unless frozen."""
         self._is_open = True
+        self.drive.retry()
         self._server.is_open = not self._is_frozen
 
     def close(self, reason: str) -> None:
@@ -110,6 +118,7 @@ class Workplace:
     def thaw(self) -> None:
         """Go on as before."""
         self._is_frozen = False
+        self.drive.retry()
         self._server.is_open = self._is_open
         self._gripper.want(self._owed_grip)
         self._owed_grip = None
@@ -132,7 +141,7 @@ class Workplace:
                 self.gate.stand(self._body.pose, cleared)
                 self._body.obstacles.update(self._body.pose, None, self._body.time())
                 self._use_building(SkillStep(), cleared.zone)
-            self._move(Twist2D())
+            self.drive.move(Twist2D())
             self._body.look(False)
             if not self._is_frozen:
                 self._gripper.insist()
@@ -141,7 +150,12 @@ class Workplace:
         view = self._body.view(
             node_time, self.gate.wait_at, self._authority.conditions, self._access.is_held
         )
-        step = self.gate.let(execution.step(view, self.stepped_at), view.pose, cleared)
+        if self._piloting is not None:
+            view = replace(view, piloting=self._piloting)
+        step = execution.step(view, self.stepped_at)
+        if self._piloting is not None:
+            step = replace(step, command=self._piloting.pilot.screen(step.command))
+        step = self.gate.let(step, view.pose, cleared)
         step = self._use_building(step, cleared.zone)
         if self._roadmap is not None:
             step = within_speed_limit(step, view.pose, self._roadmap)
@@ -149,10 +163,10 @@ class Workplace:
         if execution.cargo is not None:
             self.cargo = (execution.task_id, execution.cargo)
         if step.outcome is None:
-            self._move(step.command)
+            self.drive.move(step.command)
             self._commanded_at = node_time
         else:
-            self._move(Twist2D())
+            self.drive.move(Twist2D())
             self._tell_end(execution, step.outcome, step)
         self._body.look(step.looks)
         if self._is_frozen:
@@ -215,12 +229,6 @@ class Workplace:
                 },
             )
         )
-
-    def _move(self, velocity: Twist2D) -> None:
-        factor = self._body.handicap().speed_factor
-        linear = Vector3(x=factor * float(velocity.vx), y=factor * float(velocity.vy))
-        command = Twist(linear=linear, angular=Vector3(z=factor * float(velocity.wz)))
-        qos.try_publish(self._command, command)
 
     def _node_time(self) -> float:
         return self._node.get_clock().now().nanoseconds * 1e-9

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import math
+
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
@@ -42,7 +44,7 @@ def draw_robot(
         is_fit=report.is_fit,
         unfit_reason=report.unfit_reason,
         pose=report.pose,
-        battery=report.battery,
+        battery=report.battery if report.is_battery_known else math.nan,
         capabilities=config.profile.capabilities,
         quantities=dict(config.profile.quantities),
         lost_capabilities=report.lost_capabilities,
@@ -148,7 +150,7 @@ def _summary(
         is_alive=is_heard or witness != '',
         is_fit=report.is_fit and not witness,
         unfit_reason=f'heard by {witness}, not by its leader' if witness else report.unfit_reason,
-        battery=report.battery,
+        battery=report.battery if report.is_battery_known else math.nan,
         silent_s=watch.silence(robot, now.steady),
         task_id=executing,
         queued=sum(task.state is TaskState.AWARDED for task in held),

@@ -15,7 +15,7 @@
  * @property {Mode} mode
  * @property {string} reason why it is not well
  * @property {string} squad
- * @property {number} battery 0 to 1
+ * @property {number} [battery] 0 to 1, if known
  * @property {string} task
  * @property {number} [lost_s] for which its leader has not heard it
  * @property {number} [x]

@@ -6,7 +6,7 @@
 import { chart, plot } from '../parts/chart.js';
 import { element, icon, show } from '../parts/elements.js';
 import { duration, idle, MODES, percent, plain, short, work } from '../parts/words.js';
-import { levelOf } from '../panel/robots.js';
+import { chargeOf, levelOf } from '../panel/robots.js';
 import { confirm } from '../steer/confirm.js';
 import { facts } from './facts.js';
 
@@ -105,7 +105,7 @@ export function robotDetails(team, name, steering) {
         mode: MODES[robot.mode],
         doing: `${isLost ? 'last seen ' : ''}${work(robot, team.now.tasks) || idle(robot)}`,
         next: (robot.queue ?? []).map(short).join(', '),
-        battery: percent(robot.battery),
+        battery: chargeOf(robot.battery),
         lasts: outlook(charge),
         squad: robot.squad,
         speed: robot.speed === undefined || robot.speed === 1 ? '' : percent(robot.speed),

@@ -15,15 +15,21 @@ import { doing, percent } from '../parts/words.js';
 export const LOW = 0.3;
 export const EMPTY = 0.15;
 
-/** @param {number} battery @returns {string} class for its colour */
+/** @param {number | undefined} battery */
+export function chargeOf(battery) {
+  return typeof battery === 'number' ? percent(battery) : 'unknown';
+}
+
+/** @param {number | undefined} battery @returns {string} class for its colour */
 export function levelOf(battery) {
+  if (typeof battery !== 'number') return 'quiet';
   if (battery < EMPTY) return 'bad';
   return battery < LOW ? 'warn' : 'quiet';
 }
 
 /** @param {Robot} robot */
 export function needsSomebody(robot) {
-  return robot.mode !== 'well' || robot.battery < EMPTY;
+  return robot.mode !== 'well' || levelOf(robot.battery) === 'bad';
 }
 
 /** @type {Record<string, (robot: Robot) => boolean>} */
@@ -78,7 +84,7 @@ export function robotsView(team, choose) {
       const level = levelOf(robot.battery);
       parts.chart.setAttribute('class', `chart ${level}`);
       plot(parts.chart, Object.values(team.now.charge[name] ?? {}));
-      say(parts.battery, percent(robot.battery));
+      say(parts.battery, chargeOf(robot.battery));
       dress(parts.battery, `number ${level}`);
     },
     choose: (id) => choose({ kind: 'robot', id }),

@@ -1,0 +1,83 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Detects a body that does not follow its commands (no ROS in here).
+
+An obstacle also keeps a body from advancing, but not from turning, and a body reaches it by
+moving. So a body that has moved lately, and ignores no turn, is taken to be blocked, and its skill
+gets time to find another way.
+"""
+
+from __future__ import annotations
+
+import math
+
+from muster.core.types import Pose2D
+from muster.runtime.skills import Twist2D
+
+LEAST_SPEED = 0.15
+"""[m/s] up to which a body may stand or step on the spot."""
+LEAST_TURN = 0.2
+"""[rad/s] likewise."""
+MOVED_M = 0.05
+MOVED_RAD = 0.1
+BLOCKED_S = 20.0
+"""[s] after its last motion for which a body that does not advance counts as blocked."""
+RETRY_S = (30.0, 600.0)
+"""[s] until a stalled body is tried again: at first, and at most after doubling each time."""
+LONGEST_STEP_S = 0.25
+"""[s] that one command counts for at most: a stalled process has not been commanding."""
+
+
+class MotionMonitor:
+    """Compares one body's commands with its odometry. Times are of a clock that never jumps."""
+
+    def __init__(self) -> None:
+        self.problem = ''
+        """Set from a stall until the body moves again."""
+        self.is_stalled = False
+        """The body is to take no work. Ends before `problem` does, for another try."""
+        self._anchor: Pose2D | None = None
+        self._updated_at = math.inf
+        self._moved_at = -math.inf
+        self._retry_at = -math.inf
+        self._retry_s = RETRY_S[0]
+        self._ignored_s = self._turn_ignored_s = 0.0
+
+    def retry(self) -> None:
+        """Let the body take work again, and count from zero."""
+        self.is_stalled = False
+        self._ignored_s = self._turn_ignored_s = 0.0
+
+    def update(self, command: Twist2D, pose: Pose2D, now: float, timeout_s: float) -> None:
+        """Note one period. Pass a zero command while the body cannot be expected to follow."""
+        step_s = min(max(now - self._updated_at, 0.0), LONGEST_STEP_S)
+        self._updated_at = now
+        self._anchor = self._anchor or pose
+        if _has_moved(self._anchor, pose):
+            if self._ignored_s:
+                self._moved_at = now
+            self._anchor, self.problem, self._retry_s = pose, '', RETRY_S[0]
+            self.retry()
+        if self.is_stalled:
+            if now >= self._retry_at:
+                self.retry()
+            return
+        turns = abs(command.wz) > LEAST_TURN
+        moves = turns or math.hypot(command.vx, command.vy) > LEAST_SPEED
+        self._ignored_s = max(0.0, self._ignored_s + (step_s if moves else -step_s))
+        self._turn_ignored_s = max(0.0, self._turn_ignored_s + (step_s if turns else -step_s))
+        may_be_blocked = now - self._moved_at < BLOCKED_S
+        if (self._turn_ignored_s if may_be_blocked else self._ignored_s) > timeout_s:
+            self.is_stalled = True
+            self.problem = (
+                f'the body has not moved for {timeout_s:g} s of velocity commands: check that its '
+                'motors are enabled, that nothing holds it and that its odometry updates'
+            )
+            self._retry_at = now + self._retry_s
+            self._retry_s = min(2.0 * self._retry_s, RETRY_S[1])
+
+
+def _has_moved(start: Pose2D, end: Pose2D) -> bool:
+    turn = math.remainder(end.yaw - start.yaw, math.tau)
+    return math.hypot(end.x - start.x, end.y - start.y) > MOVED_M or abs(turn) > MOVED_RAD

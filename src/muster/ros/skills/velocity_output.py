@@ -1,0 +1,122 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Publishes velocities as `Twist` or `TwistStamped`, whichever the receiver subscribes to.
+
+A process can use only one type on a topic, so the publisher is made once there is a receiver, and
+replaced when the receiver's type changes.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import rclpy.node
+from geometry_msgs.msg import Twist, TwistStamped, Vector3
+from rclpy.node import Node
+from rclpy.qos import DurabilityPolicy, LivelinessPolicy, QoSProfile
+
+from muster.ros.base import qos
+from muster.runtime.skills import Twist2D
+
+TYPES: dict[str, Any] = {
+    'geometry_msgs/msg/TwistStamped': TwistStamped,
+    'geometry_msgs/msg/Twist': Twist,
+}
+"""In order of preference: a stray `Twist` subscriber may only be following the default."""
+OBSERVERS = re.compile(
+    r'_ros2cli|rosbag2|rqt_|rviz|foxglove|rosbridge|plotjuggler|muster_\w+_\d+$'
+)
+"""Names of nodes that subscribe to watch or record, and move nothing."""
+FOREVER_NS = 10**18
+"""Middlewares report an unlimited duration as different numbers above this."""
+
+
+class VelocityOutput:
+    """The publisher of one velocity topic."""
+
+    def __init__(self, node: Node, topic: str) -> None:
+        self.topic = node.resolve_topic_name(topic)
+        self.kind: Any = None
+        self.receivers: frozenset[bytes] = frozenset()
+        """The ids of the subscriptions that get the velocities."""
+        self.problem = ''
+        """Why there is none, with the remedy."""
+        self._node = node
+        self._name = topic
+        self._publisher: Any = None
+        self.match()
+
+    def destroy(self) -> None:
+        if self._publisher is not None:
+            self._node.destroy_publisher(self._publisher)
+        self._publisher = self.kind = None
+
+    def match(self) -> None:
+        """Look at the subscribers, and change the type if they need another."""
+        kind, receivers, problem = find_receivers(self._node, self.topic)
+        if receivers and kind is not self.kind:
+            self.destroy()
+            # An event handler would keep the publisher, and so its type, alive after `destroy`.
+            no_events = rclpy.node.PublisherEventCallbacks(use_default_callbacks=False)
+            try:
+                self._publisher = self._node.create_publisher(
+                    kind, self._name, qos.COMMANDS, event_callbacks=no_events
+                )
+                self.kind = kind
+            except RuntimeError:
+                receivers = []
+                problem = f'{self.topic} has another type in this process: restart the robot'
+        self.receivers = frozenset(bytes(one.endpoint_gid) for one in receivers)
+        self.problem = problem
+
+    def send(self, velocity: Twist2D, frame: str) -> None:
+        """Publish a velocity of the base frame `frame`."""
+        if self._publisher is None:
+            return
+        linear = Vector3(x=float(velocity.vx), y=float(velocity.vy))
+        message: Any = Twist(linear=linear, angular=Vector3(z=float(velocity.wz)))
+        if self.kind is TwistStamped:
+            message = TwistStamped(twist=message)
+            message.header.stamp = self._node.get_clock().now().to_msg()
+            message.header.frame_id = frame
+        qos.try_publish(self._publisher, message)
+
+
+def find_receivers(node: Node, topic: str) -> tuple[Any, list[Any], str]:
+    """The type to publish on a topic, the subscriptions that get it, and why there are none."""
+    found = node.get_subscriptions_info_by_topic(topic)
+    problem = f'no driver subscribes to {topic}: start it, or remap its velocity topic'
+    usable: dict[str, list[Any]] = {}
+    for one in (one for one in found if not OBSERVERS.match(one.node_name)):
+        if one.topic_type not in TYPES:
+            problem = (
+                f'{one.node_name} subscribes to {topic} as {one.topic_type}: it must take '
+                'Twist or TwistStamped'
+            )
+        elif reason := qos_conflict(one.qos_profile):
+            problem = (
+                f'{one.node_name} subscribes to {topic} with an incompatible QoS ({reason}): '
+                'make it volatile, with no deadline and the default liveliness'
+            )
+        else:
+            usable.setdefault(one.topic_type, []).append(one)
+    for name, kind in TYPES.items():
+        if name in usable:
+            return kind, usable[name], ''
+    return Twist, [], problem
+
+
+def qos_conflict(requested: QoSProfile) -> str:
+    """The policy in which a subscription asks for more than `qos.COMMANDS` offers, if any.
+
+    rclpy's `qos_check_compatible` takes the infinite durations of discovered endpoints for limits.
+    """
+    demands = {
+        'durability': requested.durability == DurabilityPolicy.TRANSIENT_LOCAL,
+        'deadline': 0 < requested.deadline.nanoseconds < FOREVER_NS,
+        'liveliness': requested.liveliness == LivelinessPolicy.MANUAL_BY_TOPIC
+        or 0 < requested.liveliness_lease_duration.nanoseconds < FOREVER_NS,
+    }
+    return ', '.join(policy for policy, is_demanded in demands.items() if is_demanded)
