@@ -51,6 +51,7 @@ nav:
       - concepts.md
       - guarantees.md
   - Guides:
+      - installing.md
       - deploying.md
       - sites.md
       - security.md
