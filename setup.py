@@ -1,11 +1,36 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
+"""The ROS package `muster` for colcon, and the distribution `muster-ros` for pip.
+
+On PyPI the name `muster` belongs to an unrelated package, so nothing may require it. For pip, the
+distribution also holds `muster_sim` and what `muster prepare` needs.
+"""
+
+import os
+import re
+import sys
 from pathlib import Path
 
 from setuptools import find_packages, setup
 
 PACKAGE = 'muster'
+IS_PIP = 'setuptools.build_meta' in sys.modules
+"""colcon runs this file itself; pip and its like go through the build backend."""
+HAS_SIM = IS_PIP and 'MUSTER_SEPARATE_SIM' not in os.environ
+"""colcon and `make setup` install sim/ by its own setup.py."""
+SIM_SCRIPTS = ['muster_sim = muster_sim.main:main', 'gazebo_bodies = muster_sim.gazebo.main:main']
+
+
+def requirements(name: str) -> list[str]:
+    lines = Path('requirements', name).read_text().splitlines()
+    return [line for line in lines if line and not line.startswith('#')]
+
+
+def ros_wheels() -> list[str]:
+    """ROS 2 in exactly the locked versions: the index mixes several distributions of it."""
+    locked = re.findall(r'^ros-\S+==\S+', Path('requirements/lock.txt').read_text(), re.M)
+    return [*locked, *(one for one in requirements('ros.in') if not one.startswith('ros-'))]
 
 
 def share(*folders: str) -> list[tuple[str, list[str]]]:
@@ -26,48 +51,40 @@ def page() -> list[str]:
 
 
 setup(
-    name=PACKAGE,
+    name='muster-ros' if IS_PIP else PACKAGE,
     version='0.2.0',
     description='Coordination for teams of humanoid robots, with no server',
     license='Apache-2.0',
-    package_dir={'': 'src'},
-    packages=find_packages('src'),
+    package_dir={'': 'src', **({'muster_sim': 'sim/muster_sim'} if HAS_SIM else {})},
+    packages=find_packages('src')
+    + (find_packages('sim', include=['muster_sim*']) if HAS_SIM else []),
     package_data={
-        'muster': ['py.typed', '*/*.pyi', '*/*/*.pyi', 'dashboard/report/style.css', *page()]
+        'muster': ['py.typed', '*/*.pyi', '*/*/*.pyi', 'dashboard/report/style.css', *page()],
+        'muster_sim': ['py.typed', 'skills/*.pyi', 'models/*.onnx', 'models/*.npz'],
     },
     data_files=[
         ('share/ament_index/resource_index/packages', [f'resource/{PACKAGE}']),
         (f'share/{PACKAGE}', ['package.xml']),
-        *share('launch', 'config'),
+        *share('launch', 'config', 'systemd', 'tools/bootstrap'),
+        (f'share/{PACKAGE}/requirements', ['requirements/robots.txt']),
+        *(share('ros2_ws/src/muster_msgs') if IS_PIP else [('bin', ['resource/bin/muster'])]),
     ],
     python_requires='>=3.10',
-    install_requires=[
-        'setuptools',
-        'aiohttp',
-        'click',
-        'cryptography',
-        'google-crc32c',
-        'matplotlib',
-        'mcap>=1.6',
-        'msgspec',
-        'networkx',
-        'numpy',
-        'pillow',
-        'psutil',
-        'pydantic>=2',
-        'pyproj',
-        'pyyaml',
-        'rich',
-        'scipy',
-    ],
-    extras_require={'test': ['pytest', 'hypothesis']},
+    install_requires=['setuptools', *requirements('run.in')],
+    extras_require={
+        'ros': ros_wheels(),
+        'sim': [*ros_wheels(), *requirements('sim.in'), 'pip'],
+        'test': ['pytest', 'hypothesis'],
+    },
     zip_safe=False,
     entry_points={
         'console_scripts': [
             'muster = muster.cli.main:main',
             'muster_robot = muster.ros.robot_process:main',
             'muster_inference = muster.ros.inference_process:main',
+            *(SIM_SCRIPTS if HAS_SIM else []),
         ],
+        'muster.commands': ['sim = muster_sim.commands:sim'] if HAS_SIM else [],
         'muster.skills': [
             'go_to = muster.skills.go_to:GoTo',
             'inspect = muster.skills.inspect:Inspect',

@@ -26,7 +26,7 @@ import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
-from importlib.metadata import PackageNotFoundError, version
+from importlib.metadata import version
 from pathlib import Path
 
 from rich.console import Console
@@ -105,7 +105,7 @@ def publish(report: Report, as_json: bool) -> None:
             'figures': {name: _rounded(value) for name, value in report.figures.items()},
             'peer': vars(report.peer) if report.peer else None,
             'machine': about,
-            'muster': _muster_version(),
+            'muster': muster.__version__,
             'measured_at': datetime.now(timezone.utc).isoformat(timespec='seconds'),
             **report.more,
         }
@@ -147,13 +147,6 @@ def _processor() -> str:
         lines = []
     names = [line.partition(':')[2].strip() for line in lines if line.startswith('model name')]
     return names[0] if names else platform.machine()
-
-
-def _muster_version() -> str:
-    try:
-        return version(muster.__name__)
-    except PackageNotFoundError:
-        return 'not installed'
 
 
 def _rounded(value: float) -> float:

@@ -17,9 +17,9 @@ setup(
         (f'share/{PACKAGE}', ['package.xml']),
     ],
     python_requires='>=3.10',
+    # package.xml names muster. Named here, pip would fetch an unrelated package from PyPI.
     install_requires=[
         'setuptools',
-        'muster',
         'click',
         'numpy',
         'onnxruntime',

@@ -32,7 +32,7 @@ def test_activating_sets_the_prefix_and_leaving_unsets_it(tmp_path: Path) -> Non
     assert output.splitlines() == [str(tmp_path / 'env'), 'unset']
 
 
-@pytest.mark.parametrize('distro', ['jazzy', 'kilted', 'rolling'])
+@pytest.mark.parametrize('distro', ['humble', 'jazzy', 'kilted', 'rolling'])
 def test_with_ros_sourced_the_commands_to_build_with_it_are_told(distro: str) -> None:
     advice = ros_installation.advice({'ROS_DISTRO': distro, 'ROS_VERSION': '2'})
     assert advice is not None
@@ -40,11 +40,11 @@ def test_with_ros_sourced_the_commands_to_build_with_it_are_told(distro: str) ->
         assert words in advice
 
 
-@pytest.mark.parametrize(('distro', 'version'), [('humble', '2'), ('iron', '2'), ('noetic', '1')])
+@pytest.mark.parametrize(('distro', 'version'), [('foxy', '2'), ('noetic', '1')])
 def test_an_old_ros_is_told_to_be_too_old(distro: str, version: str) -> None:
     advice = ros_installation.advice({'ROS_DISTRO': distro, 'ROS_VERSION': version})
     assert advice is not None
-    assert 'jazzy or later' in advice
+    assert 'humble or later' in advice
     assert 'colcon build' not in advice
 
 

@@ -84,7 +84,7 @@ def check_platform(machine: Machine, root: str) -> Optional[Problem]:
     return Problem(
         'Linux on x86-64',
         f'this is {machine.system} on {machine.architecture}',
-        'use a Linux x86-64 machine, virtual machine or container; or install ROS 2 (Jazzy or '
+        'use a Linux x86-64 machine, virtual machine or container; or install ROS 2 (Humble or '
         'later), source its setup file, and build with `cd ros2_ws && colcon build`',
     )
 

@@ -8,14 +8,14 @@ Runs on Python 3.6 (see `__main__`).
 
 from typing import Mapping, Optional
 
-OLDEST = 'jazzy'
+OLDEST = 'humble'
 ANYWAY = 'MUSTER_USE_WHEELS'
 """Set to 1 to use the wheels although another ROS 2 is sourced."""
 
 BUILD = """\
 This shell has ROS 2 {distro}, with which muster builds like any package. Nothing was installed.
 
-    cd ros2_ws && colcon build
+    cd ros2_ws && colcon build    # docs/installing.md lists what to install first
     source install/setup.bash
     ros2 launch muster team.launch.py
 

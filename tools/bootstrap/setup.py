@@ -43,7 +43,11 @@ TAIL_LINES = 15
 
 def set_up(root: str, stages: Sequence[Stage] = STAGES) -> int:
     """Bring a clone to where everything in it runs; the exit status."""
-    clone = Clone(Path(root))
+    return bring_up(Clone(Path(root)), stages)
+
+
+def bring_up(clone: Clone, stages: Sequence[Stage]) -> int:
+    """Run the stages that are stale; the exit status."""
     interruption = Interruption()
     try:
         if not stale(stages, clone, digests(stages, clone)):
@@ -88,6 +92,8 @@ def run_stale(clone: Clone, stages: Sequence[Stage], interruption: Interruption,
 
 def failure(error: Exception, runner: Runner, clone: Clone) -> str:
     lines = [f'    {line}' for line in runner.tail(TAIL_LINES)]
-    where = runner.log.relative_to(clone.root)
+    where = (
+        runner.log.relative_to(clone.root) if runner.log.is_relative_to(clone.root) else runner.log
+    )
     end = 'Once that is mended, the same command goes on from here.'
     return '\n'.join([f'{error}. The end of {where}:', '', *lines, '', end])

@@ -12,7 +12,7 @@ from bootstrap.command import Runner
 from bootstrap.stage import Stage
 
 PACKAGES = ('.', 'sim')
-TRACES = ('muster-*.dist-info', 'muster_sim-*.dist-info', '~uster*')
+TRACES = ('muster-*.dist-info', 'muster_ros-*.dist-info', 'muster_sim-*.dist-info', '~uster*')
 
 
 def install(clone: Clone, runner: Runner) -> None:
@@ -25,11 +25,14 @@ def install(clone: Clone, runner: Runner) -> None:
             *(f'--editable={clone.root / package}' for package in PACKAGES),
         ],
         clone.root,
+        MUSTER_SEPARATE_SIM='1',
     )
 
 
 def remove_traces(clone: Clone) -> None:
     """Remove the records of earlier installations: pip refuses to replace one that was cut off."""
+    # The distribution's former name, which would declare every entry point a second time.
+    shutil.rmtree(clone.root / 'src/muster.egg-info', ignore_errors=True)
     for packages in clone.environment.glob('lib/python3.*/site-packages'):
         for pattern in TRACES:
             for record in packages.glob(pattern):

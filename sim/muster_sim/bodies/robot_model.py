@@ -39,7 +39,7 @@ class Asset:
         if spec is None or not spec.submodule_search_locations:
             raise ConfigurationError(
                 f'the Python package {self.package!r} holds {self.path}, and is not installed; '
-                'run `make setup`, or `pip install --no-deps -r requirements/robots.txt`'
+                'run `muster prepare`, or `make setup` in a checkout'
             )
         path = Path(spec.submodule_search_locations[0]) / self.path
         if not path.is_file():

@@ -17,9 +17,9 @@ import threading
 from pathlib import Path
 
 import rclpy
-from rclpy.experimental import EventsExecutor
 from rclpy.signals import SignalHandlerOptions
 
+from muster.ros.base.executors import new_executor
 from muster_sim.film.reel import EVERY_TICKS, ReelWriter
 from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
 from muster_sim.process.physics_messages import Frame
@@ -65,7 +65,7 @@ class Simulation:
         if cameras is not None:
             jobs.append(cameras.run)
         threads = [threading.Thread(target=job) for job in jobs]
-        executor = EventsExecutor()
+        executor = new_executor()
         executor.add_node(self._node)
         for thread in threads:
             thread.start()

@@ -23,10 +23,12 @@ from typing import Any
 
 import click
 
+from muster import __version__
 from muster.cli.terminal.exits import ExitCode, code_of
 from muster.cli.terminal.output import echo
 from muster.core.types import ConfigurationError, MusterError
 from muster.runtime.files.text_file import InputWarning
+from muster.runtime.preparation import prepare_at_first_use
 
 GROUPS = {
     'Try and simulate': ('demo', 'up', 'rehearse', 'simulate', 'inject'),
@@ -36,12 +38,33 @@ GROUPS = {
     'Watch the team': ('status', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
     'Record and report': ('record', 'replay', 'report'),
     'Models': ('split', 'statistics'),
-    'Maintain': ('doctor', 'keys', 'operators', 'storage', 'recover', 'completion', 'version'),
+    'Maintain': (
+        'doctor',
+        'prepare',
+        'keys',
+        'operators',
+        'storage',
+        'recover',
+        'completion',
+        'version',
+    ),
 }
 COMMANDS = tuple(name for names in GROUPS.values() for name in names)
 """In the order of `muster --help`."""
 ENTRY_POINT_GROUP = 'muster.commands'
 """In which other packages name click commands of theirs."""
+
+WITHOUT_ROS = {
+    *('rehearse', 'simulate', 'import', 'check', 'split', 'statistics', 'doctor', 'prepare'),
+    *('operators', 'storage', 'completion', 'version'),
+}
+"""Commands that do not wait for a new installation to be prepared."""
+SIMULATING = {'demo', 'up', 'sim'}
+REMEDIES = {
+    'rclpy': "source ROS 2's setup file, or install muster with its extra [sim] or [ros]",
+    'muster_msgs': "source the colcon workspace's install/setup.bash, or run `muster prepare`",
+}
+"""For modules that an incomplete installation lacks."""
 
 DEBUG_VARIABLE = 'MUSTER_DEBUG'
 """Set to anything, it lets tracebacks through."""
@@ -96,6 +119,9 @@ class Commands(click.Group):
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
         known = self.list_commands(ctx)
+        is_run = args[0] in known and not ctx.resilient_parsing
+        if is_run and args[0] not in WITHOUT_ROS and not {'-h', '--help'} & set(args):
+            prepare_at_first_use(simulates=args[0] in SIMULATING)
         if args[0] in known or args[0].startswith('-') or ctx.resilient_parsing:
             return super().resolve_command(ctx, args)
         alike = ' or '.join(map(repr, get_close_matches(args[0].lower(), known, n=2)))
@@ -115,6 +141,9 @@ class Commands(click.Group):
         except Exception as error:
             if DEBUG_VARIABLE in os.environ:
                 raise
+            if isinstance(error, ModuleNotFoundError) and '.' not in (error.name or '.'):
+                remedy = REMEDIES.get(error.name or '', 'see docs/installing.md')
+                raise CommandFailed(f'{error}: {remedy}', ExitCode.FAILED) from error
             raise CommandFailed(
                 f'internal error: {type(error).__name__}: {error} '
                 f'(set {DEBUG_VARIABLE}=1 for the traceback, and please report it)',
@@ -173,7 +202,7 @@ def _load(name: str) -> click.Command | None:
         'user is found by itself.'
     ),
 )
-@click.version_option(package_name='muster')
+@click.version_option(__version__)
 def cli() -> None:
     """Coordinate a team of humanoid robots: no server, no single point of failure."""
 

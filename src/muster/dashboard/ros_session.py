@@ -21,12 +21,12 @@ from types import TracebackType
 
 import rclpy
 from rclpy.context import Context
-from rclpy.experimental import EventsExecutor
 from rclpy.node import Node
 from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 
 from muster.core.types import ConfigurationError
+from muster.ros.base.executors import new_executor
 from muster.runtime.processes.stop_signals import ctrl_c_deferred
 
 SLICE_S = 0.05
@@ -65,7 +65,7 @@ class RosSession:
             start_parameter_services=False,
             parameter_overrides=[Parameter('use_sim_time', value=self._use_sim_time)],
         )
-        self._executor = EventsExecutor(context=self._context)
+        self._executor = new_executor(context=self._context)
         self._executor.add_node(self.node)
         return self
 

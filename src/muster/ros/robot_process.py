@@ -26,9 +26,16 @@ def main(arguments: Sequence[str] | None = None) -> int:
     """Run one robot until it is told to stop; returns the exit status."""
     # Importing takes a second: an interrupt meanwhile shall end it without a traceback.
     signal.signal(signal.SIGINT, signal.SIG_DFL)
+    from muster.core.types import ConfigurationError, StorageError
+    from muster.runtime.preparation import prepare_at_first_use
+
+    try:
+        prepare_at_first_use()
+    except ConfigurationError as error:
+        print(error, file=sys.stderr)
+        return os.EX_CONFIG
     from rclpy.utilities import remove_ros_args
 
-    from muster.core.types import ConfigurationError, StorageError
     from muster.ros.robot import Robot
 
     command_line = list(sys.argv if arguments is None else ['muster_robot', *arguments])

@@ -31,7 +31,8 @@ def check_interfaces() -> Finding:
                 NAME,
                 False,
                 f'{module} ({meaning}) cannot be imported: {error}',
-                'run `make setup` in the checkout; on a machine with ROS 2, build with '
+                'run `make setup` in a checkout, `muster prepare` after pip; with ROS 2, build '
+                'with '
                 '`cd ros2_ws && colcon build` and source its install/setup.bash',
                 set_up(),
             )

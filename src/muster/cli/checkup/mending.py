@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import shlex
 import subprocess
+import sys
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
@@ -43,7 +44,9 @@ def mend(
 
 
 def set_up(*targets: str) -> tuple[str, ...]:
-    """The command that sets a checkout up; nothing where muster was installed otherwise."""
+    """The command that sets a checkout up, or that completes an installation."""
     root = Path(__file__).parents[4]
     is_checkout = (root / 'tools/bootstrap').is_dir() and (root / 'Makefile').is_file()
-    return ('make', '-C', str(root), *targets, 'setup') if is_checkout else ()
+    return (
+        ('make', '-C', str(root), *targets, 'setup') if is_checkout else (sys.argv[0], 'prepare')
+    )

@@ -16,7 +16,7 @@ from muster.cli.checkup.mending import set_up
 NAME = 'models'
 POLICY = ('holosoma_inference', 'models/loco/g1_29dof', '*.onnx')
 DESCRIPTION = ('holosoma', 'data/robots/g1', 'g1_29dof.urdf')
-REMEDY = 'run `make setup` in the checkout: it installs them'
+REMEDY = 'run `muster prepare`, or `make setup` in a checkout'
 
 
 def check_models() -> Finding:

@@ -12,16 +12,18 @@ from importlib.metadata import version as version_of
 
 import click
 
+from muster import __version__
 from muster.cli.terminal.output import echo, json_option
 
-PARTS = ('muster', 'muster_msgs', 'ros-rclpy', 'pybullet', 'onnxruntime')
+PARTS = ('muster_msgs', 'ros-rclpy', 'pybullet', 'onnxruntime')
 
 
 @click.command()
 @json_option
 def version(as_json: bool) -> None:
     """Show the versions of muster and of what it stands on."""
-    found = {part: _installed(part) for part in PARTS} | {'python': platform.python_version()}
+    parts = {part: _installed(part) for part in PARTS}
+    found = {'muster': __version__, **parts, 'python': platform.python_version()}
     if as_json:
         echo(json.dumps(found))
         return

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
@@ -16,7 +16,7 @@ from rclpy.context import Context
 from rclpy.executors import Executor, SingleThreadedExecutor
 from rclpy.node import Node
 from rclpy.qos import DurabilityPolicy, HistoryPolicy, QoSProfile, ReliabilityPolicy
-from rclpy.subscription import MessageInfo
+from rclpy.subscription import Subscription
 from std_msgs.msg import String
 
 from muster.cli.fleet.interfaces import TaskMessages
@@ -62,7 +62,10 @@ class RmfTopics:
             topic: node.create_publisher(String, topic, QUALITY)
             for topic in (TASK_UPDATE, TASK_LOG, FLEET_UPDATE)
         }
-        node.create_subscription(messages.ApiRequest, REQUESTS, self._hear, QUALITY)
+        if hasattr(Subscription, 'CallbackType'):
+            node.create_subscription(messages.ApiRequest, REQUESTS, self._hear, QUALITY)
+        else:  # Humble does not tell when a message was sent, so no latched request is taken.
+            node.create_subscription(messages.ApiRequest, REQUESTS, self._take, QUALITY.depth)
 
     def respond(self, request_id: RequestId, text: str) -> None:
         self._responses.publish(
@@ -75,9 +78,12 @@ class RmfTopics:
         """Publish an update on the topic of its name."""
         self._updates[what].publish(String(data=text))
 
-    def _hear(self, message: Any, info: MessageInfo) -> None:
+    def _hear(self, message: Any, info: Mapping[str, Any]) -> None:
         if time.time() - info['source_timestamp'] * 1e-9 < HISTORY_S:
-            self.heard.append(ApiRequest(message.request_id, message.json_msg, time.monotonic()))
+            self._take(message)
+
+    def _take(self, message: Any) -> None:
+        self.heard.append(ApiRequest(message.request_id, message.json_msg, time.monotonic()))
 
 
 @contextmanager

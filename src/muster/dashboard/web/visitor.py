@@ -23,5 +23,5 @@ class Visitor:
     """Whether at the computer that serves the page."""
 
 
-VISITOR = web.RequestKey('visitor', Visitor)
-"""Where a request has it."""
+VISITOR = web.RequestKey('visitor', Visitor) if hasattr(web, 'RequestKey') else 'visitor'
+"""Where a request has it. Older aiohttp has only strings as keys; newer warns of them."""

@@ -9,17 +9,17 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from rclpy.executors import Executor
-from rclpy.experimental import EventsExecutor
 from rclpy.lifecycle import LifecycleNode, TransitionCallbackReturn
 from rclpy.node import Node
 
+from muster.ros.base.executors import new_executor
 from muster.ros.base.parameters import AUTOSTART, switch
 
 
 @contextmanager
 def executor_for(node: Node) -> Iterator[Executor]:
     """An executor for one node; at the end both are gone."""
-    executor = EventsExecutor()
+    executor = new_executor()
     executor.add_node(node)
     try:
         yield executor

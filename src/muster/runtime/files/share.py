@@ -16,12 +16,13 @@ def share_folder() -> Path:
     """The folder that holds `config/` and `launch/`.
 
     A source checkout wins (editable installs and `colcon build --symlink-install`); otherwise the
-    prefixes of `AMENT_PREFIX_PATH` are searched, as `ros2 launch` does.
+    prefix that this file is installed in, and then those of `AMENT_PREFIX_PATH`.
     """
     checkout = Path(__file__).resolve().parents[4]
     if (checkout / 'config').is_dir() and (checkout / 'package.xml').is_file():
         return checkout
-    prefixes = os.environ.get('AMENT_PREFIX_PATH', '').split(os.pathsep)
+    own = map(str, Path(__file__).resolve().parents[3:8])
+    prefixes = [*own, *os.environ.get('AMENT_PREFIX_PATH', '').split(os.pathsep)]
     for prefix in filter(None, prefixes):
         installed = Path(prefix) / 'share' / 'muster'
         if (installed / 'config').is_dir():

@@ -32,4 +32,7 @@ def simulation_environment(
     """The variables to set on top of `inherited` for every process of a simulation."""
     if allows_network:
         return {RANGE: inherited.get(RANGE) or 'SUBNET'}
-    return {RANGE: 'LOCALHOST', **{name: '' for name in PEER_VARIABLES if inherited.get(name)}}
+    local = {RANGE: 'LOCALHOST', **{name: '' for name in PEER_VARIABLES if inherited.get(name)}}
+    if inherited.get('ROS_DISTRO') == 'humble':  # which knows no discovery range
+        local['ROS_LOCALHOST_ONLY'] = '1'
+    return local

@@ -1,0 +1,79 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The stages that a muster installed by pip or colcon still needs.
+
+This folder is installed in share/muster, and `muster.runtime.preparation` calls `main` there.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Sequence
+from dataclasses import replace
+from importlib.util import find_spec
+from pathlib import Path
+
+from bootstrap import exports, interfaces, kernels, robot_models
+from bootstrap.clone import Clone
+from bootstrap.command import Runner
+from bootstrap.setup import bring_up
+from bootstrap.stage import digests, stale
+
+
+class Installation(Clone):
+    """share/muster, and the Python environment that runs muster."""
+
+    @property
+    def environment(self) -> Path:
+        return Path(sys.prefix)
+
+    @property
+    def state(self) -> Path:
+        return self.environment / 'var' / 'muster'
+
+
+def compile_kernels(clone: Clone, runner: Runner) -> None:
+    """In a colcon workspace, muster is found by PYTHONPATH."""
+    path = os.environ.get('PYTHONPATH', '')
+    runner.run([sys.executable, '-c', kernels.PROGRAM], clone.root, PYTHONPATH=path)
+
+
+def installed_at(*modules: str) -> str:
+    """Text that changes whenever one of the modules is installed anew."""
+    files = [spec.origin for spec in map(find_spec, modules) if spec and spec.origin]
+    return ' '.join(f'{file} {Path(file).stat().st_mtime_ns}' for file in files)
+
+
+PARTS = {
+    'interfaces': (
+        replace(exports.STAGE, after=(), inputs=lambda _: installed_at('rclpy', 'numpy')),
+        interfaces.STAGE,
+    ),
+    'models': (robot_models.STAGE,),
+    'kernels': (
+        replace(
+            kernels.STAGE,
+            after=(),
+            act=compile_kernels,
+            inputs=lambda _: installed_at('muster', 'numba'),
+        ),
+    ),
+}
+
+
+def main(share: str, parts: Sequence[str]) -> int:
+    """Run what is stale of the named parts; the exit status."""
+    installation = Installation(Path(share))
+    stages = [stage for part in parts for stage in PARTS[part]]
+    if not stale(stages, installation, digests(stages, installation)):
+        return 0
+    if sys.prefix == sys.base_prefix or not os.access(sys.prefix, os.W_OK):
+        print(
+            f'{sys.prefix} is not a virtual environment that you can write to: install muster '
+            'into one, or run `muster prepare` as its owner.'
+        )
+        return 1
+    print(f'Preparing muster in {sys.prefix}. This happens once and takes a few minutes.')
+    return bring_up(installation, stages)
