@@ -33,4 +33,4 @@ class _Waiters(MultiThreadedExecutor):
 
     def shutdown(self, timeout_sec: float | None = None, *, wait_for_threads: bool = True) -> bool:
         self._executor.shutdown(wait=wait_for_threads)
-        return super().shutdown(timeout_sec, wait_for_threads=wait_for_threads)
+        return super().shutdown(timeout_sec)  # Jazzy and Humble take nothing more
