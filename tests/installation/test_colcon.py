@@ -20,7 +20,7 @@ ROOT = Path(__file__).parents[2]
 pytestmark = [
     pytest.mark.slow,
     pytest.mark.ros,
-    pytest.mark.timeout(1200),
+    pytest.mark.timeout(2400),
     pytest.mark.skipif(sys.version_info >= (3, 12), reason='matplotlib 3.6 has no wheel for it'),
 ]
 BUILD = """

@@ -15,9 +15,16 @@ MODULES = (
     'pybullet',
     'onnxruntime',
     'scipy.optimize',
-    'muster',
-    'muster_sim',
+    'numba',
+    'muster.ros.robot',
+    'muster.cli.main',
+    'muster.cli.runs.standing_team',
+    'muster_sim.main',
+    'muster_sim.ros.simulation',
+    'muster_sim.world',
 )
+"""Importing also caches their bytecode. Where users cannot or do not write that cache
+(PYTHONDONTWRITEBYTECODE), every process of a team would otherwise compile them as it starts."""
 
 
 def check(clone: Clone, runner: Runner) -> None:

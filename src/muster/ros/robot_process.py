@@ -15,6 +15,7 @@ a coordinator that hangs cannot keep the body from being held still. It ends wit
 from __future__ import annotations
 
 import argparse
+import gc
 import os
 import signal
 import sys
@@ -34,9 +35,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
     except ConfigurationError as error:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
+    # Imports leave no garbage, and looking for it would take a seventh of their time.
+    gc.disable()
     from rclpy.utilities import remove_ros_args
 
     from muster.ros.robot import Robot
+
+    gc.freeze()
+    gc.enable()
 
     command_line = list(sys.argv if arguments is None else ['muster_robot', *arguments])
     try:
