@@ -63,10 +63,11 @@ def variables(place):
 @pytest.fixture(scope='module')
 def workspace(tmp_path_factory):
     place = tmp_path_factory.mktemp('jazzy')
-    left_out = shutil.ignore_patterns(
-        '.*', '__pycache__', '*.egg-info', 'build', 'install', 'log', 'runs', 'tests', 'docs'
-    )
-    shutil.copytree(ROOT, place / 'repo', ignore=left_out)
+    listing = ['git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard']
+    for name in subprocess.check_output(listing, cwd=ROOT, text=True).split('\0'):
+        if (ROOT / name).is_file():
+            (place / 'repo' / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / name, place / 'repo' / name)
     built = subprocess.run(
         ['nice', '-n', '19', 'bash', '-ec', BUILD],  # tests of real teams run meanwhile
         cwd=place,
