@@ -74,7 +74,8 @@ async def serve(
                 f'{host}:{port} cannot be listened on ({error.strerror}); choose another --port, '
                 'or --host'
             ) from error
-        where = shown_address(site.port, sys.stdout, host, is_secure=context is not None)
+        bound = runner.addresses[0][1]
+        where = shown_address(bound, sys.stdout, host, is_secure=context is not None)
         if as_json:
             print_json({'address': where})
         else:
