@@ -21,7 +21,7 @@ pytestmark = [
     pytest.mark.slow,
     pytest.mark.ros,
     pytest.mark.timeout(2400),
-    pytest.mark.skipif(sys.version_info >= (3, 12), reason='matplotlib 3.6 has no wheel for it'),
+    pytest.mark.skipif(sys.version_info >= (3, 13), reason='the lower bounds have no wheels'),
 ]
 BUILD = """
 "$PYTHON" -m venv --without-pip venv
