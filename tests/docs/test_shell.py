@@ -27,6 +27,9 @@ NOT_RUN = {
     r'muster completion fish|.*\(muster completion zsh': 'is for other shells',
     r'muster_(inference|sim) |ros2 |.*\bcolcon build|source install/': 'needs ROS and robots',
     r'make |micromamba |pre-commit |cd muster|source \.venv': 'prepares a clone',
+    r'sudo |rosdep |source /opt/|python3 -m venv |muster prepare|MUSTER_(SETUP|TEAM|ARGS)=': (
+        'installs muster on a computer'
+    ),
     r'pip install .*|pytest |python3 body\.py': 'is run by the tests of its page',
     r'\.venv/bin/python bench/': 'measures for minutes',
 }

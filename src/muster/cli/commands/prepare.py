@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import click
 
-from muster.cli.terminal.output import echo
+from muster.cli.terminal.output import echo, json_option, print_json
 
 
 @click.command()
-def prepare() -> None:
+@json_option
+def prepare(as_json: bool) -> None:
     """Complete an installation made with pip or colcon.
 
     Builds muster's messages if ROS 2 came from pip, fetches the simulated robots' models if
@@ -20,4 +21,7 @@ def prepare() -> None:
     from muster.runtime import preparation
 
     preparation.prepare()
-    echo('muster is prepared', err=True)
+    if as_json:
+        print_json({'is_prepared': True})
+    else:
+        echo('muster is prepared', err=True)
