@@ -13,7 +13,7 @@ from typing import Any, ClassVar
 import psutil
 
 from muster.core.types import ConfigurationError
-from muster.ros.bodies.maker import Report, Velocity, import_library
+from muster.ros.bodies.maker import Record, Velocity, import_library
 
 REMEDY = 'pip install "booster-robotics-sdk-python>=1.6.3"'
 ON_BOARD = '127.0.0.1'
@@ -36,14 +36,14 @@ class BoosterT1:
         self._client.Init()
         self._subscribers: list[Any] = []
 
-    def listen(self, report: Report) -> None:
+    def listen(self, record: Record) -> None:
         sdk = self._sdk
         upright = sdk.FallDownStateType.IS_READY
         self._subscribers = [
-            sdk.B1OdometerStateSubscriber(lambda at: report('pose', [at.x, at.y, at.theta])),
-            sdk.B1BatteryStateSubscriber(lambda state: report('battery', [state.soc, math.nan])),
+            sdk.B1OdometerStateSubscriber(lambda at: record('pose', [at.x, at.y, at.theta])),
+            sdk.B1BatteryStateSubscriber(lambda state: record('battery', [state.soc, math.nan])),
             sdk.B1FallDownStateSubscriber(
-                lambda state: report('is_fallen', state.fall_down_state != upright)
+                lambda state: record('is_fallen', state.fall_down_state != upright)
             ),
         ]
         for subscriber in self._subscribers:

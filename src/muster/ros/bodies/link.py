@@ -46,7 +46,7 @@ class Readings:
         self._lock = threading.Lock()
         threading.Thread(target=self._run, daemon=True).start()
 
-    def report(self, name: str, value: Any) -> None:
+    def record(self, name: str, value: Any) -> None:
         with self._lock:
             self._newest[name] = [machine_time(), value]
 
@@ -70,7 +70,7 @@ class Link:
         self._stops_until = -math.inf
         self._check_at = -math.inf
         self._failed_checks = MAX_FAILED_CHECKS
-        robot.listen(self._readings.report)
+        robot.listen(self._readings.record)
 
     def run(self) -> None:
         """Until the parent or the standby ends."""
@@ -98,7 +98,7 @@ class Link:
         self._tell_standby(until)
         self._moves_until, self._stops_until = until, until + STOPPING_S
         if refusal := self._robot.move(velocity, until - now):
-            self._readings.report('fault', refusal)
+            self._readings.record('fault', refusal)
 
     def _tell_standby(self, until: float) -> None:
         if self._standby is not None:
@@ -110,7 +110,7 @@ class Link:
             fault = 'the standby process of the body node has not reached the robot yet'
         self._failed_checks = self._failed_checks + 1 if fault else 0
         if not fault or self._failed_checks >= MAX_FAILED_CHECKS:
-            self._readings.report('fault', fault)
+            self._readings.record('fault', fault)
         self._check_at = machine_time() + CHECK_S
 
 

@@ -16,7 +16,7 @@ Velocity = tuple[float, float, float]
 """[m/s, m/s, rad/s] forward, left, counterclockwise."""
 STANDING: Velocity = (0.0, 0.0, 0.0)
 
-Report = Callable[[str, Any], None]
+Record = Callable[[str, Any], None]
 """Takes a reading, on any thread: `pose` as [x, y, yaw] in the robot's odometry frame, `battery`
 as [percent, degrees Celsius or nan], or `is_fallen`."""
 
@@ -30,7 +30,7 @@ class Maker(Protocol):
     def __init__(self, interface: str, domain: int) -> None:
         """Connect. Raises ConfigurationError when the library or the interface is missing."""
 
-    def listen(self, report: Report) -> None:
+    def listen(self, record: Record) -> None:
         """Pass on the robot's readings from now on."""
 
     def move(self, velocity: Velocity, duration_s: float) -> str:

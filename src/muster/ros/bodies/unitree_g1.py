@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 import psutil
 
 from muster.core.types import ConfigurationError
-from muster.ros.bodies.maker import Report, Velocity, import_library
+from muster.ros.bodies.maker import Record, Velocity, import_library
 
 REMEDY = "install unitreerobotics/unitree_sdk2_python from the maker's GitHub repository"
 INTERNAL_NETWORK = '192.168.123.'
@@ -50,14 +50,14 @@ class UnitreeG1:
         self._client.Init()
         self._subscribers: list[Any] = []
 
-    def listen(self, report: Report) -> None:
+    def listen(self, record: Record) -> None:
         def on_odometry(state: Any) -> None:
             roll, pitch, yaw = state.imu_state.rpy
-            report('pose', [state.position[0], state.position[1], yaw])
-            report('is_fallen', max(abs(roll), abs(pitch)) > FALLEN_RAD)
+            record('pose', [state.position[0], state.position[1], yaw])
+            record('is_fallen', max(abs(roll), abs(pitch)) > FALLEN_RAD)
 
         def on_battery(state: Any) -> None:
-            report('battery', [state.soc, max(state.temperature)])
+            record('battery', [state.soc, max(state.temperature)])
 
         go = import_library('unitree_sdk2py.idl.unitree_go.msg.dds_', REMEDY)
         humanoid = import_library('unitree_sdk2py.idl.unitree_hg.msg.dds_', REMEDY)
