@@ -52,7 +52,7 @@ def test_a_demo_is_told_on_one_page_that_loads_nothing():
     text = page('A <sample>', sample_run().history, read_world(find_config('warehouse', 'worlds')))
     read = Reader(text)
     assert 'A &lt;sample&gt;' in text
-    assert len(read.loaded) == 3, 'timeline, map, batteries'
+    assert len(read.loaded) == 4, 'timeline, map, batteries, tasks per hour'
     assert all(source.startswith('data:image/png;base64,') for source in read.loaded)
     assert ['15.5 s', 'g1_4', '2', '1.50 s'] in read.rows, 'the failover, from the kill on'
     assert any(row[:3] == ['t1', 'inspect shelf_a_north', 'done'] for row in read.rows)
@@ -114,4 +114,4 @@ def test_a_recording_says_who_led_walked_and_worked():
     changes = [row for row in read.rows if row[1:] == ['r2', 'walking', 'small']]
     assert changes == [['13.0 s', 'r2', 'walking', 'small']], 'told once'
     assert not any('of a squad' in row for row in read.rows)
-    assert len(read.loaded) == 2, 'no map'
+    assert len(read.loaded) == 3, 'no map'

@@ -46,7 +46,7 @@ def draw_paths(
     FigureCanvasAgg(figure)
     legend: dict[str, Artist] = {}
     for level, axes in zip(levels, figure.subplots(len(levels), squeeze=False).flat, strict=True):
-        _draw_world(axes, world, level)
+        draw_world(axes, world, level)
         for index, robot in enumerate(robots):
             colour = ROBOT_COLOURS[index % len(ROBOT_COLOURS)]
             _draw_path(
@@ -68,7 +68,9 @@ def draw_paths(
     figure.savefig(file, dpi=130)
 
 
-def _draw_world(axes: Axes, world: World, level: str) -> None:
+def draw_world(axes: Axes, world: World, level: str) -> None:
+    """Draw the lanes, places and solids of one level."""
+
     def is_here(named: str) -> bool:
         return world.level_of(named) == level
 

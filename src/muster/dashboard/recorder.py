@@ -23,7 +23,8 @@ from muster.dashboard.tables import stop_name
 from muster.invariants.record import LEDGER_TASK, LedgerTask, Record, encode_line
 
 ROBOT_POSE = 'robot_pose'
-"""subject = robot; data: x, y [m], yaw [rad], battery [0..1] if known, task_id, is_fit."""
+"""subject = robot; data: x, y [m], yaw [rad], battery [0..1] if known, task_id, is_fit,
+activity, and if there are any: level, next_task, queued_for (names of resources by kind)."""
 ROTATED_FILES = 4
 """Older parts that a rotating recorder keeps: `events.jsonl.1` is the newest of them."""
 
@@ -95,9 +96,9 @@ class Recorder:
             )
         )
 
-    def note_pose(self, view: RobotView) -> None:
+    def note_pose(self, view: RobotView, queued_for: Mapping[str, str] | None = None) -> None:
         """Write where a robot says that it is."""
-        self.note(ROBOT_POSE, subject=view.robot, data=pose_data(view))
+        self.note(ROBOT_POSE, subject=view.robot, data=pose_data(view, queued_for))
 
     def note_ledger(
         self, tasks: Iterable[Task], capable: Callable[[TaskSpec], tuple[RobotId, ...]]
@@ -108,7 +109,7 @@ class Recorder:
             self.note(LEDGER_TASK, task_id=task.id, data=msgspec.to_builtins(entry))
 
 
-def pose_data(view: RobotView) -> dict[str, Any]:
+def pose_data(view: RobotView, queued_for: Mapping[str, str] | None = None) -> dict[str, Any]:
     """The `data` of a `robot_pose` record."""
     return {
         'x': round(view.pose.x, 3),
@@ -118,6 +119,9 @@ def pose_data(view: RobotView) -> dict[str, Any]:
         **({} if math.isnan(view.battery) else {'battery': round(view.battery, 4)}),
         'task_id': view.task_id,
         'is_fit': view.is_fit,
+        'activity': view.activity,
+        **({'next_task': view.schedule[0]} if view.schedule else {}),
+        **({'queued_for': dict(queued_for)} if queued_for else {}),
     }
 
 

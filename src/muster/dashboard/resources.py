@@ -15,6 +15,7 @@ from rich.text import Text
 
 from muster.core.coordinator.base.views import ResourceView
 from muster.core.types import Blocker
+from muster.dashboard.traffic.causes import Queues, queues_of
 from muster.ros.base import names, qos
 from muster.ros.base.diagnostics import blockers_in, closed_lanes_in, resources_in
 
@@ -28,6 +29,8 @@ class ResourceObserver:
         self.closed_lanes: frozenset[tuple[str, str]] | None = None
         """On which nobody can walk; None until somebody has told."""
         self.blockers: tuple[Blocker, ...] = ()
+        self.queues: Queues = {}
+        """According to the latest message of a leader."""
         self._node = node
         self._known: dict[tuple[str, str], ResourceView] = {}
         self._subscription = node.create_subscription(
@@ -49,6 +52,7 @@ class ResourceObserver:
             teller, views = told
             self.tellers.add(teller)
             self._known.update({(one.kind, one.name): one for one in views})
+            self.queues = queues_of(views)
             self.closed_lanes = closed_lanes_in(message)
             self.blockers = blockers_in(message)
 

@@ -71,7 +71,8 @@ class Follower:
         self._injector: Injector | None = None
         self._brakes: Brakes | None = None
         self._survey: ResourceObserver | None = None
-        """Listens until the leader has told which lanes are closed; events do from then on."""
+        self._knows_lanes = False
+        """The leader has told which lanes are closed; events do from then on."""
         self._markers: Any = None
         self._drawn_at = 0.0
         self._looked_at = 0.0
@@ -107,7 +108,7 @@ class Follower:
             self._link, self._injector, self._brakes = link, Injector(node), Brakes(node)
             _ = self._brakes.notices  # listeners must discover it before it is used
             self._errands.wake = link.session.wake
-            self._survey = ResourceObserver(node)
+            self._survey, self._knows_lanes = ResourceObserver(node), False
             self._markers = node.create_publisher(
                 MarkerArray, of_team(node, TEAM_MARKERS), qos.STATE
             )
@@ -152,13 +153,14 @@ class Follower:
         if self._brakes is not None and time.monotonic() - self._looked_at > LOOK_S:
             self._looked_at = time.monotonic()
             self._brakes.look()
-        if self._survey is not None and self._survey.closed_lanes is not None:
-            document.recall_lanes(self._survey.closed_lanes, self._survey.blockers)
-            self._survey.close()
-            self._survey = None
+        survey = self._survey
+        assert survey is not None
+        if not self._knows_lanes and survey.closed_lanes is not None:
+            document.recall_lanes(survey.closed_lanes, survey.blockers)
+            self._knows_lanes = True
         self._shown_at, self._has_news = time.monotonic(), False
         is_simulated = self._injector is not None and self._injector.is_ready
-        shown = document.write(link.observer, link.now, time.monotonic())
+        shown = document.write(link.observer, link.now, time.monotonic(), survey.queues)
         self._draw(shown)
         return {**shown, 'failures': FAILURES if is_simulated else {}}
 

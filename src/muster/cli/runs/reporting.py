@@ -19,6 +19,7 @@ from muster.dashboard.recording.folder import files_in, said_in
 from muster.dashboard.recording.history import Historian
 from muster.dashboard.report.figures import reigns, robot_figures
 from muster.dashboard.report.page import page, robots_in
+from muster.dashboard.report.traffic import traffic_of
 from muster.invariants import History, read_history
 from muster.invariants.record import RUN_STARTED
 from muster.runtime.files.share import find_config
@@ -45,6 +46,7 @@ class Story:
         return {
             'leaders': msgspec.to_builtins(reigns(self.history)),
             'robots': msgspec.to_builtins(robots),
+            'traffic': msgspec.to_builtins(traffic_of(self.history, self.world)),
         }
 
 

@@ -24,7 +24,9 @@ from muster.dashboard.recorder import ROBOT_POSE, ledger_entry, pose_data
 from muster.dashboard.recording.channel import message_class
 from muster.dashboard.recording.mcap_file import Said
 from muster.dashboard.told_tasks import ToldTasks
+from muster.dashboard.traffic.causes import Queues, queues_of
 from muster.invariants.record import LEDGER_TASK, RUN_READY, Record
+from muster.ros.base.diagnostics import resources_in
 from muster.ros.base.names import CURRENT_LEVEL, DIAGNOSTICS, TEAM_TASK_CHANGES, TEAM_TASKS
 
 MODEL_CHANGED = 'model_changed'
@@ -42,6 +44,7 @@ class Historian:
         self._tasks = ToldTasks()
         self._levels: dict[str, str] = {}
         self._rungs: dict[str, str] = {}
+        self._queues: Queues = {}
 
     def read(self, said: Iterable[Said]) -> list[Record]:
         """The history of all that was said."""
@@ -74,7 +77,8 @@ class Historian:
             case ros.RobotStatus():
                 view = on_level(robot_of(message), self._levels.get(message.robot, ''))
                 at = seconds(message.stamp)
-                self._add(at, steady, ROBOT_POSE, subject=view.robot, data=pose_data(view))
+                data = pose_data(view, self._queues.get(view.robot))
+                self._add(at, steady, ROBOT_POSE, subject=view.robot, data=data)
             case ros.TeamStatus():
                 self._read_team(message, steady)
             case _ if hasattr(message, 'status'):
@@ -96,7 +100,10 @@ class Historian:
         self.team, self._reign = message.team, reign
 
     def _read_diagnostics(self, message: Any, steady: float) -> None:
-        """Which model answers is told there only."""
+        """Which model answers, and who queues for what, is told there only."""
+        resources = resources_in(message)
+        if resources is not None:
+            self._queues = queues_of(resources[1])
         for status in message.status:
             rung = next((one.value for one in status.values if one.key == 'rung'), '')
             if rung and rung != self._rungs.get(status.name):

@@ -19,7 +19,9 @@ from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.recording.history import MODEL_CHANGED
 from muster.dashboard.report.energy import draw_energy
 from muster.dashboard.report.figures import beginning, reigns, robot_figures
+from muster.dashboard.report.traffic import draw_heat, draw_throughput, has_activities, traffic_of
 from muster.dashboard.timeline import draw_timeline
+from muster.dashboard.traffic.summary import Waited
 from muster.invariants import History, Record
 from muster.invariants.record import ALERT_RAISED, LEDGER_TASK, ledger_of
 from muster.invariants.retelling import Retelling
@@ -43,7 +45,7 @@ def page(title: str, history: History, world: World | None) -> str:
     history : at least one record.
     world : for the map; None when it is not known.
     """
-    parts = [*_overview(title, history), *_pictures(history, world)]
+    parts = [*_overview(title, history), *_pictures(history, world), *_traffic(history, world)]
     parts += [*_leaders(history), *_robots(history), *_tasks(history), *_models(history)]
     parts += _news(history)
     body = '\n'.join(parts)
@@ -83,6 +85,45 @@ def _pictures(history: History, world: World | None) -> Iterable[str]:
     picture = BytesIO()
     draw_energy(history, robots, start, end, picture)
     yield _picture('Batteries', picture, 'The charge of each battery over time')
+
+
+def _traffic(history: History, world: World | None) -> Iterable[str]:
+    traffic = traffic_of(history, world)
+    if not traffic.span_s:
+        return
+    picture = BytesIO()
+    draw_throughput(traffic, picture)
+    yield _picture('Tasks per hour', picture, 'Finished tasks per hour over time')
+    span = timedelta(seconds=round(traffic.span_s))
+    yield f'<p>{traffic.tasks_per_hour:.0f} tasks per hour: {traffic.done} done in {span}.</p>'
+    yield '<h2>Waiting by cause</h2>'
+    if not has_activities(history):
+        yield '<p>Unknown: this run did not record what the robots were doing.</p>'
+        return
+    if not traffic.causes:
+        yield '<p>No robot waited.</p>'
+        return
+    yield (
+        f'<p>Robots waited for {_seconds(traffic.waited_s)} in all, '
+        f'{traffic.waited_share:.1%} of their working time.</p>'
+    )
+    headings = ('cause', '#waited', '#of working time')
+    yield _table('', headings, [_waited(one) for one in traffic.causes])
+    rows = [(one.name, *_waited(one)) for one in traffic.resources]
+    yield _table('Most waited for', ('name', *headings), rows)
+    if len(traffic.levels) > 1:
+        rows = [(on.level, *_waited(one)) for on in traffic.levels for one in on.causes]
+        yield _table('Waiting by level', ('level', *headings), rows)
+        rows = [(on.level, f'{on.tasks_per_hour:.0f}') for on in traffic.levels]
+        yield _table('Tasks by level', ('level', '#tasks per hour'), rows)
+    if any(on.cells for on in traffic.levels):
+        picture = BytesIO()
+        draw_heat(traffic, world, picture)
+        yield _picture('Where they waited', picture, 'A heat map of the time that robots waited')
+
+
+def _waited(waited: Waited) -> tuple[str, ...]:
+    return waited.cause, _seconds(waited.seconds), f'{waited.share:.1%}'
 
 
 def _leaders(history: History) -> Iterable[str]:

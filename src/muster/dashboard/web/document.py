@@ -16,6 +16,7 @@
     events     the newest, by a number of the page's own
     walked     where each robot has been lately
     charge     of each robot's battery, every CHARGE_S
+    traffic    throughput and waiting of the last hour, see `Traffic`
 
 Parts that have not changed stay the same objects, so that taking differences is cheap.
 """
@@ -32,6 +33,8 @@ from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.site.roadmap import lane
 from muster.core.types import Blocker, Pose2D, RobotId, Stop, TaskId, separation
+from muster.dashboard.recorder import ledger_entry
+from muster.dashboard.traffic.causes import Queues
 from muster.dashboard.web.floor import Floor, Way, stops_ahead
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.rows import (
@@ -44,7 +47,8 @@ from muster.dashboard.web.rows import (
     team_row,
 )
 from muster.dashboard.web.tail import Tail
-from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
+from muster.dashboard.web.traffic import LiveTraffic
+from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, LedgerTask, Record
 from muster.invariants.retelling import Retelling
 
 EVENTS = 2000
@@ -123,6 +127,7 @@ class TeamDocument:
         self._members: dict[RobotId, tuple[RobotView, Document]] = {}
         """By the word of theirs that it is from."""
         self._courses: dict[RobotId, _Course] = {}
+        self._traffic = LiveTraffic(None, self._ledger_task)
 
     def hear(self, record: Record) -> None:
         """Take in an event or an alert."""
@@ -135,6 +140,8 @@ class TeamDocument:
             self._hear_lane(record)
         elif record.kind in ('lane_blocked', 'lane_cleared'):
             self._hear_blocker(record)
+        elif record.kind == 'task_done':
+            self._traffic.meter.add_done(record.task_id, record.subject)
 
     def recall_lanes(
         self, closed: Iterable[tuple[str, str]], blockers: Iterable[Blocker] = ()
@@ -147,8 +154,10 @@ class TeamDocument:
             | self._closed
         )
 
-    def write(self, heard: Heard, now: float, steady: float) -> Document:
-        """The document at node time `now` and steady time `steady`.
+    def write(
+        self, heard: Heard, now: float, steady: float, queues: Queues | None = None
+    ) -> Document:
+        """The document at node time `now` and steady time `steady`; `queues` are the leader's.
 
         It is a new object; its parts are not to be changed.
         """
@@ -161,6 +170,9 @@ class TeamDocument:
             self._find_floor(team.team)
         self._write_tasks(heard.tasks)
         robots = self._robots(heard, steady)
+        traffic = self._traffic.write(
+            heard.robots, heard.heard_at, queues or {}, self._now, steady
+        )
         return {
             'now': round(self._now, 1),
             'sight': _sight(heard, steady),
@@ -180,12 +192,19 @@ class TeamDocument:
             'events': self._events.shown(),
             'walked': {name: self._walked[name].shown() for name in robots},
             'charge': {name: self._charge[name].shown() for name in robots},
+            'traffic': traffic,
         }
+
+    def _ledger_task(self, task_id: TaskId) -> LedgerTask | None:
+        task = self._tasks.get(task_id)
+        return ledger_entry(task) if task is not None else None
 
     def _find_floor(self, team: str) -> None:
         self._floor_name = team
         self._floor = self._floor_of(team)
         self._floor_drawn = self._floor.drawn() if self._floor is not None else {}
+        world = self._floor.world if self._floor is not None else None
+        self._traffic = LiveTraffic(world, self._ledger_task)
         self._set_closed(self._closed)
 
     def _robots(self, heard: Heard, steady: float) -> Document:

@@ -30,6 +30,10 @@ class Floor:
         self._world = world
         self._roadmap = world.roadmap()
 
+    @property
+    def world(self) -> World:
+        return self._world
+
     def drawn(self) -> Document:
         """What does not change while the team works."""
         world = self._world

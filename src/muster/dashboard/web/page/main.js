@@ -14,6 +14,7 @@ import { eventsView } from './panel/events.js';
 import { Panel } from './panel/panel.js';
 import { robotsView } from './panel/robots.js';
 import { tasksView } from './panel/tasks.js';
+import { trafficView } from './panel/traffic.js';
 import { byId } from './parts/elements.js';
 import { sight } from './sight.js';
 import { emergency } from './steer/emergency.js';
@@ -32,7 +33,7 @@ const seen = sight(team, choose);
 const map = new TeamMap(team, choose);
 const tasks = tasksView(team, choose);
 const robots = robotsView(team, choose);
-const panel = new Panel(team, [tasks, robots, consensusView(team, choose), eventsView(team, choose)]);
+const panel = new Panel(team, [tasks, robots, consensusView(team, choose), eventsView(team, choose), trafficView(map)]);
 const chosen = details(team, steering, map, choose);
 
 /** @param {Choice | null} choice */

@@ -112,6 +112,20 @@
  * @property {'NONE' | 'FINISHING' | 'HOLDING'} [pause]
  * @property {number} [silent_s]
  *
+ * @typedef {{cause: string, name: string, seconds: number, share: number}} Waited
+ *
+ * @typedef {object} Traffic see `muster.dashboard.traffic.summary`; empty until there is a team
+ * @property {number} [span_s]
+ * @property {number} [done]
+ * @property {number} [tasks_per_hour]
+ * @property {[number, number][]} [trend]
+ * @property {number} [trend_s]
+ * @property {number} [waited_share]
+ * @property {Waited[]} [causes]
+ * @property {Waited[]} [resources]
+ * @property {number} [cell_m]
+ * @property {{level: string, tasks_per_hour: number, causes: Waited[], cells: number[][]}[]} [levels]
+ *
  * @typedef {object} Document
  * @property {number} now
  * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string, silent_s?: number}} sight
@@ -126,6 +140,7 @@
  * @property {Record<string, Event>} events
  * @property {Record<string, Record<string, Point>>} walked
  * @property {Record<string, Record<string, number>>} charge
+ * @property {Traffic} traffic
  * @property {Record<string, {what: string, needs_duration: boolean}>} failures that a simulator offers
  *
  * @typedef {{kind: 'task' | 'robot' | 'squad' | 'place' | 'lane' | 'new', id: string}} Choice

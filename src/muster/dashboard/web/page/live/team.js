@@ -24,6 +24,7 @@ function blank() {
     events: {},
     walked: {},
     charge: {},
+    traffic: {},
     failures: {},
   };
 }

@@ -12,6 +12,7 @@ import { doing } from '../parts/words.js';
 import { readColours } from './colours.js';
 import { drawFloor } from './floor.js';
 import { gestures } from './gestures.js';
+import { drawHeat } from './heat.js';
 import { hit } from './hits.js';
 import { Levels } from './levels.js';
 import { Motion } from './motion.js';
@@ -45,6 +46,9 @@ export class TeamMap {
   #place = null;
   /** @type {Point[]} */
   #marks = [];
+  #showsHeat = false;
+  /** Called when the slider shows another moment. */
+  onLookBack = () => {};
 
   /**
    * @param {import('../live/team.js').Team} team
@@ -79,9 +83,22 @@ export class TeamMap {
     new ResizeObserver(() => this.#resize()).observe(this.surface);
     team.listen((patch) => this.#hear(patch));
     past(team, (picture) => {
-      if (picture !== this.#past) this.#soon();
+      if (picture === this.#past) return;
       this.#past = picture;
+      this.#soon();
+      this.onLookBack();
     });
+  }
+
+  /** At the moment that the map shows. */
+  get traffic() {
+    return this.#past?.traffic ?? this.team.now.traffic;
+  }
+
+  /** Show or hide the heat map of waiting. @param {boolean} isShown */
+  showHeat(isShown) {
+    this.#showsHeat = isShown;
+    this.#soon();
   }
 
   /** Show everything. */
@@ -157,6 +174,7 @@ export class TeamMap {
       if (!now.floor.bounds && this.#view.isFitted) this.fit();
     }
     if (!patch || patch.robots || patch.tasks || patch.floor || patch.closed || patch.team) this.#soon();
+    if (patch?.traffic && this.#showsHeat) this.#soon();
   }
 
   #resize() {
@@ -231,6 +249,7 @@ export class TeamMap {
       drawFloor(this.#blank(this.floor), view, levels.floor, shut, colours, () => this.#moved());
     }
     const ink = this.#blank(this.surface);
+    if (this.#showsHeat) drawHeat(ink, view, this.traffic, levels);
     const robots = this.#robots(time);
     const isCrowded = robots.length > CROWD;
     // Of a whole squad the ways would hide the floor.

@@ -16,6 +16,7 @@ import { byId, element } from '../parts/elements.js';
  * @property {HTMLElement} [input] where a search is typed
  * @property {(patch: Patch | null) => void} update
  * @property {(choice: Choice | null) => void} mark
+ * @property {(isOpen: boolean) => void} [toggle] called when a view is opened
  */
 
 export class Panel {
@@ -53,6 +54,7 @@ export class Panel {
     this.views.forEach((view, index) => {
       const isOpen = view === this.open;
       view.node.hidden = !isOpen;
+      view.toggle?.(isOpen);
       this.tabs[index].setAttribute('aria-selected', String(isOpen));
       this.tabs[index].tabIndex = isOpen ? 0 : -1;
     });

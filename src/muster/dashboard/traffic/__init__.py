@@ -1,0 +1,4 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Throughput and waiting, measured in the same way for the live page and for reports."""
