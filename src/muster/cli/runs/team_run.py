@@ -22,6 +22,7 @@ from muster.core.allocation.capabilities import shortfall, slots
 from muster.core.types import RobotId, TaskSpec
 from muster.dashboard.observer import TeamObserver
 from muster.dashboard.recorder import Recorder
+from muster.dashboard.resources import ResourceObserver
 from muster.dashboard.ros_session import RosSession
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
 from muster.runtime.configure import skill_profile, team_capabilities
@@ -142,6 +143,7 @@ class TeamRun:
         )
         self.observer = TeamObserver(self.session.node, names, hears_past=True)
         self.observer.hear_records(self.recorder.add)
+        self._resources = ResourceObserver(self.session.node)
         specs = process_specs(
             plan.team,
             plan.team_file,
@@ -195,7 +197,7 @@ class TeamRun:
             heard = self.observer.heard_at[name]
             if heard - self._pose_at.get(name, 0.0) >= POSE_S:
                 self._pose_at[name] = heard
-                self.recorder.note_pose(view)
+                self.recorder.note_pose(view, self._resources.queues.get(name))
 
     def _watch_the_clock(self) -> None:
         now = self.now
