@@ -129,9 +129,11 @@ def test_walking_turning_and_short_stops_are_not_waiting_but_swaying_is():
     assert seconds_of(measured(swaying).causes) == {'blocked': 20}
 
 
-def test_no_second_counts_twice_when_the_cause_changes():
+def test_each_second_of_a_standstill_counts_once_for_its_own_cause():
     traffic = measured([status(activity='waiting for gate')] * 3 + [status()] * 8)
     assert seconds_of(traffic.causes) == {'door': 2, 'blocked': 8}
+    traffic = measured([status(queued_for={'zone': ZONE})] * 3 + [status()])
+    assert seconds_of(traffic.causes) == {'zone': 2, 'blocked': 1}
 
 
 def test_silence_and_clock_jumps_add_no_time_and_a_task_counts_once():

@@ -58,6 +58,7 @@ def draw_throughput(traffic: Traffic, file: BinaryIO) -> None:
     axes.set_xlabel('seconds')
     axes.set_ylabel('tasks per hour')
     axes.grid(color='#eeeeee')
+    axes.set_axisbelow(True)
     axes.spines[['top', 'right']].set_visible(False)
     figure.legend(loc='outside upper center', ncols=2, frameon=False)
     figure.savefig(file, dpi=130)

@@ -80,6 +80,8 @@ class _Track:
     """Where it last moved to: x, y and yaw."""
     still_s: float = 0.0
     """How long it has been at the anchor with a reason to wait."""
+    pending: defaultdict[Wait, float] = field(default_factory=_sums)
+    """Seconds at the anchor that count once the standstill has lasted `STILL_S`."""
 
     def stays(self, level: str, pose: tuple[float, float, float]) -> bool:
         turned = abs(math.remainder(pose[2] - self.anchor[2], math.tau))
@@ -139,21 +141,22 @@ class TrafficMeter:
         track.elapsed_s += step_s
         self._advance(track.elapsed_s)
         wait = self._classifier.wait_of(status, at)
-        before_s = track.still_s
         if wait is not None and track.stays(level, here):
             track.still_s += step_s
+            if not wait.is_stated:
+                track.pending[wait] += step_s
         else:
             track.level, track.anchor, track.still_s = level, here, 0.0
-        waited_s = 0.0
-        if wait is not None and wait.is_stated:
-            waited_s = step_s
-            if track.still_s:
-                track.still_s = max(track.still_s, STILL_S)  # These seconds are counted already.
-        elif track.still_s >= STILL_S:
-            waited_s = step_s if before_s >= STILL_S else track.still_s
-        self._buckets[-1].active_s[level] += step_s if status.get('task_id') else waited_s
-        if wait is not None and waited_s:
-            self._add_wait(wait, level, here, waited_s)
+            track.pending.clear()
+        waits = {wait: step_s} if wait is not None and wait.is_stated else {}
+        if track.still_s >= STILL_S:
+            waits |= track.pending
+            track.pending.clear()
+        active_s = step_s if status.get('task_id') else sum(waits.values())
+        self._buckets[-1].active_s[level] += active_s
+        for one, seconds in waits.items():
+            if seconds:
+                self._add_wait(one, level, here, seconds)
 
     def summary(self) -> Traffic:
         """The figures so far."""
