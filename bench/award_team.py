@@ -161,6 +161,8 @@ class AwardTeam:
         )
         command = [sys.executable, '-c', program, '--team', str(self._team_file)]
         command += ['--robot', robot, '--data', str(self._folder)]
+        # The bodies never move, also in a run so long that tasks begin.
+        command += ['--ros-args', '-p', 'motion_timeout_s:=3600.0']
         began = time.monotonic()
         with (self._folder / f'{robot}.log').open('ab') as log:
             self._processes[robot] = subprocess.Popen(
