@@ -38,6 +38,7 @@ from rclpy.signals import SignalHandlerOptions
 
 from muster.core.types import Pose2D
 from muster.ros.base import names, qos
+from muster.ros.base.nodes import BaseNode
 
 PATIENCE_S = 60.0
 BODY_PERIOD_S = 0.05
@@ -56,7 +57,7 @@ class Wire:
     def __init__(self, robots: Iterable[str], namespace: str = '/') -> None:
         self._context = Context()
         rclpy.init(context=self._context, signal_handler_options=SignalHandlerOptions.NO)
-        self.node = rclpy.create_node('observer', context=self._context, namespace=namespace)
+        self.node = BaseNode('observer', context=self._context, namespace=namespace)
         self._executor = EventsExecutor(context=self._context)
         self._executor.add_node(self.node)
         self.status: dict[str, RobotStatus] = {}

@@ -27,6 +27,7 @@ from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 
 from muster.core.types import ConfigurationError
+from muster.ros.base.nodes import BaseNode
 from muster.runtime.processes.stop_signals import ctrl_c_deferred
 
 SLICE_S = 0.05
@@ -57,7 +58,7 @@ class RosSession:
         namespace = operators_namespace({**os.environ, **self._environment})
         os.environ.update(self._environment)
         rclpy.init(context=self._context, signal_handler_options=SignalHandlerOptions.NO)
-        self.node: Node = rclpy.create_node(
+        self.node: Node = BaseNode(
             self._name,
             context=self._context,
             namespace=namespace,

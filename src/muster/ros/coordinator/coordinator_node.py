@@ -12,7 +12,7 @@ import math
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
+from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed
@@ -24,6 +24,7 @@ from muster.ros.base import names
 from muster.ros.base.authority import Authority
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.nodes import BaseLifecycleNode
 from muster.ros.base.parameters import AUTOSTART, Number, declare, number
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
@@ -40,7 +41,7 @@ CLOCK_PATIENCE_S = 5.0
 """[s] between complaints that simulated time has not been heard."""
 
 
-class CoordinatorNode(LifecycleNode):
+class CoordinatorNode(BaseLifecycleNode):
     """Lifecycle node `coordinator` of one robot.
 
     Parameters

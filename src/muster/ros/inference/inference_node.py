@@ -18,7 +18,7 @@ from typing import Any
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 from muster_msgs.msg import BodyLimits
 from muster_msgs.srv import Infer
-from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
+from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.inference.governor import Change
 from muster.core.inference.sharing.caller import Terms
@@ -26,6 +26,7 @@ from muster.core.inference.splitting.recipe import read_recipe
 from muster.core.types import ConfigurationError
 from muster.ros.base import names, qos
 from muster.ros.base.diagnostics import Level
+from muster.ros.base.nodes import BaseLifecycleNode
 from muster.ros.base.parameters import AUTOSTART, declare
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
@@ -45,7 +46,7 @@ MOST_LADDERS = 64
 """That are asked for here, so that wrong names do not fill the memory."""
 
 
-class InferenceNode(LifecycleNode):
+class InferenceNode(BaseLifecycleNode):
     """Answers with the models of some ladder files.
 
     Parameters

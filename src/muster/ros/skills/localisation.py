@@ -15,7 +15,6 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-import rclpy.node
 from geometry_msgs.msg import Pose
 from rclpy.node import Node
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
@@ -105,14 +104,8 @@ class Localisation:
             return
         for topic, profile in ((names.TRANSFORMS, DYNAMIC), (names.FIXED_TRANSFORMS, STATIC)):
             hear = self._guard(partial(self._hear, profile is STATIC))
-            # The event of an incompatible publisher can crash rclpy's EventsExecutor.
-            no_events = rclpy.node.SubscriptionEventCallbacks(use_default_callbacks=False)
             self._node.create_subscription(
-                self._message_type,
-                f'{namespace}/{topic}',
-                hear,
-                profile,
-                event_callbacks=no_events,
+                self._message_type, f'{namespace}/{topic}', hear, profile
             )
 
     def _hear(self, is_static: bool, message: Any) -> None:

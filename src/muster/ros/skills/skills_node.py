@@ -16,7 +16,7 @@ from typing import Any
 from rcl_interfaces.msg import ParameterDescriptor
 from rclpy.action import ActionClient
 from rclpy.exceptions import ParameterException
-from rclpy.lifecycle import LifecycleNode, LifecycleState, TransitionCallbackReturn
+from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.health.fault_tree import FaultTree
@@ -27,6 +27,7 @@ from muster.ros.base import names
 from muster.ros.base.authority import Authority
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.nodes import BaseLifecycleNode
 from muster.ros.base.parameters import AUTOSTART, Number, Switch, declare, number, switch
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
@@ -72,7 +73,7 @@ STALL_S = 1.0
 """[s] without a step, after which the skill server counts as inactive."""
 
 
-class SkillsNode(LifecycleNode):
+class SkillsNode(BaseLifecycleNode):
     """Lifecycle node `skills` of one robot, spun by a thread of its own.
 
     Parameters

@@ -12,7 +12,6 @@ from __future__ import annotations
 import re
 from typing import Any
 
-import rclpy.node
 from geometry_msgs.msg import Twist, TwistStamped, Vector3
 from rclpy.node import Node
 from rclpy.qos import DurabilityPolicy, LivelinessPolicy, QoSProfile
@@ -34,7 +33,7 @@ FOREVER_NS = 10**18
 
 
 class VelocityOutput:
-    """The publisher of one velocity topic."""
+    """The publisher of one velocity topic. Only on a `BaseNode` can it change its type."""
 
     def __init__(self, node: Node, topic: str) -> None:
         self.topic = node.resolve_topic_name(topic)
@@ -58,12 +57,8 @@ class VelocityOutput:
         kind, receivers, problem = find_receivers(self._node, self.topic)
         if receivers and kind is not self.kind:
             self.destroy()
-            # An event handler would keep the publisher, and so its type, alive after `destroy`.
-            no_events = rclpy.node.PublisherEventCallbacks(use_default_callbacks=False)
             try:
-                self._publisher = self._node.create_publisher(
-                    kind, self._name, qos.COMMANDS, event_callbacks=no_events
-                )
+                self._publisher = self._node.create_publisher(kind, self._name, qos.COMMANDS)
                 self.kind = kind
             except RuntimeError:
                 receivers = []
