@@ -1,0 +1,135 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Walks a body a short way, stops commanding it, and measures by odometry when it stands.
+
+A killed robot process sends no zero velocity, so neither does this check until it has measured.
+"""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Sequence
+from itertools import pairwise
+
+from muster.cli.checkup.findings import Finding
+from muster.cli.checkup.robot_topics import LONGEST_GAP_S, RobotTopics
+from muster.core.types import MusterError, Pose2D
+from muster.ros.base import names
+from muster.ros.skills.localisation import pose_from_msg
+from muster.ros.skills.velocity_output import VelocityOutput
+from muster.runtime.skills import Twist2D
+
+NAME = 'stop'
+SPEED = 0.25
+"""[m/s] above the speeds at which legged robots step on the spot."""
+WALK_M = 0.25
+WALK_S = 4.0
+"""[s] after which a body that has not walked `WALK_M` is no longer commanded."""
+OVERTIME_S = 1.0
+"""[s] for which the body is watched after the grace time."""
+STANDING_M = 0.03
+"""[m] of sway and noise along the heading that count as standing."""
+PERIOD_S = 0.05
+ZEROS = 10
+"""Sent at the end; a best-effort driver may lose some."""
+REQUIRED = ('odometry', 'rate', 'commands')
+
+Track = list[tuple[float, float]]
+"""Times [s], and the distance along the initial heading [m]."""
+
+
+class _UnmeasuredError(MusterError):
+    """The cause and the remedy, of a check that must not start or cannot go on."""
+
+
+def check_stop(robot: RobotTopics, findings: Sequence[Finding], grace_s: float) -> Finding:
+    """Moves the body, unless `findings` or other senders of velocities make that unsafe."""
+    try:
+        if failed := [one.name for one in findings if one.name in REQUIRED and not one.is_well]:
+            raise _UnmeasuredError(f'it needs {" and ".join(failed)}', 'fix those findings first')
+        _require_control(robot)
+        stop_s = _measure(robot, grace_s)
+    except _UnmeasuredError as error:
+        cause, remedy = error.args
+        return Finding(NAME, False, f'not measured: {cause}', remedy)
+    is_moving = math.isinf(stop_s)
+    what = f'still moved {grace_s + OVERTIME_S:g}' if is_moving else f'stood {stop_s:.2f}'
+    detail = f'the body {what} s after the last command; lease_grace_s is {grace_s:g} s'
+    if stop_s <= grace_s:
+        return Finding(NAME, True, detail)
+    remedy = (
+        'give the driver a command timeout well below lease_grace_s'
+        if is_moving
+        else "shorten the driver's command timeout, or raise lease_grace_s in the team file"
+    )
+    return Finding(NAME, False, detail, remedy)
+
+
+def _require_control(robot: RobotTopics) -> None:
+    """Another sender's velocities, such as an idle robot's zeros, would falsify the result."""
+    node, topic = robot.session.node, robot.command_topic
+    if (names.SKILLS_NODE, robot.namespace) in node.get_node_names_and_namespaces():
+        raise _UnmeasuredError(
+            f'muster_robot is running, and sends its own velocities on {topic}',
+            "stop this robot's muster_robot, keep its driver running, and check again",
+        )
+    senders = {one.node_name for one in node.get_publishers_info_by_topic(topic)}
+    if others := ', '.join(sorted(senders - {node.get_name()})):
+        raise _UnmeasuredError(f'{topic} is also published by {others}', f'stop {others} first')
+    if robot.is_fallen:
+        raise _UnmeasuredError('the robot has fallen', 'stand it up')
+    if time.monotonic() - robot.odometry[-1][0] > LONGEST_GAP_S:
+        raise _UnmeasuredError('the odometry fell silent', 'publish it at all times, also at rest')
+
+
+def _measure(robot: RobotTopics, grace_s: float) -> float:
+    """[s] from the last command until the body stood; inf if it did not."""
+    first, frame = len(robot.odometry) - 1, robot.odometry[-1][1].child_frame_id or 'base_link'
+    output = VelocityOutput(robot.session.node, robot.command_topic)
+    try:
+        ended = started = time.monotonic()
+        while _track(robot, first)[-1][1] < WALK_M and ended - started < WALK_S:
+            output.send(Twist2D(SPEED, 0.0, 0.0), frame)
+            ended = time.monotonic()
+            robot.session.spin(PERIOD_S)
+            _require_control(robot)
+        if (walked := _track(robot, first)[-1][1]) < WALK_M:
+            raise _UnmeasuredError(
+                f'the body advanced only {walked:.2f} m in {WALK_S:g} s at {SPEED:g} m/s',
+                'put it in walking mode, release its emergency stop, clear its way, and check '
+                'that its odometry follows it',
+            )
+        while time.monotonic() < ended + grace_s + OVERTIME_S:
+            robot.session.spin(PERIOD_S)
+            _require_control(robot)
+        return stop_time([(at - ended, along) for at, along in _track(robot, first)])
+    finally:
+        for _ in range(ZEROS):
+            output.send(Twist2D(), frame)
+            time.sleep(PERIOD_S)
+        output.destroy()
+
+
+def _track(robot: RobotTopics, first: int) -> Track:
+    poses: list[tuple[float, Pose2D]] = []
+    for at, message in robot.odometry[first:]:
+        if (pose := pose_from_msg(message.pose.pose)) is None:
+            raise _UnmeasuredError('the pose was not finite', "fix the driver's odometry")
+        poses.append((at, pose))
+    origin = poses[0][1]
+    cos, sin = math.cos(origin.yaw), math.sin(origin.yaw)
+    return [(at, (one.x - origin.x) * cos + (one.y - origin.y) * sin) for at, one in poses]
+
+
+def stop_time(track: Track) -> float:
+    """The time, not before 0, from which the track stays at its end; inf if it still moves."""
+    end_s, end_m = track[-1]
+    for (after_s, after_m), (before_s, before_m) in pairwise(reversed(track)):
+        if (left := abs(end_m - before_m)) > STANDING_M:
+            # The last centimetres are taken at the speed of this step, and at least half `SPEED`.
+            speed = max(abs(after_m - before_m) / max(after_s - before_s, 1e-6), SPEED / 2)
+            stood_s = max(before_s + left / speed, after_s, 0.0)
+            return stood_s if end_s - stood_s > OVERTIME_S / 4 else math.inf
+    return 0.0
