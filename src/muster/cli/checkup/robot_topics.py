@@ -72,11 +72,12 @@ class RobotTopics:
         self._localisation.follow(self._tf_namespace)
         self._battery: BatteryState | None = None
         self._gauge = BatteryGauge()
-        for kind, name, hear in (
+        sources: tuple[tuple[Any, str, Any], ...] = (
             (Odometry, names.ODOMETRY, self._on_odometry),
             (BatteryState, names.BATTERY, self._on_battery),
             (Bool, names.IS_FALLEN, self._on_fallen),
-        ):
+        )
+        for kind, name, hear in sources:
             self._node.create_subscription(kind, self._topic(name), hear, EVERY_MESSAGE)
 
     def examine(self, timeout_s: float, listen_s: float) -> list[Finding]:

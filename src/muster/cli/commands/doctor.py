@@ -55,7 +55,6 @@ def doctor(fix: bool, yes: bool, as_json: bool, robot: str | None = None, **opti
 
     \b
     Examples:
-      muster doctor
       muster doctor --robot g1_1
       muster doctor --robot g1_1 --stop-test
     """
