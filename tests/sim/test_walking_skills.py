@@ -10,7 +10,7 @@ import pytest
 
 from muster.core.types import ConfigurationError, Outcome
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import Twist2D, installed_skills
+from muster.runtime.skills import Trouble, Twist2D, installed_skills
 from muster.skills.go_to import GoTo
 from muster.skills.hold import Hold
 from muster.skills.inspect import Inspect
@@ -115,11 +115,12 @@ def test_a_lane_that_is_blocked_is_left_for_another(world: World) -> None:
     assert min(gaps) > TOUCH_M
 
 
-def test_a_goal_on_which_somebody_stands_is_reached_beside_them(world: World) -> None:
+def test_a_goal_on_which_somebody_stands_is_not_reached(world: World) -> None:
     puppets = Puppets({'a': (0.2, 3.4, 0.0), 'idle': (5.2, 3.4, 0.0)})
     puppets.perform('a', GoTo(task('go_to', 'north_east'), world))
-    assert puppets.run(60.0)
-    assert puppets['a'].end.outcome is Outcome.SUCCEEDED
+    assert puppets.run(120.0)
+    assert puppets['a'].end.outcome is not Outcome.SUCCEEDED
+    assert puppets['a'].end.trouble is Trouble.OCCUPIED
     assert _near(puppets['a'].pose, 5.2, 3.4, 1.4)
     assert puppets.closest_m > TOUCH_M
 

@@ -128,6 +128,14 @@ class Blocker(msgspec.Struct, frozen=True):
     lanes: tuple[tuple[str, str], ...]
 
 
+class Delay(msgspec.Struct, frozen=True, array_like=True):
+    """Expected waiting for a lane in one direction, as the distance walked in that time."""
+
+    start: str
+    end: str
+    metres: float
+
+
 class Stop(_Sparse, frozen=True):
     """One place that a task visits: a roadmap place by name, or free coordinates."""
 

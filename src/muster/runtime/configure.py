@@ -20,7 +20,8 @@ from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, Robo
 from muster.runtime.costs import load_costs, with_granted
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.team_file import Allocation, Coordination, Motion, SkillEntry, Team
-from muster.runtime.files.world_file import World
+from muster.runtime.files.world_file import PARKING, World
+from muster.runtime.site_traffic import traffic_of
 
 DAY_S = 86400.0
 
@@ -51,6 +52,7 @@ def coordinator_config(
     times = team.coordination
     costs = load_costs(team.costs)
     profiles = _profiles(team, costs)
+    aisles, spots = traffic_of(world)
     return CoordinatorConfig(
         me=robot,
         team=team.team,
@@ -77,6 +79,9 @@ def coordinator_config(
         obstacle_at=partial(_obstacle_at, world),
         request_memory_s=team.retention.request_days * DAY_S,
         archive_s=team.retention.archive_days * DAY_S,
+        aisles=aisles,
+        spots=spots,
+        parking=tuple(sorted(n for n, place in world.places.items() if place.kind == PARKING)),
     )
 
 
@@ -120,7 +125,8 @@ def _home(team: Team, world: World, robot: RobotId) -> Pose2D | None:
     if name:
         return world.pose_of(name)
     start = team.start_pose(robot)
-    return None if world.one_at_a_time().at(start) else start
+    is_in_aisle = traffic_of(world)[0].at(start) is not None
+    return None if is_in_aisle or world.one_at_a_time().at(start) else start
 
 
 def _profiles(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, RobotProfile]:

@@ -31,6 +31,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, RobotId, RobotReport, TaskId, TaskSpec
 from muster.simulation.agenda import Agenda
+from muster.simulation.aisle_feet import AisleFeet
 from muster.simulation.battery import Battery
 from muster.simulation.feet import Feet, Trip
 from muster.simulation.referees.energy import EnergyReferee
@@ -137,7 +138,7 @@ class Body:
     def heed(self, zones: Zones, referee: TrafficReferee, terrain: Terrain) -> None:
         """Have the body walk along lanes, and enter zones only when it may."""
         self._traffic, self._terrain = referee, terrain
-        self.feet = Feet(
+        self.feet = (Feet if referee.crowd is None else AisleFeet)(
             self.robot,
             self.pose,
             self._roadmap,
@@ -148,6 +149,8 @@ class Body:
             referee,
             self._report,
         )
+        if isinstance(self.feet, AisleFeet) and referee.crowd is not None:
+            self.feet.join(referee.crowd)
 
     def sense(self) -> None:
         """Report the state of the body, over and over."""

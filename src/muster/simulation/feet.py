@@ -4,7 +4,7 @@
 """Walks a simulated body along the routes that bids are made of.
 
 The body enters a zone only when its coordinator has cleared it, plans again from where it is when
-lanes change, and stops before an obstacle. Bodies pass through each other.
+lanes change, and stops before an obstacle. Bodies pass through each other, but see `AisleFeet`.
 """
 
 from __future__ import annotations
@@ -189,7 +189,9 @@ class Feet:
         trip, known = self._trip, self._conditions
         assert trip is not None
         closed = known.closed | self._terrain.shut_lanes
-        self._roadmap.set_conditions(RouteConditions(closed, (*known.blockers, *self._met)))
+        self._roadmap.set_conditions(
+            RouteConditions(closed, (*known.blockers, *self._met), known.delays)
+        )
         self._is_stale = False
         self._legs.clear()
         here = self._pose

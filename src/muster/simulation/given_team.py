@@ -17,6 +17,7 @@ from muster.core.types import Pose2D, RobotId, RobotProfile
 from muster.simulation.battery import Battery
 from muster.simulation.body import Body
 from muster.simulation.clock import draw_clock
+from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.run import TeamRun
 from muster.simulation.terrain import Doorway, Terrain
@@ -90,6 +91,9 @@ class GivenTeamRun(TeamRun):
         self.groups = self._team.groups
         first = self._team.configs[names[0]]
         self._watch_traffic(first.skills)
+        if first.aisles:
+            self.traffic.crowd = Crowd(self.agenda, first.aisles, first.spots)
+            self.referee.on_committed = self.traffic.committed
         energy = EnergyReferee(self.agenda, first.roadmap, first.motion, first.skills, first.docks)
         for name in names:
             config = self._team.configs[name]

@@ -29,7 +29,7 @@ PERSONAL_M = 0.85
 TIGHT_M = 0.7
 """[m] made do with by who has got nowhere for a while: it ends the politeness of four at a
 crossing."""
-HORIZON_S = 4.0
+HORIZON_S = 2.5
 """[s] within which a meeting matters."""
 APART_SPEED = 0.15
 """[m/s] at which two who are too close should part."""

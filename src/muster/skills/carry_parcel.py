@@ -157,7 +157,7 @@ class CarryParcel:
         if not body.is_holding:
             return self._doing_over(body, f'lost {self._parcel} on the way')
         if self._navigator is None:
-            self._navigator = Navigator(self._router, self._place)
+            self._navigator = Navigator(self._router, self._place, must_arrive=True)
             self._way.set_out(LIFTED, BROUGHT, carries=True)
         leg = self._navigator.step(body)
         if leg.getting is Getting.NOWHERE:

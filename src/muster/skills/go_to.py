@@ -31,13 +31,15 @@ class GoTo:
             stop.place or f'({stop.pose.x:.1f}, {stop.pose.y:.1f})' for stop in spec.stops
         ]
         self._at = 0
-        self._navigator = Navigator(self._router, self._goals[0])
+        self._is_alone = spec.robots_needed == 1
+        self._navigator = Navigator(self._router, self._goals[0], self._is_alone)
         self._total_m = 0.0
         self._progress = 0.0
         last = world.places.get(spec.stops[-1].place)
         is_passed = last is not None and last.kind == WAYPOINT and not last.yaw
         self._arrival = Arrival(self._goals[-1], faces=not is_passed)
         self._there_s: float | None = None
+        self._later: tuple[object, tuple[Pose2D, ...]] = (None, ())
 
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period."""
@@ -57,7 +59,7 @@ class GoTo:
             if self._at == len(self._goals):
                 self._there_s = body.now_s
                 return self._take_stand(body, body.now_s)
-            self._navigator = Navigator(self._router, self._goals[self._at])
+            self._navigator = Navigator(self._router, self._goals[self._at], self._is_alone)
             return self.step(body)
         self._follow_progress(body.pose, leg.remaining_m)
         return SkillStep(
@@ -65,9 +67,18 @@ class GoTo:
             grip=False if body.is_holding else None,
             progress=self._progress,
             activity=f'walking to {name}',
-            path=leg.path + tuple(self._goals[self._at + 1 :]),
+            path=leg.path + self._later_path(body),
             obstacle=leg.obstacle,
         )
+
+    def _later_path(self, body: BodyView) -> tuple[Pose2D, ...]:
+        """The route after the next stop, so that a turn in an aisle is reserved on entering it."""
+        if self._later[0] != (self._at, body.conditions):
+            later = self._goals[self._at : self._at + 2]
+            route = self._router.route(later[0], later[1]) if len(later) > 1 else ()
+            path = (*(route or later[1:]), *self._goals[self._at + 2 :])
+            self._later = ((self._at, body.conditions), path)
+        return self._later[1]
 
     def _take_stand(self, body: BodyView, since_s: float) -> SkillStep:
         """Onto the spot itself, facing the right way, unless somebody else is there."""

@@ -34,6 +34,13 @@ SPEED = 0.6
 """[m/s] on a free way."""
 CARROT_M = 0.7
 """[m] along the route that a robot aims ahead."""
+CUT_M = 2.0
+"""[m] before a waypoint at which a robot among others may head for the next, if that is in sight.
+Otherwise they would all press for the same point."""
+COMPANY_M = 3.0
+"""[m] within which others make a robot cut corners and keep right."""
+RIGHT_M = 0.45
+"""[m] to the right of a waypoint at which it aims then, where there is room."""
 ARRIVED_M = 0.15
 NEAR_GOAL_M = 1.0
 """[m] from a goal within which walls and shelves may be as near as they are to it."""
@@ -105,9 +112,15 @@ class Leg:
 
 
 class Navigator:
-    """Walks to one goal. Its yaw does not matter; see `facing`."""
+    """Walks to one goal. Its yaw does not matter; see `facing`.
 
-    def __init__(self, router: Router, goal: Pose2D) -> None:
+    Parameters
+    ----------
+    must_arrive : if somebody stands on the goal, wait for it rather than stop beside it.
+    """
+
+    def __init__(self, router: Router, goal: Pose2D, must_arrive: bool = False) -> None:
+        self._must_arrive = must_arrive
         self.goal = goal
         self._router = router
         self._floor = router.floor_at(goal)
@@ -119,6 +132,8 @@ class Navigator:
         self._headway_s = -math.inf
         self._patience_s = -math.inf
         self._has_waited = False
+        self._traffic_s = -math.inf
+        """When somebody nearby last moved."""
         self._looks_at_s = math.inf
         self._detours: dict[str, float] = {}
         """[m] by zone: the longer it has waited for one, the farther it walks around it."""
@@ -134,6 +149,9 @@ class Navigator:
             return Leg(getting, leg.command, leg.remaining_m, leg.path, leg.detail, leg.trouble)
         here, goal = body.pose, self.goal
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
+        is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
+        if (np.hypot(*velocities[is_close].T) > STILL_M_S).any():
+            self._traffic_s = body.now_s
         self._heed_surroundings(body)
         if gap(here, goal) <= ARRIVED_M:
             return Leg(Getting.THERE)
@@ -143,7 +161,8 @@ class Navigator:
             return self._wait(body, body.wait_at, others, velocities)
         if self._has_waited and not self._plan(body):
             return self._nowhere('no way leads on from where it waited')
-        self._pass_waypoints(here)
+        has_company = _nearest(here, others) < COMPANY_M
+        self._pass_waypoints(here, CUT_M if has_company else CARROT_M)
         remaining_m = self._remaining(here)
         if body.is_held or self._is_in_cabin(here):
             self._headway_s = self._patience_s = body.now_s
@@ -154,16 +173,16 @@ class Navigator:
             self._best_m = remaining_m
             self._headway_s = self._patience_s = body.now_s
         if body.now_s - self._headway_s > STUCK_S:
-            if self._is_occupied(others) and gap(here, goal) < BESIDE_M:
-                return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
+            if self._is_occupied(here, others) and gap(here, goal) < BESIDE_M:
+                return self._beside_goal(body, Surroundings(others, velocities), remaining_m)
             if body.now_s - self._patience_s > PATIENCE_S:
                 where = f'({goal.x:.1f}, {goal.y:.1f})'
                 detail = f'the way to {where} stays blocked, {remaining_m:.1f} m before it'
                 return Leg(Getting.NOWHERE, detail=detail, trouble=Trouble.WAY_BLOCKED)
-            obstacle = self._note_obstacle(body, others, velocities)
+            obstacle = self._note_obstacle(body)
             if not self._plan(body):
                 return self._nowhere(f'no way leads to ({goal.x:.1f}, {goal.y:.1f})')
-        wanted = self._towards_carrot(here)
+        wanted = self._towards_carrot(here, has_company)
         is_near = gap(here, goal) <= NEAR_GOAL_M
         hurry = self._impatience(body.now_s)
         around = Surroundings(
@@ -181,6 +200,21 @@ class Navigator:
             obstacle=obstacle,
         )
 
+    def _beside_goal(self, body: BodyView, around: Surroundings, remaining_m: float) -> Leg:
+        """Somebody stands on the goal. Reporting that makes an idle teammate leave."""
+        if not self._must_arrive:
+            return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
+        if body.now_s - self._patience_s > PATIENCE_S:
+            detail = f'somebody has stood there for {PATIENCE_S:.0f} s'
+            return Leg(Getting.NOWHERE, detail=detail, trouble=Trouble.OCCUPIED)
+        obstacle = None if self._is_in_traffic(body) else self.goal
+        here, command = body.pose, STANDING
+        if gap(here, self.goal) < NEAR_GOAL_M:  # too near for the other to arrive, or to leave
+            away = np.array((here.x - self.goal.x, here.y - self.goal.y)) / gap(here, self.goal)
+            velocity = self._avoidance.choose(_soon(body), SIDESTEP_LIMIT * away, around)
+            command = body_command(here.yaw, velocity, is_crowded=True)
+        return Leg(Getting.UNDER_WAY, command, remaining_m, self._route, obstacle=obstacle)
+
     def _heed_surroundings(self, body: BodyView) -> None:
         """Plan again when a door or a lane has changed, or a lift has brought it to a level."""
         shut = frozenset(name.removeprefix(SHUT) for name in body.objects if name.startswith(SHUT))
@@ -195,18 +229,19 @@ class Navigator:
             self._conditions = body.conditions
             self._route = ()
 
-    def _note_obstacle(self, body: BodyView, others: Array, velocities: Array) -> Pose2D | None:
-        """Take the lane for blocked, unless somebody nearby is moving or the goal is at hand."""
+    def _note_obstacle(self, body: BodyView) -> Pose2D | None:
+        """Take the lane for blocked, unless somebody nearby has moved or the goal is at hand."""
         here = body.pose
-        is_near = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
-        is_traffic = bool((np.hypot(*velocities[is_near].T) > STILL_M_S).any())
-        if is_traffic or gap(here, self.goal) < BESIDE_M:
+        if self._is_in_traffic(body) or gap(here, self.goal) < BESIDE_M:
             return None
         blocker = self._router.obstacle_ahead(here, self._route[0], OBSTACLE_M)
         if blocker is None:
             return None
         self._obstacles += (blocker,)
         return blocker.at
+
+    def _is_in_traffic(self, body: BodyView) -> bool:
+        return body.now_s - self._traffic_s < STUCK_S - PATIENT_S
 
     def _is_in_cabin(self, here: Pose2D) -> bool:
         return self._rides_next() and gap(here, self._route[0]) < IN_CABIN_M
@@ -247,7 +282,8 @@ class Navigator:
 
     def _find_way(self, body: BodyView) -> tuple[Pose2D, ...]:
         known = body.conditions
-        self._router.heed(RouteConditions(known.closed, (*known.blockers, *self._obstacles)))
+        blockers = (*known.blockers, *self._obstacles)
+        self._router.heed(RouteConditions(known.closed, blockers, known.delays))
         return self._router.route(body.pose, self.goal, body.neighbours, self._detours)
 
     def _plan(self, body: BodyView) -> bool:
@@ -265,11 +301,11 @@ class Navigator:
         waited = (now_s - self._headway_s - PATIENT_S) / (STUCK_S - PATIENT_S)
         return min(1.0, max(0.0, waited))
 
-    def _pass_waypoints(self, here: Pose2D) -> None:
+    def _pass_waypoints(self, here: Pose2D, near_m: float) -> None:
         """Drop waypoints that are behind, or that a straight line leads past."""
         while len(self._route) > 1 and not self._rides_next():
             first, second = self._route[:2]
-            is_near = gap(here, first) < CARROT_M
+            is_near = gap(here, first) < near_m
             if not is_near or not (
                 self._floor.is_clear(here, second) or gap(here, first) < ARRIVED_M
             ):
@@ -280,17 +316,25 @@ class Navigator:
         legs = (here, *self._route)
         return sum(span(a, b) for a, b in itertools.pairwise(legs))
 
-    def _towards_carrot(self, here: Pose2D) -> Array:
+    def _towards_carrot(self, here: Pose2D, keeps_right: bool) -> Array:
         """The velocity wanted if nobody were there."""
         target = self._route[0]
         offset = np.array((target.x - here.x, target.y - here.y))
         distance = float(np.hypot(*offset))
+        if keeps_right and len(self._route) > 1 and distance > CUT_M and not self._rides_next():
+            aside = RIGHT_M * np.array((offset[1], -offset[0])) / distance
+            ahead = np.array((here.x, here.y)) + np.outer((0.5, 1.0), offset + aside)
+            if self._floor.clearance(ahead).min() > COMFORT_M:
+                offset = (offset + aside) * distance / float(np.hypot(*(offset + aside)))
         left_m = distance if self._rides_next() else self._remaining(here)
         speed = min(SPEED, APPROACH_GAIN * left_m)
         return offset / max(distance, 1e-6) * speed
 
-    def _is_occupied(self, others: Array) -> bool:
-        return _nearest(self.goal, others) < OCCUPIED_M
+    def _is_occupied(self, here: Pose2D, others: Array) -> bool:
+        nearest_m = _nearest(self.goal, others)
+        return nearest_m < (
+            min(OCCUPIED_M, gap(here, self.goal)) if self._must_arrive else OCCUPIED_M
+        )
 
 
 def body_command(yaw: float, velocity: Array, is_crowded: bool = False) -> Twist2D:

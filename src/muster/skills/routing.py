@@ -56,7 +56,9 @@ class Router:
     def heed(self, conditions: RouteConditions) -> None:
         """Honour these closed and blocked lanes from now on."""
         closed = conditions.closed | self._behind_doors
-        self._roadmap.set_conditions(RouteConditions(closed, conditions.blockers))
+        self._roadmap.set_conditions(
+            RouteConditions(closed, conditions.blockers, conditions.delays)
+        )
 
     def floor_at(self, pose: Pose2D) -> Floor:
         """Of the pose's level."""

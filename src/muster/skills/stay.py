@@ -38,7 +38,7 @@ class Stay:
         self.floor = router.floor_at(self._goal)
         self.place = stop.place or f'({self._goal.x:.1f}, {self._goal.y:.1f})'
         self._doing = doing
-        self._navigator = Navigator(router, self._goal)
+        self._navigator = Navigator(router, self._goal, must_arrive=spec.robots_needed == 1)
         self._duration_s = spec.duration_s or usual_s
         self._approach = Approach(WALK_SHARE)
         self._progress = 0.0

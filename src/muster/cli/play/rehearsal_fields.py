@@ -29,7 +29,7 @@ HONOURED: Mapping[str, str] = {
     'Allocation': 'weight_sum weight_max weight_latency duration_quantile stability_s '
     'trade_budget_s',
     'World': 'name bounds walls boxes doors places lanes zones access_m room_m levels lifts '
-    'one_way speed_limits maps planning_speed',
+    'one_way speed_limits maps planning_speed passing_m',
     'Wall': 'start end thickness level',
     'Box': 'name center size yaw level',
     'Door': 'name lane width is_open posts level automatic',

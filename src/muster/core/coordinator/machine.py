@@ -86,6 +86,7 @@ from muster.core.membership.units import (
 from muster.core.membership.watch import Watch
 from muster.core.raft.messages import Append
 from muster.core.site.rules import RouteConditions
+from muster.core.traffic.guidance import expected_delays
 from muster.core.types import (
     Blocker,
     Instant,
@@ -503,7 +504,8 @@ class Coordinator:
 
     def _follow_lanes(self) -> None:
         """Have bids and the body's routes honour the ledger's closed and blocked lanes."""
-        conditions = RouteConditions(self.ledger.closed_lanes, self.ledger.blockers)
+        delays = expected_delays(self.config.aisles, self.ledger.crowding)
+        conditions = RouteConditions(self.ledger.closed_lanes, self.ledger.blockers, delays)
         if conditions != self._conditions:
             self._conditions = conditions
             self.config.roadmap.set_conditions(conditions)

@@ -14,6 +14,7 @@ CAUSES = {'lost': '{} is silent there', 'fallen': '{} has fallen there'}
 
 def set_blockers(state: LedgerState, command: SetBlockers) -> Applied:
     """Replace the list. Only the team's own ledger tells which entries came and went."""
+    state.crowding = command.crowding
     before, state.blockers = state.blockers, command.blockers
     if before == command.blockers:
         return Applied()

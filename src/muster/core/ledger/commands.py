@@ -160,6 +160,8 @@ class SetBlockers(msgspec.Struct, frozen=True, tag='blockers'):
     at: float
     is_from_above: bool = False
     """A group above has decided it."""
+    crowding: float = 0.0
+    """[robots/m] in the aisles."""
 
 
 class FollowDuty(msgspec.Struct, frozen=True, tag='follow_duty'):

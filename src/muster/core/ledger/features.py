@@ -27,6 +27,8 @@ class Feature(enum.IntFlag):
     """`DescribeRobot.files`."""
     RECEIPTS = enum.auto()
     """`ForgetTasks.remember_s`."""
+    AISLES = enum.auto()
+    """Reservations of the kind `AISLE`."""
 
 
 SUPPORTED = sum(Feature)

@@ -20,22 +20,29 @@ from collections.abc import Iterator
 
 import msgspec
 
+from muster.core.ledger import aisles
 from muster.core.ledger.commands import FollowTurns, FreeResources, ReserveResources
 from muster.core.ledger.state import (
+    AISLE,
     DOCK,
+    SPOT,
     ZONE,
     Applied,
     Change,
     LedgerState,
     Reservation,
 )
+from muster.core.traffic.slots import conflict
 from muster.core.types import GroupId, RobotId, Standing
+
+TRAFFIC = (AISLE, SPOT)
+"""Kinds that are too frequent for events, and for which nobody waits with something in hand."""
 
 
 def reserve(state: LedgerState, command: ReserveResources) -> Applied:
     """A robot waits for resources, or has them at once."""
     robot = command.robot
-    known: object = state.reservation_of(robot, command.kind)
+    known = state.has_asked(robot, command.kind, command.names)
     if command.unit:
         known = command.number in reservations_from(state, command.unit)
     if not command.names or not state.is_present(command.unit or robot) or known:
@@ -104,6 +111,8 @@ def reservations_from(state: LedgerState, unit: GroupId) -> dict[int, Reservatio
 
 def awaited_by(state: LedgerState, wait: Reservation) -> list[RobotId]:
     """Robots that must be through with something before this wait can end."""
+    if wait.kind == AISLE:
+        return [one.robot for one in aisles.rivals(state, wait)]
     return [
         one.robot
         for one in state.reservations.values()
@@ -116,6 +125,8 @@ def awaited_by(state: LedgerState, wait: Reservation) -> list[RobotId]:
 
 def _settle(state: LedgerState) -> Iterator[Change]:
     """Give out what is free, and see to it that nobody waits for ever."""
+    for one in aisles.grantable(state):
+        yield from _place(state, one, Standing.HAS)
     yield from _grant(state)
     while (youngest := _youngest_in_circle(state)) is not None:
         yield from _break(state, youngest)
@@ -134,7 +145,7 @@ def _grant(state: LedgerState) -> Iterator[Change]:
         if one.is_granted
         for name in one.names
     }
-    for one in sorted(_waits(state), key=state.turn_of):
+    for one in sorted((one for one in _waits(state) if one.kind != AISLE), key=state.turn_of):
         wanted = {(one.kind, name) for name in one.names}
         if taken.isdisjoint(wanted):
             yield from _place(state, one, Standing.HAS)
@@ -159,7 +170,7 @@ def _waits(state: LedgerState) -> list[Reservation]:
 def _place(state: LedgerState, one: Reservation, standing: Standing) -> Iterator[Change]:
     """Note how a robot stands; it is told of when it gets what it has waited for."""
     state.reservations[one.number] = msgspec.structs.replace(one, standing=standing)
-    if standing.is_granted and not one.is_granted:
+    if standing.is_granted and not one.is_granted and one.kind not in TRAFFIC:
         data = {'kind': one.kind, 'names': list(one.names), 'number': one.number}
         names = ', '.join(one.names)
         yield Change('resources_assigned', one.task_id, one.attempt, one.robot, names, data)
@@ -168,28 +179,37 @@ def _place(state: LedgerState, one: Reservation, standing: Standing) -> Iterator
 def _tell_of_rivals(state: LedgerState) -> None:
     """Robots know of what they have whether others wait for it."""
     wanted: dict[tuple[str, str], Standing] = {}
+    in_aisles = [one for one in _waits(state) if one.kind == AISLE]
     for one in _waits(state):
-        urgency = Standing.IN_THE_WAY if one.is_inside else Standing.AWAITED
+        urgency = _urgency(one)
         for name in one.names:
             wanted[one.kind, name] = max(urgency, wanted.get((one.kind, name), urgency))
     for one in tuple(state.reservations.values()):
         if one.is_granted and not one.is_shared:
             standing = max(wanted.get((one.kind, name), Standing.HAS) for name in one.names)
+            if one.kind == AISLE:
+                others = (wait for wait in in_aisles if wait.robot != one.robot)
+                waits = (wait for wait in others if conflict(wait.names, one.names))
+                standing = max(map(_urgency, waits), default=Standing.HAS)
             if standing is not one.standing:
                 state.reservations[one.number] = msgspec.structs.replace(one, standing=standing)
+
+
+def _urgency(wait: Reservation) -> Standing:
+    return Standing.IN_THE_WAY if wait.is_inside else Standing.AWAITED
 
 
 def _youngest_in_circle(state: LedgerState) -> Reservation | None:
     """The newest wait that is, over any number of robots, one for the waiting robot itself.
 
     Who has a zone walks out of it, and who has a dock leaves it when it has charged, whatever else
-    they wait for: no circle leads through them.
+    they wait for: no circle leads through them. Nor through aisles: who has one has an exit.
     """
-    everybody = state.reservations.values()
+    everybody = [one for one in state.reservations.values() if one.kind not in TRAFFIC]
     if len({one.robot for one in everybody}) == len(everybody):
         return None  # a circle leads from one thing to another at one robot at least
     passing = {one.robot for one in everybody if one.kind in (ZONE, DOCK) and one.is_granted}
-    waits = [one for one in _waits(state) if one.robot not in passing]
+    waits = [one for one in _waits(state) if one.robot not in passing and one.kind not in TRAFFIC]
     awaited: dict[RobotId, set[RobotId]] = {}
     for one in waits:
         awaited.setdefault(one.robot, set()).update(awaited_by(state, one))

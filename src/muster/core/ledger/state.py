@@ -41,6 +41,10 @@ DOCK = 'dock'
 """Kind of resources: places where robots charge."""
 ZONE = 'zone'
 """Kind of resources: parts of the roadmap with room for one robot."""
+AISLE = 'aisle'
+"""Kind of resources: slots of narrow lanes, which robots share in one direction."""
+SPOT = 'spot'
+"""Kind of resources: squares of the floor on which idle robots stand."""
 TOOL = 'tool'
 """Kind of resources: what tasks are done with."""
 MOST_OVERTAKEN = 8
@@ -195,6 +199,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     """In the order of `requests`."""
     receipts: bytes | msgspec.UnsetType = msgspec.UNSET
     outcomes: Outcomes | msgspec.UnsetType = msgspec.UNSET
+    crowding: float | msgspec.UnsetType = msgspec.UNSET
     format_version: int = SNAPSHOT.version
 
 
@@ -250,6 +255,8 @@ class LedgerState:
         """Who wants each dock, by that word."""
         self.closed_lanes: frozenset[Lane] = frozenset()
         self.blockers: tuple[Blocker, ...] = ()
+        self.crowding = 0.0
+        """[robots/m] in the aisles."""
         self.duty = Duty()
         """Who is to work at present."""
         self.awards_made = 0
@@ -296,6 +303,7 @@ class LedgerState:
             work_digests=digests if any(digests) else msgspec.UNSET,
             receipts=self.receipts.pack() or msgspec.UNSET,
             outcomes=self.outcomes or msgspec.UNSET,
+            crowding=self.crowding or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -314,6 +322,7 @@ class LedgerState:
         self.docks_above = dict(contents.docks_above)
         self.closed_lanes = frozenset(contents.closed_lanes)
         self.blockers = contents.blockers or ()
+        self.crowding = contents.crowding or 0.0
         self.awards_made = contents.awards_made
         self.turns_taken = contents.turns_taken
         self.members = dict(contents.members)
@@ -445,6 +454,13 @@ class LedgerState:
             if one.robot == robot and one.kind == kind:
                 return one
         return None
+
+    def has_asked(self, robot: RobotId, kind: str, names: tuple[str, ...]) -> bool:
+        """A request would be a repetition. Only of aisles may a robot have several."""
+        return any(
+            one.robot == robot and one.kind == kind and (kind != AISLE or one.names == names)
+            for one in self.reservations.values()
+        )
 
     def user_of(self, kind: str, name: str) -> RobotId:
         """The robot that has a resource; empty when none does."""

@@ -210,6 +210,8 @@ class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """Of the whole team; None when the unit knows them."""
     features: int = 0
     """The ledger features that the team has enabled, as bits."""
+    crowding: float = 0.0
+    """With `blockers`."""
 
 
 class AskThere(msgspec.Struct, frozen=True, array_like=True):
@@ -253,9 +255,10 @@ def fingerprint_of_crews(crews: Mapping[str, Mapping[RobotId, RobotProfile]]) ->
     return zlib.crc32(msgspec.msgpack.encode(crews))
 
 
-def fingerprint_of_blockers(blockers: tuple[Blocker, ...]) -> int:
+def fingerprint_of_blockers(blockers: tuple[Blocker, ...], crowding: float = 0.0) -> int:
     """0 for none."""
-    return zlib.crc32(msgspec.msgpack.encode(blockers)) if blockers else 0
+    known = (*blockers, crowding) if crowding else blockers
+    return zlib.crc32(msgspec.msgpack.encode(known)) if known else 0
 
 
 def fingerprint(known: Collection[str] | Collection[tuple[str, str | bool]]) -> int:

@@ -17,7 +17,7 @@ from typing import NamedTuple
 import numpy as np
 
 from muster.core.site.graph import SAME_M, LaneGraph, Projection
-from muster.core.site.rules import IsClear, Penalty, RouteConditions
+from muster.core.site.rules import IsClear, Penalty, RouteConditions, lane
 from muster.core.types import Pose2D
 
 ON_LANE_M = 0.5
@@ -67,6 +67,13 @@ class Access:
         self._access_m = access_m
         self._is_clear = is_clear
         self._closed = {graph.segment_of[one] for one in conditions.closed}
+        self.factors = graph.factors.copy() if conditions.delays else graph.factors
+        """As `LaneGraph.factors`, with each delay spread over its lane."""
+        for delay in conditions.delays:
+            segment = graph.segment_of.get(lane(delay.start, delay.end))
+            if segment is not None:
+                towards = int(delay.start < delay.end)
+                self.factors[segment, towards] += delay.metres / graph.lengths[segment]
         self._tolls: dict[int, list[tuple[Projection, float]]] = {}
         """By segment: where passing costs extra, and how much."""
         blocked = (
@@ -127,7 +134,7 @@ class Access:
             return gap, ()
         for a, b in ((a, b) for a in here for b in there if a.segment == b.segment):
             walked = abs(b.along - a.along)
-            factor = float(graph.factors[a.segment, int(b.along > a.along)])
+            factor = float(self.factors[a.segment, int(b.along > a.along)])
             half = float(graph.lengths[a.segment]) / 2
             if a.segment in self._closed and (a.along < half) != (b.along < half):
                 continue
@@ -171,7 +178,7 @@ class Access:
             for side, walked in enumerate((spot.along, length - spot.along)):
                 place = int(graph.ends[spot.segment, side])
                 straight = graph.gap(pose, graph.poses[place])
-                factor = float(graph.factors[spot.segment, side if is_start else 1 - side])
+                factor = float(self.factors[spot.segment, side if is_start else 1 - side])
                 if walked <= ON_LANE_M:
                     factor = 1.0
                 elif spot.segment in self._closed:

@@ -93,10 +93,12 @@ class LaneGraph:
         dx, dy = a.x - b.x, a.y - b.y
         return math.sqrt(dx * dx + dy * dy)
 
-    def arcs(self, extra: Mapping[int, float]) -> scipy.sparse.csr_array:
+    def arcs(
+        self, extra: Mapping[int, float], factors: Floats | None = None
+    ) -> scipy.sparse.csr_array:
         """(places, places) costs [m], with some added by segment; inf removes a lane."""
         count = len(self.lanes)
-        costs = self.lengths[:count, None] * self.factors[:count]
+        costs = self.lengths[:count, None] * (self.factors if factors is None else factors)[:count]
         for segment, metres in extra.items():
             costs[segment] += metres
         ride_from, ride_to, ride_costs = self._rides

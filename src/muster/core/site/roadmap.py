@@ -15,6 +15,7 @@ import itertools
 import math
 from collections.abc import Iterable, Mapping, Sequence
 
+import msgspec
 import numpy as np
 
 from muster.core.site.access import BLOCKED_M, ON_LANE_M, Access, Link
@@ -109,13 +110,13 @@ class Roadmap:
 
     def set_closed(self, lanes: Iterable[tuple[str, str]]) -> None:
         """Have exactly these lanes closed."""
-        self.set_conditions(RouteConditions(frozenset(lanes), self.conditions.blockers))
+        self.set_conditions(msgspec.structs.replace(self.conditions, closed=frozenset(lanes)))
 
     def set_conditions(self, conditions: RouteConditions) -> None:
         """Have exactly these closed lanes and blockers. Lanes that this roadmap does not have are
         ignored: they may be of a world file that has changed since."""
         closed = frozenset(lane(a, b) for a, b in conditions.closed) & self.lanes
-        conditions = RouteConditions(closed, conditions.blockers)
+        conditions = msgspec.structs.replace(conditions, closed=closed)
         if conditions == self.conditions:
             return
         self.version += 1
@@ -222,14 +223,19 @@ class Roadmap:
             raise ValueError(f'the roadmap has no lane between {a!r} and {b!r}')
 
     def _apply(self, penalties: Sequence[Penalty] = ()) -> None:
+        factors = self._access.factors
         self._access = Access(
             self._graph, self.access_m, self.is_clear, self.conditions, penalties
         )
         extra = self._access.extra_costs()
         changed = sorted({segment for segment, _ in extra.items() ^ self._extra.items()})
+        if factors is not self._access.factors:
+            changed += np.flatnonzero((factors != self._access.factors).any(axis=1)).tolist()
         if changed:
             ends = set(self._graph.ends[changed].ravel().tolist())
-            self._paths = self._paths.with_arcs(self._graph.arcs(extra), ends)
+            self._paths = self._paths.with_arcs(
+                self._graph.arcs(extra, self._access.factors), ends
+            )
             self._extra = extra
 
     def _row(self, place: int) -> Floats:

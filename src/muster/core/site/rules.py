@@ -11,7 +11,7 @@ from typing import NamedTuple, TypeAlias
 
 import msgspec
 
-from muster.core.types import Blocker, Pose2D
+from muster.core.types import Blocker, Delay, Pose2D
 
 Lane: TypeAlias = tuple[str, str]
 """Two places with a straight path between them, in the order of `lane`."""
@@ -66,6 +66,7 @@ class RouteConditions(msgspec.Struct, frozen=True):
     """Never used."""
     blockers: tuple[Blocker, ...] = ()
     """Passed only when there is no other route."""
+    delays: tuple[Delay, ...] = ()
 
 
 class Penalty(NamedTuple):

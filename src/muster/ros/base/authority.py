@@ -18,6 +18,7 @@ from dataclasses import dataclass
 
 from muster.core.coordinator.base.effects import ClearZone, Reroute
 from muster.core.site.rules import RouteConditions
+from muster.core.traffic.guide import Permit
 
 
 @dataclass(frozen=True)
@@ -52,7 +53,9 @@ class Authority:
     def cleared(self, now: float) -> ClearZone:
         """Its newest word on that; in none once the lease has run out."""
         word = self._cleared
-        return word if now < self._word.exclusive_until else ClearZone('', word.order)
+        if now < self._word.exclusive_until:
+            return word
+        return ClearZone('', word.order, None if word.aisles is None else Permit())
 
     def deadline(self, is_exclusive: bool, patience_s: float) -> float:
         """[s] steady time at which work must stop without a renewal; see `why_not`."""

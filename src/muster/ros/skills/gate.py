@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Keeps a body out of zones that it may not walk in, whatever its skill wants (no ROS in here).
+"""Keeps a body out of zones and aisles that it may not walk in, whatever its skill wants.
 
 Skills say which way they are going (`SkillStep.path`). The gate sees from that which zone comes
 next, so that the coordinator can ask for it in time, and tells the skill where to wait until it is
@@ -13,12 +13,17 @@ from __future__ import annotations
 
 import dataclasses
 import math
+from collections.abc import Sequence
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
+from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
+from muster.core.traffic.aisles import Aisles
+from muster.core.traffic.guide import Demand, Guide, Permit
+from muster.core.traffic.spots import Spots, is_taken
 from muster.core.types import Pose2D
-from muster.runtime.skills import SkillStep, Twist2D
+from muster.runtime.skills import BodyView, SkillStep, Twist2D
 
 ASKS_M = 5.0
 """[m] before a zone at which it is asked for: so a body need not stop where nobody else is."""
@@ -26,47 +31,90 @@ WAITS_M = 3.0
 """[m] before a zone from which on a body goes and waits, if the zone is not its own."""
 LOOKS_S = 1.5
 """[s] for which a command is taken to go on: a body needs some of it to come to a stop."""
+BRAKES_S = 0.8
+"""[s] likewise before an aisle, whose mouth robots pass closely."""
 
 
 class Gate:
     """Of one body."""
 
-    def __init__(self, zones: Zones) -> None:
+    def __init__(
+        self, zones: Zones, aisles: Aisles = Aisles(), spots: Spots | None = None
+    ) -> None:
         self.whereabouts = Whereabouts()
         """What the coordinator is to know. Replaced as a whole: read it on any thread."""
         self.wait_at: Pose2D | None = None
         """Where the skill is to wait, by what it did last."""
         self._zones = zones
+        self._spots = spots
+        self._guide = Guide(aisles, spots) if aisles else None
+        self._refuge: Pose2D | None = None
+
+    def conditions(self, known: RouteConditions) -> RouteConditions:
+        """The team's conditions, with the passages that this body was refused."""
+        if self._guide is None or not self._guide.delays:
+            return known
+        return RouteConditions(known.closed, known.blockers, (*known.delays, *self._guide.delays))
 
     def stand(self, here: Pose2D, word: ClearZone) -> None:
         """The body has no work."""
-        self.wait_at = None
-        if self._zones:
-            zone = self._zones.at(here)
-            self.whereabouts = Whereabouts(zone, bool(zone), word.order)
+        self.wait_at = self._refuge = None
+        zone = self._zones.at(here)
+        demand = self._guide.stand(here, word.aisles) if self._guide is not None else Demand()
+        self.whereabouts = Whereabouts(zone, bool(zone), word.order, demand)
 
-    def let(self, step: SkillStep, here: Pose2D, word: ClearZone) -> SkillStep:
-        """What the body may do of what its skill wants."""
-        if not self._zones:
+    def let(
+        self, step: SkillStep, here: Pose2D, word: ClearZone, view: BodyView | None = None
+    ) -> SkillStep:
+        """What the body may do of what its skill wants; aisles need the skill's `view`."""
+        if not self._zones and self._guide is None:
             return step
-        ahead = _projected(here, step.command)
+        ahead = _projected(here, step.command, LOOKS_S)
         zone, metres = self._zones.at(here), 0.0
         is_inside = bool(zone)
         if not is_inside:
             way = (here, *step.path) if step.path else (here, ahead)
             zone, metres = self._zones.ahead(way, ASKS_M)
-        self.whereabouts = Whereabouts(zone, is_inside, word.order)
-        self.wait_at = None
+        self.wait_at, demand = None, Demand()
         if not is_inside and zone != word.zone and metres < WAITS_M:
-            self.wait_at = self._zones.nearest_refuge(zone, here)
+            self.wait_at = self._spot_before(zone, here, view.neighbours if view else ())
         entered = zone if is_inside else self._zones.ahead((here, ahead), ASKS_M)[0]
+        if self._guide is not None and word.aisles is not None and view is not None:
+            step, demand = self._let_into_aisle(self._guide, step, view, word.aisles)
+        self.whereabouts = Whereabouts(zone, is_inside, word.order, demand)
         if entered in ('', word.zone):
             return step
         return dataclasses.replace(step, command=Twist2D(), activity=f'waiting for {entered}')
 
+    def _let_into_aisle(
+        self, guide: Guide, step: SkillStep, view: BodyView, permit: Permit
+    ) -> tuple[SkillStep, Demand]:
+        ahead = _projected(view.pose, step.command, BRAKES_S)
+        guide.update(
+            view.pose, step.path, ahead, permit, view.conditions, view.neighbours, view.now_s
+        )
+        self.wait_at = guide.wait_at or self.wait_at
+        if guide.must_stand:
+            step = dataclasses.replace(
+                step, command=Twist2D(0.0, 0.0, step.command.wz if guide.may_turn else 0.0)
+            )
+        if guide.wait_at is not None:
+            step = dataclasses.replace(step, activity='waiting for an aisle')
+        return step, guide.demand
 
-def _projected(here: Pose2D, command: Twist2D) -> Pose2D:
+    def _spot_before(self, zone: str, here: Pose2D, others: Sequence[Pose2D]) -> Pose2D:
+        """The zone's nearest refuge, or a spot near it if somebody else is there."""
+        refuge = self._zones.nearest_refuge(zone, here)
+        spot = self._refuge
+        if self._spots is not None and is_taken(spot or refuge, here, others):
+            spot = self._spots.choose(refuge, here, others)
+        is_near = self._spots is not None and spot in self._spots.near(refuge) if spot else False
+        self._refuge = spot if is_near else None
+        return self._refuge or refuge
+
+
+def _projected(here: Pose2D, command: Twist2D, seconds: float) -> Pose2D:
     """Where a command leads to."""
     cos, sin = math.cos(here.yaw), math.sin(here.yaw)
-    x, y = command.vx * LOOKS_S, command.vy * LOOKS_S
+    x, y = command.vx * seconds, command.vy * seconds
     return Pose2D(here.x + x * cos - y * sin, here.y + x * sin + y * cos, 0.0, here.level)

@@ -36,6 +36,7 @@ from muster.ros.skills.switch import Switch
 from muster.runtime.building_access import BuildingAccess
 from muster.runtime.files.world_file import World
 from muster.runtime.piloted import Piloting
+from muster.runtime.site_traffic import traffic_of
 from muster.runtime.skills import Skill, SkillFactory, SkillStep, Trouble, Twist2D
 
 
@@ -67,7 +68,7 @@ class Workplace:
     ) -> None:
         self.stepped_at = 0.0
         """Steady time of the newest step."""
-        self.gate = Gate(zones)
+        self.gate = Gate(zones, *traffic_of(world))
         self.cargo: tuple[TaskId, Cargo] | None = None
         """The newest parcel that was taken up. Replaced as a whole: any thread may read it."""
         self._places = {name: world.pose_of(name) for name in world.places}
@@ -148,14 +149,17 @@ class Workplace:
             return
         node_time = self._node_time()
         view = self._body.view(
-            node_time, self.gate.wait_at, self._authority.conditions, self._access.is_held
+            node_time,
+            self.gate.wait_at,
+            self.gate.conditions(self._authority.conditions),
+            self._access.is_held,
         )
         if self._piloting is not None:
             view = replace(view, piloting=self._piloting)
         step = execution.step(view, self.stepped_at)
         if self._piloting is not None:
             step = replace(step, command=self._piloting.pilot.screen(step.command))
-        step = self.gate.let(step, view.pose, cleared)
+        step = self.gate.let(step, view.pose, cleared, view)
         step = self._use_building(step, cleared.zone)
         if self._roadmap is not None:
             step = within_speed_limit(step, view.pose, self._roadmap)

@@ -258,6 +258,8 @@ class World(Strict):
     planning_speed: float = Field(default=0.55, gt=0, allow_inf_nan=False)
     """[m/s] by which routes weigh speed limits and lifts against distance. A team replaces it
     with its own `motion.speed`."""
+    passing_m: float = Field(default=1.6, ge=0, le=10)
+    """Free width in which two robots can pass each other. Narrower lanes are aisles; 0: none."""
 
     @model_validator(mode='before')
     @classmethod

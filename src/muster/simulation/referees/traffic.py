@@ -22,6 +22,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, TaskSpec
 from muster.simulation.agenda import Agenda
+from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.route_referee import RouteReferee
 
@@ -49,6 +50,8 @@ class TrafficReferee:
         """Ways through a zone, or into one."""
         self.routes: RouteReferee | None = None
         """Where the geometry lets routes be judged."""
+        self.crowd: Crowd | None = None
+        """Where the site has aisles."""
         self._agenda = agenda
         self._top = top
         self._skills = skills
@@ -106,6 +109,8 @@ class TrafficReferee:
             if former is not None and self._inside[former.robot] in former.names:
                 self._fail(f'{former.robot} gives {former.names[0]} back, and is in it')
         self._reservations[group] = dict(ledger.reservations)
+        if self.crowd is not None and group == self._top:
+            self.crowd.committed(ledger)
         self.check()
 
     def check(self) -> None:

@@ -99,8 +99,8 @@ class Claims:
         """The ledger still waits for it."""
         ledger = self._ledger
         match claim:
-            case ReserveResources(kind=kind):
-                return ledger.reservation_of(self._me, kind) is None
+            case ReserveResources(kind=kind, names=names):
+                return not ledger.has_asked(self._me, kind, names)
             case FreeResources(number=number):
                 return number in ledger.reservations
             case DescribeRobot(profile=profile, files=files):

@@ -18,6 +18,8 @@ from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
+from muster.core.traffic.aisles import Aisles
+from muster.core.traffic.spots import Spots
 from muster.core.types import (
     ConfigurationError,
     GroupId,
@@ -81,6 +83,12 @@ class CoordinatorConfig:
     """[s] for which a request id is recognised. Longer: 20 bytes more per request in snapshots."""
     archive_s: float = 0.0
     """[s] for which the driver archives ended tasks and operators' actions; 0: not at all."""
+    aisles: Aisles = field(default_factory=Aisles)
+    """Where robots follow each other in one direction at a time."""
+    spots: Spots | None = None
+    """Where robots stand without blocking anybody."""
+    parking: tuple[str, ...] = ()
+    """Places of the roadmap for idle robots."""
 
     def __post_init__(self) -> None:
         if self.home is not None and (zone := self.zones.at(self.home)):
@@ -116,6 +124,7 @@ class CoordinatorConfig:
         return (
             WALK in self.skills
             and not self.zones.at(pose)
+            and self.aisles.at(pose) is None
             and all(separation(dock, pose) > ROOM_M for dock in docks)
         )
 

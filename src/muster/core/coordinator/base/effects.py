@@ -20,6 +20,7 @@ from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
 from muster.core.ledger.history import Archive
 from muster.core.site.rules import RouteConditions
+from muster.core.traffic.guide import Permit
 from muster.core.types import GroupId, Response, RobotId, Severity, TaskId, TaskSpec
 
 
@@ -69,6 +70,8 @@ class ClearZone(msgspec.Struct, frozen=True):
     """Empty: in none."""
     order: int
     """Grows with every such word; the body tells the newest that it goes by."""
+    aisles: Permit | None = None
+    """None while the team does not reserve aisles, as with robots of release 0.1."""
 
 
 class Reroute(msgspec.Struct, frozen=True):

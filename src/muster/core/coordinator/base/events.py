@@ -10,6 +10,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.allocation.search import Plan
+from muster.core.traffic.guide import Demand
 from muster.core.types import Cargo, GroupId, Outcome, Request, RobotId, RobotReport, TaskId
 
 
@@ -54,6 +55,7 @@ class Whereabouts(msgspec.Struct, frozen=True):
     is_inside: bool = False
     heard: int = 0
     """`ClearZone.order` of the newest that it goes by."""
+    aisles: Demand = Demand()
 
 
 class BodySensed(msgspec.Struct, frozen=True):

@@ -19,6 +19,7 @@ class Errand(enum.Enum):
     WAY_OUT = 'of a zone'
     WAY_HOME = 'where an operator has sent it'
     WAY_AHEAD = 'where it is to begin later'
+    MAKE_ROOM = 'to where it blocks nobody'
 
 
 @dataclass

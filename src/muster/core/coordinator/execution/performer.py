@@ -28,8 +28,8 @@ from muster.core.coordinator.execution.backlog import Backlog
 from muster.core.coordinator.execution.bidding import Bidding
 from muster.core.coordinator.execution.charging import Prospect
 from muster.core.coordinator.execution.heartbeats import Heartbeats
+from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.right_of_way import RightOfWay
-from muster.core.coordinator.execution.step_aside import StepAside
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.way_ahead import WayAhead
 from muster.core.coordinator.execution.work_state import LEAVES, WorkState
@@ -88,7 +88,7 @@ class Performer:
         self._tools = Tools(config, replica.ledger, self.state.claims)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation)
-        self._aside = StepAside(config, replica.ledger, replica.incarnation)
+        self._room = MakeRoom(config, replica.ledger, self.state.claims, replica.incarnation)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._leader: RobotId = ''
         self._cargo: tuple[TaskId, Cargo] | None = None
@@ -144,6 +144,8 @@ class Performer:
             case Errand.WAY_OUT:
                 self._way.stepped_out(outcome, now)
                 return
+            case Errand.MAKE_ROOM:
+                return
             case Errand.WAY_HOME:
                 self.state.way_home.ended(now)
                 return
@@ -185,7 +187,10 @@ class Performer:
         is_willing = not (is_paused or self._way.is_stuck or self.state.unwilling(now))
         self.alone.tick(now, is_willing=is_willing)
         self._see_to_the_body(now)
-        self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
+        self._way.tick(
+            self.state.running, self.state.is_present(), self.state.has_lease, now.steady
+        )
+        self._room.tick(self.state.running)
         self.bidding.tick(now)
         self.state.claims.make(self._description)
         self.heartbeats.tick(leader, now)
@@ -262,7 +267,10 @@ class Performer:
             )
             self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.steady))
         if self.state.running is None and self._may_go_ahead():
-            self._set_out(self._aside.set_out(self.state.report.pose, now.steady))
+            is_posted = self.state.way_home.is_wanted or bool(
+                self.state.schedule and not self._way.is_in_aisle
+            )
+            self._set_out(self._room.set_out(self.state.report.pose, is_posted, now.steady))
 
     def _may_go_ahead(self) -> bool:
         """Nothing keeps the robot from going where it is to begin later."""
@@ -310,6 +318,9 @@ class Performer:
             return reason or self.state.reason_to_rest()
         if running.errand is Errand.WAY_OUT:
             return self._reason_without_authority() or self.state.reason_to_rest()
+        if running.errand is Errand.MAKE_ROOM:
+            reason = 'something can begin' if prospect.has_work else ''
+            return reason or self._reason_without_authority() or self.state.reason_to_rest()
         if running.errand is Errand.WAY_AHEAD:
             reason = 'something can begin' if prospect.has_work else ''
             if not self._way_ahead.leads_to(self.state.schedule):

@@ -25,11 +25,14 @@ from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running, walk
+from muster.core.coordinator.execution.aisle_claims import AisleClaims
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.ledger.commands import FreeResources, ReserveResources
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import ZONE, Reservation
 from muster.core.ledger.task import Task
+from muster.core.traffic.guide import Permit
 from muster.core.types import Outcome, Pose2D, Standing, TaskId
 
 FIRST = 255
@@ -59,6 +62,9 @@ class RightOfWay:
         """Counts on with the numbers of reservations, for the body may know some from a life in
         another squad."""
         self._rest = Rest()
+        self._has_aisles = bool(config.aisles)
+        self._aisles = AisleClaims(config.me, ledger, claims)
+        self._permit: Permit | None = None
 
     def sensed(self, whereabouts: Whereabouts) -> None:
         """The body has told where it is among the zones."""
@@ -69,13 +75,21 @@ class RightOfWay:
         """The body stands in a zone in which it may not walk."""
         return self._seen.is_inside and self._cleared != self._seen.zone
 
-    def tick(self, running: Running | None, is_present: bool, has_authority: bool) -> None:
+    @property
+    def is_in_aisle(self) -> bool:
+        return self._seen.aisles.is_inside
+
+    def tick(
+        self, running: Running | None, is_present: bool, has_authority: bool, now: float = 0.0
+    ) -> None:
         """Bring reservation and body in line with what the body needs.
 
         Parameters
         ----------
         is_present : the ledger knows this life of this robot.
         """
+        if self._has_aisles and self._ledger.all_have(Feature.AISLES):
+            self._tick_aisles(running, is_present and has_authority, now)
         if not self._zones:
             return
         if not is_present:
@@ -93,6 +107,14 @@ class RightOfWay:
             self._over.add(mine.number)
             self._claims.make(FreeResources(self._me, mine.number))
 
+    def _tick_aisles(self, running: Running | None, has_authority: bool, now: float) -> None:
+        permit = self._aisles.tick(self._seen.aisles, _purpose(running), has_authority, now)
+        if permit != self._permit:
+            self._permit = permit
+            self._tell()
+        if self._seen.heard == self._order:
+            self._aisles.release()
+
     def _wants(self, mine: Reservation) -> bool:
         """The body still needs what is reserved, and nobody needs it more."""
         seen = self._seen
@@ -109,20 +131,18 @@ class RightOfWay:
             self._claims.withdraw(ReserveResources, ZONE)
         if not zone:
             return
-        purpose, priority = ('', 0), FIRST
-        if running is not None:
-            purpose = (running.task_id, running.attempt)
-            is_urgent = running.errand not in (None, Errand.WAY_AHEAD)
-            priority = FIRST if is_urgent else running.spec.priority
         self._claims.make(
-            ReserveResources(self._me, ZONE, (zone,), *purpose, priority, self._seen.is_inside)
+            ReserveResources(self._me, ZONE, (zone,), *_purpose(running), self._seen.is_inside)
         )
 
     def _clear(self, zone: str) -> None:
         if zone != self._cleared:
             self._cleared = zone
-            self._order += 1
-            self._outbox.clear(ClearZone(zone, self._order))
+            self._tell()
+
+    def _tell(self) -> None:
+        self._order += 1
+        self._outbox.clear(ClearZone(self._cleared, self._order, self._permit))
 
     # Making way
 
@@ -160,6 +180,14 @@ class RightOfWay:
         """The body has made way, or could not."""
         failed = outcome in (Outcome.ROBOT_FAILED, Outcome.TASK_FAILED)
         self._rest.ended(Outcome.ROBOT_FAILED if failed else outcome, now)
+
+
+def _purpose(running: Running | None) -> tuple[TaskId, int, int]:
+    """Task, attempt and priority of a reservation."""
+    if running is None:
+        return '', 0, FIRST
+    is_urgent = running.errand not in (None, Errand.WAY_AHEAD, Errand.MAKE_ROOM)
+    return running.task_id, running.attempt, FIRST if is_urgent else running.spec.priority
 
 
 def way_out_of(zone: str) -> TaskId:

@@ -105,7 +105,10 @@ class WorkState:
         if self.running is not None and self.running.is_charging:
             return self.charging.outlook(self.report)
         # A robot on its way ahead can do something else at any moment.
-        is_ahead = self.running is not None and self.running.errand is Errand.WAY_AHEAD
+        is_ahead = self.running is not None and self.running.errand in (
+            Errand.WAY_AHEAD,
+            Errand.MAKE_ROOM,
+        )
         return self.planner.outlook(self.report, None if is_ahead else self.running)
 
     def model(self) -> RobotModel:

@@ -19,6 +19,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.leader.crowding import CrowdingMeter
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.planning.hopeless import hopeless
 from muster.core.coordinator.requests.reception import Reception
@@ -80,6 +81,7 @@ class LeaderTerm(abc.ABC):
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
         self._house_kept_at = -math.inf
+        self._crowding = CrowdingMeter(config.aisles, replica.ledger)
 
     def requested(self, request: Request, now: Instant) -> None:
         """Answer an operator."""
@@ -119,9 +121,10 @@ class LeaderTerm(abc.ABC):
             standing = set(self._heard_robots(now)) - fallen.keys()
             for key, command in self._rescue.due(fallen, standing, now):
                 self._replica.propose(key, command)
-        blockers = self.blockers(now)
-        if blockers != self._ledger.blockers and self._ledger.all_have(Feature.BLOCKERS):
-            self._replica.propose('blockers', SetBlockers(blockers, now.node))
+        blockers, crowding = self.blockers(now), self._crowding.measure(now.steady)
+        is_news = (blockers, crowding) != (self._ledger.blockers, self._ledger.crowding)
+        if is_news and self._ledger.all_have(Feature.BLOCKERS):
+            self._replica.propose('blockers', SetBlockers(blockers, now.node, crowding=crowding))
         if old := self._oblivion.due(now):
             self._replica.propose('forget tasks', old)
 

@@ -153,7 +153,9 @@ class Agent:
         if added := grant.features & self.unit.common_features() & ~ledger.enabled:
             self.unit.replica.propose('features', EnableFeatures(added, now.node))
         if grant.blockers is not None and ledger.all_have(Feature.BLOCKERS):
-            blockers = SetBlockers(grant.blockers, now.node, is_from_above=True)
+            blockers = SetBlockers(
+                grant.blockers, now.node, is_from_above=True, crowding=grant.crowding
+            )
             self.unit.replica.propose('blockers', blockers)
         if grant.duty is not None:
             duty = FollowDuty(grant.duty, now.node)
@@ -275,7 +277,7 @@ class Agent:
             silent=self.unit.silent(now),
             duty=ledger.duty.number,
             blockers=self.unit.blockers(now),
-            blockers_known=fingerprint_of_blockers(ledger.blockers),
+            blockers_known=fingerprint_of_blockers(ledger.blockers, ledger.crowding),
             cargo=recent_notes(ledger, now.node)[:MOST_NEWS],
             features=self.unit.common_features(),
         )

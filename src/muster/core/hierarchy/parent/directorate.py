@@ -325,7 +325,9 @@ class Directorate(LeaderTerm):
         knows_lanes = report.lanes == fingerprint(lanes)
         pins, homes = self._ledger.homes.pinned, self._elsewhere(report)
         blockers = self._ledger.blockers
-        knows_blockers = report.blockers_known == fingerprint_of_blockers(blockers)
+        knows_blockers = report.blockers_known == fingerprint_of_blockers(
+            blockers, self._ledger.crowding
+        )
         knows_seats = report.seats in (0, fingerprint(seats))
         grant = UnitGrant(
             term=self._replica.raft.term,
@@ -346,6 +348,7 @@ class Directorate(LeaderTerm):
             pins=None if report.pins == fingerprint(pins.items()) else pins,
             duty=None if knows_duty else duty,
             blockers=None if knows_blockers else blockers,
+            crowding=self._ledger.crowding,
             features=self._ledger.enabled,
         )
         self._outbox.send(self.attendance.contacts[unit], grant)

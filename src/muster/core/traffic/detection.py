@@ -1,0 +1,191 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds the stretches of a roadmap on which two bodies cannot pass each other.
+
+The free width is measured across each lane. A junction of narrow corridors looks wide from inside,
+so short wide stretches between narrow ones count as narrow. A doorway does not count: robots that
+meet there both stand on open floor, and make room for each other.
+"""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import TypeAlias
+
+import numpy as np
+
+from muster.core.site.graph import Floats
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import Lane
+from muster.core.traffic.aisles import Aisles, Piece
+from muster.core.types import Pose2D, separation
+
+Clearance: TypeAlias = Callable[[Floats, str], Floats]
+"""[m] from points (k, 2) of a level to the nearest solid."""
+
+ALONG_M, ACROSS_M = 0.2, 0.05
+"""[m] between the points at which widths are measured, and their resolution."""
+DOORWAY_M = 1.5
+"""[m] of narrow floor below which it is a doorway."""
+PIECE_M = 3.0
+"""[m] that one piece is long at most. Shorter: freed sooner, at more entries in the ledger."""
+BATCH = 5_000
+
+
+@dataclass(frozen=True)
+class _Stretch:
+    """Part of a lane that is all narrow or all wide."""
+
+    lane: Lane
+    begin: float
+    end: float
+    """[m] from the lane's first place."""
+    nodes: tuple[Hashable, Hashable]
+    is_narrow: bool
+    is_tight: bool
+    """No wider than a junction of narrow corridors."""
+
+
+def find_aisles(
+    roadmap: Roadmap, clearance: Clearance, passing_m: float, is_exempt: Callable[[Pose2D], bool]
+) -> Aisles:
+    """The aisles of a site.
+
+    Parameters
+    ----------
+    passing_m : free width in which two bodies can pass each other.
+    is_exempt : whether something else decides who may be at a point.
+    """
+    stretches = list(_stretches(roadmap, clearance, passing_m)) if passing_m else []
+    if not any(one.is_narrow for one in stretches):
+        return Aisles()
+    stretches = _with_junctions(stretches, passing_m)
+    narrow = [part for one in stretches if one.is_narrow for part in _cut(one)]
+    exempt = {one for one in narrow if any(map(is_exempt, _ends(roadmap, one)))}
+    wide = (*exempt, *(one for one in stretches if not one.is_narrow))
+    mouths = {node for one in wide for node in one.nodes}
+    one_way = {tuple(sorted(arc)) for arc in roadmap.rules.one_way}
+    pieces: list[Piece] = []
+    for group in _connected([one for one in narrow if one not in exempt]):
+        has_exit = any(node in mouths for one in group for node in one.nodes)
+        is_doorway = sum(one.end - one.begin for one in group) < DOORWAY_M
+        if has_exit and not is_doorway and not all(one.lane in one_way for one in group):
+            pieces += (_piece(roadmap, one) for one in group)
+    return Aisles(pieces, mouths, roadmap.rules.first_level)
+
+
+def _piece(roadmap: Roadmap, one: _Stretch) -> Piece:
+    (a, b), one_way = one.lane, roadmap.rules.one_way
+    allowed = ((b, a) not in one_way, (a, b) not in one_way)
+    return Piece(f'{a}~{b}~{one.begin:.1f}', one.lane, _ends(roadmap, one), one.nodes, allowed)
+
+
+def _ends(roadmap: Roadmap, one: _Stretch) -> tuple[Pose2D, Pose2D]:
+    a, b = (roadmap.on_level(roadmap.places[name]) for name in one.lane)
+    first, second = (
+        Pose2D(a.x + share * (b.x - a.x), a.y + share * (b.y - a.y), 0.0, a.level)
+        for share in (one.begin / separation(a, b), one.end / separation(a, b))
+    )
+    return first, second
+
+
+def _stretches(roadmap: Roadmap, clearance: Clearance, passing_m: float) -> Iterator[_Stretch]:
+    by_level: dict[str, list[Lane]] = defaultdict(list)
+    for ends in sorted(roadmap.lanes):
+        a, b = (roadmap.on_level(roadmap.places[name]) for name in ends)
+        if 0.0 < separation(a, b) < 1e5:
+            by_level[a.level].append(ends)
+    for level, lanes in by_level.items():
+        xy = np.array([[(at.x, at.y) for at in map(roadmap.places.__getitem__, x)] for x in lanes])
+        vectors = xy[:, 1] - xy[:, 0]
+        lengths = np.sqrt((vectors**2).sum(axis=1))
+        counts = np.ceil(lengths / ALONG_M - 1e-9).astype(int).clip(1)
+        firsts = np.cumsum(counts) - counts
+        owner = np.repeat(np.arange(len(lanes)), counts)
+        shares = (np.arange(len(owner)) - firsts[owner] + 0.5) / counts[owner]
+        points = xy[owner, 0] + shares[:, None] * vectors[owner]
+        room = clearance(points, level)
+        is_narrow = np.zeros(len(points), dtype=np.bool_)
+        close = np.flatnonzero((room > 0.0) & (room < passing_m / 2))
+        for batch in (close[n : n + BATCH] for n in range(0, len(close), BATCH)):
+            across = vectors[owner[batch], ::-1] * (-1, 1) / lengths[owner[batch], None]
+            widths = _widths(points[batch], across, level, clearance, passing_m)
+            is_narrow[batch] = widths < passing_m - ACROSS_M
+        if not is_narrow.any():
+            continue
+        is_tight = room < passing_m / math.sqrt(2)
+        for ends, first, count, length in zip(lanes, firsts, counts, lengths, strict=True):
+            rows = slice(first, first + count)
+            yield from _runs(ends, float(length), is_narrow[rows].tolist(), is_tight[rows])
+
+
+def _widths(
+    points: Floats, across: Floats, level: str, clearance: Clearance, most_m: float
+) -> Floats:
+    """Free widths [m] through points, by sphere tracing to both sides."""
+    widths = np.zeros(len(points))
+    for side in (across, -across):
+        reach = np.zeros(len(points))
+        going = np.arange(len(points))
+        while len(going):
+            room = clearance(points[going] + reach[going, None] * side[going], level)
+            reach[going] += np.maximum(room, 0.0)
+            going = going[(room > ACROSS_M / 2) & (reach[going] < most_m)]
+        widths += reach
+    return widths
+
+
+def _runs(
+    ends: Lane, length: float, is_narrow: Sequence[bool], is_tight: Iterable[bool]
+) -> Iterator[_Stretch]:
+    count, begin, tight = len(is_narrow), 0, list(is_tight)
+    for narrow, run in itertools.groupby(is_narrow):
+        end = begin + len(list(run))
+        nodes = (ends[0] if not begin else (ends, begin), ends[1] if end == count else (ends, end))
+        metres = (length * begin / count, length * end / count)
+        yield _Stretch(ends, *metres, nodes, narrow, all(tight[begin:end]))
+        begin = end
+
+
+def _with_junctions(stretches: Sequence[_Stretch], passing_m: float) -> list[_Stretch]:
+    """The same, with wide stretches made narrow where they only join narrow ones."""
+    found = [one for one in stretches if one.is_narrow]
+    narrow_ends = {node for one in found for node in one.nodes}
+    for group in _connected([one for one in stretches if not one.is_narrow]):
+        joined = {node for one in group for node in one.nodes} & narrow_ends
+        is_short = sum(one.end - one.begin for one in group) <= 2 * passing_m
+        is_junction = len(joined) > 1 and is_short and all(one.is_tight for one in group)
+        found += (replace(one, is_narrow=is_junction) for one in group)
+    return sorted(found, key=lambda one: (one.lane, one.begin))
+
+
+def _cut(one: _Stretch) -> Iterator[_Stretch]:
+    count = math.ceil((one.end - one.begin) / PIECE_M)
+    nodes = (one.nodes[0], *((one.lane, one.begin, n) for n in range(1, count)), one.nodes[1])
+    step = (one.end - one.begin) / count
+    for n in range(count):
+        begin = one.begin + n * step
+        yield replace(one, begin=begin, end=begin + step, nodes=(nodes[n], nodes[n + 1]))
+
+
+def _connected(stretches: Sequence[_Stretch]) -> Iterator[list[_Stretch]]:
+    at: dict[Hashable, list[int]] = defaultdict(list)
+    for number, one in enumerate(stretches):
+        for node in one.nodes:
+            at[node].append(number)
+    seen: set[int] = set()
+    for first in range(len(stretches)):
+        if first in seen:
+            continue
+        group = [first]
+        seen.add(first)
+        for number in group:
+            more = {n for node in stretches[number].nodes for n in at[node]} - seen
+            seen |= more
+            group += sorted(more)
+        yield [stretches[number] for number in group]

@@ -1,0 +1,206 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Decides, for one body, which slots it needs and whether it may walk on.
+
+Outside, a body whose passage is not granted waits on a spot of its own. Inside, it always holds an
+exit. If its path changes there and the new passage is refused, it takes that exit rather than
+wait. A refused passage also makes its first lane dearer for a while, so that the body looks for
+another route, and for a longer one the longer it has waited.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from muster.core.site.rules import Arc, RouteConditions
+from muster.core.traffic.aisles import WOBBLE_M, Aisles, CanWalk, Move, Passage
+from muster.core.traffic.slots import Slot
+from muster.core.traffic.spots import Spots, is_taken
+from muster.core.types import Delay, Pose2D, separation
+
+ASKS_M = 3.0
+"""[m] before an aisle at which its passage is requested."""
+STOPS_M = 1.3
+"""[m] before an aisle at which a body without an answer stops."""
+ANCHOR_M = 0.9
+"""[m] before an aisle around which bodies wait."""
+DETOUR_M = 6.0
+"""[m] by which a route may be longer at once to avoid a refused passage."""
+DETOUR_STEP_S, DETOUR_STEP_M = 5.0, 3.0
+"""By how much that grows while the body waits."""
+REFUSAL_S = 12.0
+"""[s] for which a refusal is remembered."""
+INSIDE_PATIENCE_S = 2.0
+"""[s] for which a body inside stands for a new passage, before it plans through its exit."""
+INSIDE_DETOUR_M = 60.0
+LED_AFTER_S = 4.0
+"""[s] after which it is led to its exit, whatever its path is."""
+
+
+class Demand(NamedTuple):
+    """What a body tells its coordinator about aisles."""
+
+    needs: frozenset[Slot] = frozenset()
+    """Granted slots that it still uses."""
+    wants: frozenset[Slot] = frozenset()
+    """A passage that is not granted yet."""
+    is_inside: bool = False
+
+
+class Permit(NamedTuple):
+    """What a coordinator tells its body about aisles."""
+
+    slots: frozenset[Slot] = frozenset()
+    refused: frozenset[Slot] = frozenset()
+    """A request that the ledger has queued behind others."""
+
+
+class Guide:
+    """Of one body."""
+
+    def __init__(self, aisles: Aisles, spots: Spots | None) -> None:
+        self.demand = Demand()
+        self.wait_at: Pose2D | None = None
+        """Where the body is to go instead of following its path."""
+        self.must_stand = False
+        self.may_turn = True
+        """On the spot, though it must stand: it is outside, or holds the floor under it."""
+        self.delays: tuple[Delay, ...] = ()
+        """Costs of recently refused passages, for this body's routes."""
+        self._aisles = aisles
+        self._spots = spots
+        self._refusals: dict[Arc, tuple[float, float, float]] = {}
+        """When each was first and last refused, and its cost [m]."""
+        self._stands_since = math.inf
+        self._spot: tuple[Move, Pose2D] | None = None
+
+    def stand(self, here: Pose2D, permit: Permit | None) -> Demand:
+        """The body is idle. Inside, it keeps the exit that it holds, and asks for none."""
+        aisles, held = self._aisles, permit.slots if permit is not None else frozenset()
+        self.wait_at, self._stands_since, self._spot = None, math.inf, None
+        out = aisles.exit(here, None, lambda move: aisles.slot_of(move) in held) if held else ()
+        needs = held & (aisles.slots(out) | self._under(here)) if out else frozenset()
+        self.demand = Demand(needs, is_inside=aisles.at(here) is not None)
+        return self.demand
+
+    def update(
+        self,
+        here: Pose2D,
+        path: Sequence[Pose2D],
+        ahead: Pose2D,
+        permit: Permit,
+        conditions: RouteConditions,
+        others: Sequence[Pose2D],
+        now: float,
+    ) -> None:
+        """Look at the path of a body at work.
+
+        Parameters
+        ----------
+        ahead : where its command takes it before it could stop.
+        others : bodies nearby.
+        """
+        aisles, held = self._aisles, permit.slots
+        is_inside = aisles.at(here) is not None
+        is_open = self._open_moves(here, conditions)
+
+        def is_held(move: Move) -> bool:
+            return aisles.slot_of(move) in held and is_open(move)
+
+        def is_allowed(move: Move) -> bool:
+            return aisles.pieces[move.piece].allowed[move.direction] and is_open(move)
+
+        passage = aisles.passage(here, path or (ahead,), ASKS_M, (is_held, is_allowed, is_open))
+        needs = held & self._under(here)
+        self.wait_at, self.must_stand = None, False
+        if passage is None or passage.slots <= held:
+            self._stands_since, self._spot = math.inf, None
+            wants: frozenset[Slot] = frozenset()
+            needs |= passage.slots if passage is not None else frozenset()
+        elif is_inside:
+            wants = passage.slots
+            needs |= self._leave(here, passage, permit, is_held, now)
+        else:
+            wants = passage.slots
+            self._wait_outside(here, passage, permit, others, now)
+        entered = aisles.at(here if is_inside else ahead)
+        if entered is not None and not any(
+            aisles.slot_of(Move(entered, side)) in held for side in (0, 1)
+        ):
+            self.must_stand = True
+        self.may_turn = not is_inside or bool(needs)
+        self.demand = Demand(needs, wants, is_inside)
+        self._update_delays(now)
+
+    def _under(self, here: Pose2D) -> set[Slot]:
+        aisles = self._aisles
+        return {aisles.slot_of(Move(one, side)) for one in aisles.around(here) for side in (0, 1)}
+
+    def _wait_outside(
+        self, here: Pose2D, passage: Passage, permit: Permit, others: Sequence[Pose2D], now: float
+    ) -> None:
+        entry = passage.moves[0]
+        is_refused = self._aisles.slot_of(entry) in permit.refused
+        if is_refused:
+            self._note_refusal(entry, DETOUR_M, now)
+        if not is_refused and passage.metres > STOPS_M and self._spot is None:
+            return
+        if not is_refused and self._spot is None:
+            self.wait_at = here
+            return
+        if self._spot is None or self._spot[0] != entry or is_taken(self._spot[1], here, others):
+            anchor = self._aisles.point(entry, -ANCHOR_M)
+            spot = self._spots.choose(anchor, here, others) if self._spots is not None else None
+            self._spot = (entry, spot or here)
+        self.wait_at = self._spot[1]
+
+    def _leave(
+        self, here: Pose2D, passage: Passage, permit: Permit, is_held: CanWalk, now: float
+    ) -> set[Slot]:
+        """Inside, with a path that is not granted; returns the slots of the exit that it holds."""
+        aisles = self._aisles
+        out = aisles.exit(here, None, is_held)
+        self._stands_since = min(self._stands_since, now)
+        stood_s = now - self._stands_since
+        self.wait_at, self.must_stand = here, True
+        missing = next((m for m in passage.moves if aisles.slot_of(m) not in permit.slots), None)
+        if out and missing is not None and stood_s > INSIDE_PATIENCE_S:
+            self._note_refusal(missing, INSIDE_DETOUR_M, now)
+        if out and stood_s > LED_AFTER_S:
+            ends = (aisles.point(move, aisles.pieces[move.piece].length) for move in out[:-1])
+            last = aisles.point(out[-1], aisles.pieces[out[-1].piece].length + 2 * ANCHOR_M)
+            self.wait_at = next((at for at in ends if separation(at, here) > 1.5 * WOBBLE_M), last)
+            self.must_stand = False
+        return aisles.slots(out)
+
+    def _open_moves(self, here: Pose2D, conditions: RouteConditions) -> CanWalk:
+        """Moves that lead past no blocker, and over no closed lane but the body's own."""
+        aisles, own = self._aisles, self._aisles.at(here)
+
+        def is_open(move: Move) -> bool:
+            piece = aisles.pieces[move.piece]
+            if piece.lane in conditions.closed and piece.lane != own_lane:
+                return False
+            for blocker in conditions.blockers:
+                if piece.lane in blocker.lanes and aisles.at(blocker.at) == move.piece:
+                    beyond = piece.locate(blocker.at.x, blocker.at.y)[0]
+                    beyond -= piece.locate(here.x, here.y)[0]
+                    if move.piece != own or (beyond < 0) == bool(move.direction):
+                        return False
+            return True
+
+        own_lane = None if own is None else aisles.pieces[own].lane
+        return is_open
+
+    def _note_refusal(self, move: Move, metres: float, now: float) -> None:
+        arc = self._aisles.arc_of(move)
+        since = self._refusals.get(arc, (now,))[0]
+        self._refusals[arc] = (since, now, metres + (now - since) // DETOUR_STEP_S * DETOUR_STEP_M)
+
+    def _update_delays(self, now: float) -> None:
+        recent = self._refusals.items()
+        self._refusals = {arc: one for arc, one in recent if now - one[1] < REFUSAL_S}
+        self.delays = tuple(Delay(*arc, one[2]) for arc, one in self._refusals.items())
