@@ -1,0 +1,78 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Small floors with aisles, and teams on them in virtual time."""
+
+import itertools
+import random
+
+import yaml
+
+from muster.core.types import Stop, Submit, TaskSpec, TaskState
+from muster.runtime.configure import coordinator_config, upper_groups
+from muster.runtime.files.team_file import read_team
+from muster.simulation.given_team import GivenTeam, GivenTeamRun
+
+
+def shelves(rows=2, width=1.2, **more):
+    """Aisles from x = 5 to 13, with a hall at either end."""
+    places, lanes, pitch = {}, [], width + 1.2
+    for row in range(rows):
+        y = 1.2 + width / 2 + row * pitch
+        xs = {'dock_w': 1, 'w': 3.5, 'a': 6, 'b': 8, 'c': 10, 'd': 12, 'e': 14.5, 'dock_e': 17}
+        places |= {f'{name}{row}': {'x': x, 'y': y} for name, x in xs.items()}
+        lanes += itertools.pairwise(f'{name}{row}' for name in xs)
+        lanes += [(f'{hall}{row - 1}', f'{hall}{row}') for hall in 'we' if row]
+    boxes = [
+        {'name': f's{row}', 'center': [9, 0.6 + row * pitch], 'size': [8, 1.2, 1.6]}
+        for row in range(rows + 1)
+    ]
+    bounds = [0, 0, 18, 1.2 + rows * pitch]
+    lanes = [list(ends) for ends in lanes]
+    return {'name': 'w', 'bounds': bounds, 'boxes': boxes, 'places': places, 'lanes': lanes} | more
+
+
+class Site:
+    """A team that is ready for work."""
+
+    def __init__(self, folder, world, starts, seed=0, squads=1, batteries=None):
+        robots = [
+            {'name': f'r{n}', 'start': [*at, 0], 'squad': f's{n % squads}'}
+            for n, at in enumerate(starts)
+        ]
+        skills = {'go_to': {'stops': [1, 8]}, 'charge': {}}
+        team = {'team': 't', 'world': 'w.yaml', 'robots': robots, 'skills': skills}
+        team['motion'] = {'charge_w': 1000.0}
+        (folder / 'w.yaml').write_text(yaml.safe_dump(world))
+        (folder / 't.yaml').write_text(yaml.safe_dump(team))
+        team, self.world = read_team(folder / 't.yaml')
+        configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
+        poses = {name: team.start_pose(name) for name in configs}
+        given = GivenTeam(configs, upper_groups(team), poses, batteries or {})
+        self.run = run = GivenTeamRun(given, seed, 1e9)
+        self.rng, self.asked = random.Random(seed), 0
+        for robot in run.robots.values():
+            run.agenda.at(0.0, robot.boot)
+            run.agenda.at(0.1, robot.body.sense)
+        run.agenda.run(5.0)
+
+    def submit(self, *places):
+        self.asked += 1
+        spec = TaskSpec(kind='go_to', stops=tuple(Stop(place=one) for one in places))
+        self.run.operators.ask(Submit(f'q{self.asked}', spec))
+
+    def pose(self, robot):
+        return self.run.robots[robot].body.pose
+
+    def ended(self, state=TaskState.DONE):
+        return self.run.ledger.count_tasks()[state]
+
+    def until(self, condition, seconds):
+        agenda = self.run.agenda
+        deadline = agenda.now + seconds
+        while not condition():
+            assert agenda.now < deadline, {name: self.pose(name) for name in self.run.robots}
+            agenda.run(agenda.now + 0.25)
+
+    def until_all_done(self, seconds):
+        self.until(lambda: self.ended() == self.asked, seconds)

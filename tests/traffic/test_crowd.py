@@ -1,0 +1,116 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Whole teams among shelves, in virtual time. The referees check I9 and I10 throughout."""
+
+import pytest
+
+from muster.core.ledger import aisles as admission
+from muster.core.types import Pose2D, separation
+from muster.simulation.referees.referee import InvariantViolationError
+
+from .floors import Site, shelves
+
+WEST, EAST = [(1, 1.8), (2.2, 1.8)], [(17, 1.8)]
+
+
+def inside(site):
+    aisles = site.run.traffic.crowd.aisles
+    return [name for name in site.run.robots if aisles.at(site.pose(name)) is not None]
+
+
+def head_on(tmp_path):
+    site = Site(tmp_path, shelves(rows=1), WEST + EAST)
+    for stops in (('dock_w0', 'dock_e0'), ('w0', 'e0'), ('dock_e0', 'dock_w0')):
+        site.submit(*stops)
+    return site
+
+
+def test_robots_follow_each_other_and_the_direction_changes_for_who_waits(tmp_path):
+    site = head_on(tmp_path)
+    site.until_all_done(120)
+    assert site.run.traffic.crowd.most_in_aisles == 2
+    assert 3 < site.run.traffic.crowd.longest_standstill_s < 30
+
+
+def test_the_referee_finds_a_ledger_that_admits_both_directions(tmp_path, monkeypatch):
+    monkeypatch.setattr(admission, 'conflict', lambda first, second: False)
+    with pytest.raises(InvariantViolationError, match='I9'):
+        head_on(tmp_path).until_all_done(120)
+
+
+def test_the_referee_finds_a_jam(tmp_path, monkeypatch):
+    monkeypatch.setattr(admission, 'grantable', lambda state: iter(()))
+    monkeypatch.setattr('muster.simulation.referees.crowd.STANDSTILL_S', 10.0)
+    with pytest.raises(InvariantViolationError, match='I10'):
+        head_on(tmp_path).until_all_done(120)
+
+
+def test_an_idle_robot_leaves_an_aisle_for_a_parking_place(tmp_path):
+    world = shelves(rows=1)
+    world['places']['lot'] = {'x': 15.5, 'y': 3.0, 'kind': 'parking'}
+    world['lanes'].append(['e0', 'lot'])
+    site = Site(tmp_path, world, [(9, 1.8), (10.5, 1.8), (1, 1.8)])
+    lot = site.world.pose_of('lot')
+    site.until(lambda: not inside(site), 60)
+    site.until(lambda: any(separation(site.pose(one), lot) < 0.1 for one in ('r0', 'r1')), 30)
+    site.run.agenda.run(site.run.agenda.now + 10)
+    assert separation(site.pose('r0'), site.pose('r1')) > 0.8
+
+
+def test_an_idle_robot_leaves_a_dock_that_another_needs(tmp_path):
+    world = shelves(rows=1)
+    world['places']['dock_w0']['kind'] = 'dock'
+    site = Site(tmp_path, world, [(1, 1.8), (3.5, 1.8), (17, 1.8)], batteries={'r1': 0.15})
+    site.until(lambda: separation(site.pose('r0'), Pose2D(1, 1.8)) > 1.0, 20)
+    site.until(lambda: site.run.robots['r1'].body.battery.level > 0.152, 60)
+
+
+def crowded(tmp_path, seed, robots, squads, tasks):
+    starts = [((1, 17, 2.3, 15.7)[n % 4], 1.8 + 2.4 * (n // 4)) for n in range(robots)]
+    site = Site(tmp_path, shelves(rows=3), starts, seed, squads)
+    picks = [f'{name}{row}' for name in 'abcd' for row in range(3)]
+    docks = [f'dock_{side}{row}' for side in 'we' for row in range(3)]
+    for _ in range(tasks):
+        site.submit(site.rng.choice(picks), site.rng.choice(docks))
+    return site
+
+
+@pytest.mark.parametrize('fault', ['crash', 'stall', 'fall'])
+@pytest.mark.parametrize(
+    ('seed', 'squads'),
+    [
+        pytest.param(0, 1, marks=pytest.mark.slow),
+        *(pytest.param(n, 1 + n % 2 * 2, marks=pytest.mark.soak) for n in range(1, 9)),
+    ],
+)
+def test_a_robot_that_stops_in_an_aisle_causes_no_lasting_jam(tmp_path, fault, seed, squads):
+    site = crowded(tmp_path, seed, 9 if squads > 1 else 5, squads, tasks=8)
+    site.until(lambda: any(7 < site.pose(one).x < 11 for one in inside(site)), 60)
+    name = next(one for one in inside(site) if 7 < site.pose(one).x < 11)
+    robot = site.run.robots[name]
+    stop, restore = {
+        'crash': (robot.crash, robot.boot),
+        'stall': (robot.stall, robot.resume),
+        'fall': (robot.body.fall, robot.body.stand_up),
+    }[fault]
+    stop()
+    site.until(lambda: any(one.robot == name for one in site.run.ledger.blockers), 15)
+    before = site.ended()
+    site.until(lambda: site.ended() >= before + 3, 120)
+    assert name in inside(site)
+    restore()
+    site.until_all_done(300)
+
+
+@pytest.mark.slow
+def test_squads_share_aisles_and_their_bids_count_the_crowd(tmp_path):
+    site = crowded(tmp_path, 1, robots=9, squads=3, tasks=27)
+    ledgers = [robot.coordinator.ledger for robot in site.run.robots.values()]
+    site.until(lambda: all(ledger.crowding > 0.03 for ledger in ledgers), 100)
+    for robot in site.run.robots.values():
+        roadmap = robot.coordinator.config.roadmap
+        rows = [(roadmap.places[f'a{row}'], roadmap.places[f'd{row}']) for row in range(3)]
+        is_eastward = [roadmap.distance(a, d) < roadmap.distance(d, a) for a, d in rows]
+        assert is_eastward == [True, False, True]
+    site.until_all_done(400)
