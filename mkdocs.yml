@@ -69,6 +69,7 @@ nav:
       - consensus.md
       - allocation.md
       - resources.md
+      - traffic.md
       - membership.md
   - benchmarks.md
   - Reference:

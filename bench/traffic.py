@@ -1,0 +1,137 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tasks per hour on a crowded floor, beside PIBT on the same floor in the same run.
+
+A simulated second of 32 robots takes about a second of processor time.
+"""
+
+from __future__ import annotations
+
+import random
+import statistics
+import sys
+from pathlib import Path
+
+from aims import Aim, Bound
+from harness import Report, parser, publish
+from traffic_floor import starts, warehouse
+from traffic_peer import pibt_tasks_per_hour
+from traffic_run import Result, TrafficRun
+
+from muster.runtime.site_traffic import traffic_of
+from muster.sites.loading import load_site
+from muster.sites.trial import connected_places
+
+AIMS = {
+    'throughput_vs_pibt_16': Aim(Bound.AT_LEAST, 0.95),
+    'throughput_vs_pibt_32': Aim(Bound.AT_LEAST, 0.9),
+    'longest_standstill_s': Aim(Bound.AT_MOST, 60.0),
+    'contacts': Aim(Bound.AT_MOST, 0.0),
+    'throughput_with_dead_robot': Aim(Bound.AT_LEAST, 0.85),
+    'falls_walking_8': Aim(Bound.AT_MOST, 0.0),
+    'contacts_walking_8': Aim(Bound.AT_MOST, 0.0),
+}
+PARTS = ('16', '32', 'dead', '64', 'walking')
+KILLED_AFTER_S = 30
+
+
+def on_warehouse(
+    robots: int, seconds: float, seed: int, tier: str = 'kinematic', kills: bool = False
+) -> tuple[Result, float | None]:
+    """muster's result, and PIBT's tasks per hour if it is installed."""
+    floor = warehouse(12 if robots > 32 else 6)
+    placed = starts(floor['bounds'][3], robots)
+    picks, stations = (
+        [x for x in floor['places'] if x.startswith(k)] for k in ('pick', 'station')
+    )
+    run = TrafficRun(floor, placed, (picks, stations), seed, tier)
+    if kills:
+        for at_s in range(KILLED_AFTER_S, int(seconds)):
+            run.play(at_s)
+            if run.kill_one_in_aisle():
+                break
+        else:
+            raise RuntimeError('no robot was in an aisle; give more --seconds')
+    try:
+        peer = pibt_tasks_per_hour(floor, placed, (picks, stations), seconds, seed)
+    except ImportError:
+        peer = None
+    return run.play(seconds), peer
+
+
+def on_site(path: Path, robots: int, seconds: float, seed: int) -> Result:
+    """Between random places on the first level of an imported site."""
+    world = load_site(path).world
+    aisles, spots = traffic_of(world)
+    zones, level = world.one_at_a_time(), world.level_of('')
+    poses = {name: world.pose_of(name) for name in connected_places(world)}
+    names = [name for name, at in poses.items() if at.level == level and not zones.at(at)]
+    placed: list[list[float]] = []
+    for name in random.Random(seed).sample(names, len(names)):
+        near = spots.near(poses[name]) if aisles.at(poses[name]) is None else ()
+        if near and all(abs(near[0].x - x) + abs(near[0].y - y) > 2 for x, y, _ in placed):
+            placed.append([near[0].x, near[0].y, 0.0])
+        if len(placed) == robots:
+            break
+    floor = world.model_dump(mode='json', exclude_defaults=True)
+    floor['doors'] = []  # nothing here would open them
+    return TrafficRun(floor, placed, (names, names), seed).play(seconds)
+
+
+def figures_of(name: str, runs: list[tuple[Result, float | None]]) -> dict[str, float]:
+    results, peers = [one for one, _ in runs], [peer for _, peer in runs if peer]
+    shares = sum((one.shares for one in results[1:]), results[0].shares)
+    rate = statistics.fmean(one.tasks_per_hour for one in results)
+    return {
+        f'tasks_per_hour_{name}': rate,
+        **({f'throughput_vs_pibt_{name}': rate / statistics.fmean(peers)} if peers else {}),
+        f'longest_standstill_s_{name}': max(one.longest_standstill_s for one in results),
+        f'contacts_{name}': sum(one.contacts for one in results),
+        f'waiting_share_{name}': shares['waits'] / shares.total(),
+        f'failed_attempts_{name}': sum(one.failures.total() for one in results),
+        f'envelopes_per_robot_s_{name}': statistics.fmean(
+            x.envelopes_per_robot_s for x in results
+        ),
+    }
+
+
+def main() -> int:
+    options = parser(__doc__.split('\n\n')[0])
+    options.add_argument('--seconds', type=float, default=1800, help='by default 1800')
+    options.add_argument('--seeds', type=int, default=3, help='by default 3')
+    options.add_argument('--only', nargs='*', choices=PARTS, default=PARTS, help='parts to run')
+    options.add_argument('--site', type=Path, action='append', default=[], help='with 8 robots')
+    chosen = options.parse_args()
+    seconds, seeds = (10.0, range(1)) if chosen.quick else (chosen.seconds, range(chosen.seeds))
+    parts = ('4',) if chosen.quick else chosen.only
+    found: dict[str, float] = {}
+    for part in (one for one in parts if one.isdigit()):
+        found |= figures_of(part, [on_warehouse(int(part), seconds, seed) for seed in seeds])
+    if 'dead' in parts:
+        found |= figures_of('dead', [on_warehouse(32, seconds, n, kills=True) for n in seeds])
+    if 'walking' in parts:
+        runs = [on_warehouse(8, seconds, 0, tier='dynamic')]
+        found |= figures_of('walking_8', runs) | {'falls_walking_8': runs[0][0].falls}
+    for path in chosen.site:
+        sites = [(on_site(path, 8, seconds, seed), None) for seed in seeds]
+        found |= figures_of(path.name.partition('.')[0], sites)
+    if '32' in parts:
+        found['longest_standstill_s'] = found['longest_standstill_s_32']
+    if {'32', 'dead'} <= set(parts):
+        rates = found['tasks_per_hour_dead'], found['tasks_per_hour_32']
+        found['throughput_with_dead_robot'] = rates[0] / rates[1]
+    found['contacts'] = sum(count for name, count in found.items() if name.startswith('contacts'))
+    title = f'Traffic in {seconds:g} simulated seconds, {len(seeds)} seeds'
+    report = Report('traffic', title, ('figure', 'value', 'aim', 'met'))
+    report.figures = found
+    for name, value in found.items():
+        aim = AIMS.get(name)
+        verdict = '' if aim is None else 'yes' if aim.is_met_by(value) else 'NO'
+        report.row(name, f'{value:.4g}', aim or '', verdict)
+    publish(report, chosen.json)
+    return 0
+
+
+if __name__ == '__main__':
+    sys.exit(main())

@@ -1,0 +1,64 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A warehouse of one-lane aisles, and the robots' start poses in it.
+
+Two blocks of 10 m shelves have aisles of 1.2 m with five pick places each. A 4 m cross aisle lies
+between them, and a 6 m hall with one station per aisle on either side. Nothing is marked.
+"""
+
+from __future__ import annotations
+
+import itertools
+from typing import Any
+
+AISLE_M = 1.2
+PITCH_M = 2 * AISLE_M
+BLOCKS = ((6.0, 'west', 'mid'), (20.0, 'mid', 'east'))
+
+
+def warehouse(aisles: int = 6) -> dict[str, Any]:
+    """The contents of its world file."""
+    places: dict[str, dict[str, float]] = {}
+    lanes: list[tuple[str, str]] = []
+    for row in range(aisles):
+        y = round(1.5 * AISLE_M + row * PITCH_M, 2)
+        for name, x in (('west', 4.5), ('mid', 18.0), ('east', 31.5)):
+            places[f'{name}_{row}'] = {'x': x, 'y': y}
+            lanes += [(f'{name}_{row - 1}', f'{name}_{row}')] if row else []
+        for name, x in (('west', 1.0), ('east', 35.0)):
+            places[f'station_{name}_{row}'] = {'x': x, 'y': y}
+            lanes.append((f'station_{name}_{row}', f'{name}_{row}'))
+        for block, (x, left, right) in enumerate(BLOCKS):
+            picks = {f'pick_{block}_{row}_{n}': {'x': x + 1 + 2 * n, 'y': y} for n in range(5)}
+            places |= picks
+            lanes += itertools.pairwise((f'{left}_{row}', *picks, f'{right}_{row}'))
+    shelves = [
+        {
+            'name': f'shelf_{block}_{row}',
+            'center': [x + 5, round(row * PITCH_M + AISLE_M / 2, 2)],
+            'size': [10, AISLE_M, 1.6],
+        }
+        for block, (x, _, _) in enumerate(BLOCKS)
+        for row in range(aisles + 1)
+    ]
+    return {
+        'name': 'warehouse',
+        'bounds': [0, 0, 36, round(aisles * PITCH_M + AISLE_M, 2)],
+        'boxes': shelves,
+        'places': places,
+        'lanes': [list(ends) for ends in lanes],
+    }
+
+
+def starts(top_m: float, count: int) -> list[list[float]]:
+    """In the two halls, alternately."""
+    rows = (count + 3) // 4
+    return [
+        [
+            (2.0, 34.0, 3.4, 32.6)[n % 4],
+            round(top_m * (n // 4 + 0.3 + 0.4 * (n % 4 > 1)) / rows, 2),
+            3.14 * (n % 2),
+        ]
+        for n in range(count)
+    ]
