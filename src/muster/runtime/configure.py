@@ -192,4 +192,5 @@ def skill_profile(entry: SkillEntry) -> SkillProfile:
         power_w=entry.power_w,
         needs=entry.needs,
         tools=entry.tools,
+        interruptible=entry.interruptible,
     )

@@ -21,7 +21,7 @@ HONOURED: Mapping[str, str] = {
     'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery',
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
-    'SkillEntry': 'requires stops duration_s power_w needs tools',
+    'SkillEntry': 'requires stops duration_s power_w needs tools interruptible',
     'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '
     'lease_s clock_drift lease_grace_s seat_patience_s bid_timeout_s schedule_capacity',
     'BetweenSquads': 'most_squads report_s detection_s lease_s dissolve_after_s fewest_robots '

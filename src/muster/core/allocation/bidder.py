@@ -23,6 +23,7 @@ from muster.core.allocation.formulation import (
     shortcoming,
 )
 from muster.core.allocation.messages import Bid, RobotModel, in_cents
+from muster.core.allocation.priority import interrupted, may_interrupt, with_room
 from muster.core.allocation.search import Quote, quotes
 from muster.core.allocation.tables import LATEST
 from muster.core.types import TaskId, TaskSpec
@@ -54,6 +55,7 @@ def price(
     lots: Sequence[Work],
     now: Circumstances,
     extras: Mapping[TaskId, Mapping[str, float]],
+    running: TaskSpec | None = None,
 ) -> tuple[Bid, ...]:
     """What each lot on its own would cost on top of a robot's schedule, or why it cannot have it.
 
@@ -61,7 +63,19 @@ def price(
     ----------
     held : the robot's schedule, in its order.
     extras : [cost units] what only the robot knows of each lot, by name; ``inf`` rules it out.
+    running : the task that the robot is at, which an urgent lot may interrupt.
     """
+    if running is not None:
+        urgent = {
+            lot.task_id: lot
+            for lot in lots
+            if may_interrupt(team.skills, running, lot.spec.priority)
+        }
+        if urgent:
+            others = [lot for lot in lots if lot.task_id not in urgent]
+            at_once = iter(price(team, interrupted(me), held, [*urgent.values()], now, extras))
+            later = iter(price(team, me, held, others, now, extras))
+            return tuple(next(at_once if lot.task_id in urgent else later) for lot in lots)
     lacks = {lot.task_id: shortcomings(team, me, lot) for lot in lots}
     for lot in lots:
         barred = ruling_out(extras.get(lot.task_id, {}))
@@ -80,11 +94,27 @@ def price(
         if lot not in able
     }
     slots = range(len(held), len(stated.slots))
-    offered = quotes(stated.problem, 0, route, slots, tab=stated.tab)
+    priorities = [works[task_id].spec.priority for task_id, _ in stated.slots]
+    offered = _quotes(stated, route, slots, priorities)
     for lot, found in zip(able, offered, strict=True):
         roles = sum(1 << role for role, words in enumerate(lacks[lot.task_id]) if not words)
         bids[lot.task_id] = offer(found, roles, extras.get(lot.task_id, {}))
     return tuple(bids[lot.task_id] for lot in lots)
+
+
+def _quotes(
+    stated: Formulation, route: Sequence[int], slots: Sequence[int], priorities: Sequence[int]
+) -> list[Quote]:
+    """The best place for each slot; a full schedule has room for a task that outranks another."""
+    found = dict(zip(slots, quotes(stated.problem, 0, route, slots, tab=stated.tab), strict=True))
+    if len(route) >= stated.problem.max_tasks[0]:
+        for priority in {priorities[slot] for slot in slots}:
+            roomy = with_room(stated, [route], priorities, priority)
+            if roomy is not stated:
+                alike = [slot for slot in slots if priorities[slot] == priority]
+                again = quotes(roomy.problem, 0, route, alike, tab=roomy.tab)
+                found.update(zip(alike, again, strict=True))
+    return list(found.values())
 
 
 def offer(found: Quote, roles: int = 1, extra: Mapping[str, float] | None = None) -> Bid:

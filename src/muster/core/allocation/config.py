@@ -28,6 +28,8 @@ class SkillProfile:
     """Least amounts, on top of those the task itself names."""
     tools: tuple[str, ...] = ()
     """Things of the team that one robot at a time can use, likewise."""
+    interruptible: bool = False
+    """A running task of this kind stops for one of higher priority, and is done again later."""
 
 
 @dataclass(frozen=True)

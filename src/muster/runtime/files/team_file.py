@@ -113,6 +113,8 @@ class SkillEntry(Strict):
     """Least amounts that a robot must have."""
     tools: tuple[str, ...] = ()
     """Some of the team's."""
+    interruptible: bool = False
+    """A running task of this kind stops for one of higher priority, and is done again later."""
 
     @model_validator(mode='after')
     def _some_number_of_stops_fits(self) -> SkillEntry:

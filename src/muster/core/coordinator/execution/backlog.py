@@ -7,8 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from muster.core.allocation.formulation import shortcoming
+from muster.core.allocation.priority import may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
@@ -20,8 +23,14 @@ from muster.core.ledger.task import Task
 from muster.core.types import (
     Instant,
     Outcome,
+    TaskId,
     TaskState,
 )
+
+HIGH_PRIORITY = 200
+"""From this priority on, free robots stay available until a task has begun."""
+STANDBY_S = 10.0
+"""[s] for which they do so at most, before each of their own tasks."""
 
 
 class Backlog:
@@ -40,6 +49,8 @@ class Backlog:
         self._state = state
         self._alone = alone
         self._heartbeats = heartbeats
+        self._standby_until: float | None = None
+        self._stood_by_for: set[TaskId] = set()
 
     def choose(
         self, able: Sequence[Task], together: Task | None, has_promised: bool
@@ -57,7 +68,58 @@ class Backlog:
             return first
         if together in able and (has_promised or first.sets_out_together):
             return together
-        return next((task for task in able if not task.sets_out_together), None)
+        single = [task for task in able if not task.sets_out_together]
+        top = max((task.spec.priority for task in single), default=0)
+        return next(
+            (task for task in single if task.spec.priority == top or self._keeps_its_place(task)),
+            None,
+        )
+
+    def _keeps_its_place(self, task: Task) -> bool:
+        """Whether the plan may have a reason to put a task before a more urgent one."""
+        return bool(task.spec.deadline_s) or any(
+            task.id in other.spec.predecessors for other in self._replica.ledger.open_tasks()
+        )
+
+    def reason_to_interrupt(self, running: Running, chosen: Task | None) -> str:
+        """Why the running task must stop for the next one; empty when it goes on."""
+        task = self._replica.ledger.tasks.get(running.task_id)
+        if chosen is None or task is None or running.is_alone or task.sets_out_together:
+            return ''
+        if may_interrupt(self._config.skills, task.spec, chosen.spec.priority):
+            return f'interrupted for {chosen.id}, which is more urgent'
+        return ''
+
+    def stands_by(self, chosen: Task, now: Instant) -> bool:
+        """Whether a free robot puts off its next task, because an urgent one that it could do has
+        not begun: the leader moves that here if it is then done sooner."""
+        spec = chosen.spec
+        if spec.priority >= HIGH_PRIORITY or spec.deadline_s or chosen.sets_out_together:
+            self._standby_until = None
+            return False
+        urgent = {task.id for task in self._replica.ledger.open_tasks() if self._needs(task, now)}
+        self._stood_by_for &= urgent
+        if self._state.has_lease and urgent - self._stood_by_for:
+            if self._standby_until is None:
+                self._standby_until = now.steady + STANDBY_S
+            if now.steady < self._standby_until:
+                return True
+        self._standby_until, self._stood_by_for = None, urgent
+        return False
+
+    def _needs(self, task: Task, now: Instant) -> bool:
+        """Whether a task is urgent, waits only for a robot, and could be done by this one."""
+        spec, me, tasks = task.spec, self._config.me, self._replica.ledger.tasks
+        return (
+            spec.priority >= HIGH_PRIORITY
+            and task.state is not TaskState.EXECUTING
+            and spec.earliest_start_s <= now.node
+            and spec.robots_needed <= 1
+            and not task.group
+            and me not in (*task.crew, *task.avoid, *task.failed_on)
+            and all(tasks[one].state is TaskState.DONE for one in spec.predecessors)
+            and not shortcoming(self._state.planner.team, self._state.model(), spec, 0)
+        )
 
     def willing_to_begin(self, now: Instant) -> list[Task]:
         """Tasks that the body may begin, as far as the team and the clock are concerned."""

@@ -236,6 +236,7 @@ class Performer:
         )
         if running is not None and not running.stopping_because:
             reason = self._reason_to_stop(running, prospect, now)
+            reason = reason or self._backlog.reason_to_interrupt(running, chosen)
             if reason:
                 running.stopping_because = reason
                 running.activity = f'stopping: {reason}'
@@ -249,6 +250,8 @@ class Performer:
                 self._set_out(self._way.step_out(self.state.report.pose, now.steady))
             return
         if self.state.running is None and self.state.report.is_fit and chosen is not None:
+            if self._backlog.stands_by(chosen, now):
+                return
             self._begin_or_stand_ready(chosen)
         if self.state.running is None and self.state.report.is_fit:
             self._start_alone(now)

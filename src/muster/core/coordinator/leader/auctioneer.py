@@ -25,6 +25,7 @@ from muster.core.allocation.foresight import foresee
 from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.messages import Bids, Call, RobotModel
+from muster.core.allocation.priority import urgent_first, with_room
 from muster.core.allocation.search import Plan, construct
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
@@ -32,7 +33,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.leader.backups import Backups
 from muster.core.coordinator.leader.lots import Lots
-from muster.core.coordinator.leader.recall import recalls, recalls_for_room
+from muster.core.coordinator.leader.recall import displacements, recalls, recalls_for_room
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.ledger.commands import Award, AwardTasks
@@ -121,13 +122,17 @@ class Auctioneer:
             return
         self._next_at = self._next_try(now)
         self._make_room(now)
+        full = {one for one, why in passed_over.items() if why == REFUSALS[Reason.MAX_TASKS]}
+        with_space = invited
+        invited |= {one for one in full if self._yields_to(one, waiting[0].spec.priority)}
+        passed_over = {one: why for one, why in passed_over.items() if one not in invited}
         if not invited:
             self._in_vain_until = self._next_at
             nobody = Account(
                 'auction', self._number, self._replica.raft.term, refusals=passed_over
             )
             self._unplaced.update(dict.fromkeys((task.id for task in waiting), nobody))
-        if not invited or self._promote_backups(waiting, invited, now):
+        if not invited or self._promote_backups(waiting, with_space, now):
             return
         lots = tuple(task.id for task in self._lots.next_call(waiting, invited))
         self._number += 1
@@ -148,6 +153,13 @@ class Auctioneer:
         self._replica.raft.announce_commit(now.steady)
         for robot in sorted(invited):
             self._outbox.send(robot, call)
+
+    def _yields_to(self, robot: RobotId, priority: int) -> bool:
+        """Whether a robot holds a task that one of this priority may displace."""
+        return any(
+            task.state is TaskState.AWARDED and task.spec.priority < priority
+            for task in self._ledger.held_by(robot)
+        )
 
     def _make_room(self, now: Instant) -> None:
         capacity = self._config.auction.schedule_capacity
@@ -170,6 +182,9 @@ class Auctioneer:
             return None
         robots = self._models(outlooks)
         lots = [self._ledger.tasks[task_id] for task_id in auction.lots]
+        top = max(task.spec.priority for task in lots)
+        if any(self._makes_way(model, top) for model in robots):
+            return None
         stated = self._planner.formulate(robots, lots, now.node, {})
         bids = foresee(self._planner.team, robots, stated, list(map(self._planner.work_of, lots)))
         term = self._replica.raft.term
@@ -178,6 +193,13 @@ class Auctioneer:
                 auction=auction.number, term=term, outlook=outlooks[robot], bids=some
             )
         return stated if bids else None
+
+    def _makes_way(self, model: RobotModel, priority: int) -> bool:
+        """Whether a robot's bids may rest on displacing or interrupting a task."""
+        is_full = self._ledger.count_held(model.robot) >= self._config.auction.schedule_capacity
+        return self._planner.would_interrupt(model, priority) or (
+            is_full and self._yields_to(model.robot, priority)
+        )
 
     def _next_try(self, now: Instant) -> float:
         return now.steady + self._config.auction.retry_s
@@ -245,6 +267,9 @@ class Auctioneer:
             if awards:
                 paths = _paths(stated, plan, awards)
                 self._replica.propose(_KEY, AwardTasks(awards, now.node, paths))
+                capacity = self._config.auction.schedule_capacity
+                for recall in displacements(self._ledger, paths, capacity, now.node):
+                    self._replica.propose(f'recall {recall.task_id} {recall.attempt}', recall)
                 self.wake()
             awarded = {award.task_id for award in awards}
             for recall in recalls(
@@ -288,13 +313,16 @@ class Auctioneer:
         What robots hold already may have to give way for a moment, where it waits for a task that
         is only now being placed; it is placed again as soon as it can be.
         """
+        priorities = self._planner.priorities(stated)
+        stated = urgent_first(stated, priorities)
         plan = stated.present
         held = {slot for route in stated.routes for slot in route}
-        for _, alike in groupby(tasks, key=self._lots.urgency):
+        for urgency, alike in groupby(tasks, key=self._lots.urgency):
             slots = [slot for task in alike for slot in stated.slots_of(task.id)]
             slots += held & plan.unassigned.keys()
-            plan = construct(stated.problem, plan, slots, tab=stated.tab)
-            plan = place_companies(stated.problem, plan, slots)
+            roomy = with_room(stated, plan.routes, priorities, -urgency)
+            plan = construct(roomy.problem, plan, slots, tab=roomy.tab)
+            plan = place_companies(roomy.problem, plan, slots)
         return plan
 
     def _awards(

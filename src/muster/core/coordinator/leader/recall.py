@@ -8,12 +8,13 @@ submitted later or has lost its robots, those that are awarded already may hold 
 that the others take: then all of them are planned again, in one auction.
 
 Robots may also be full of tasks that wait for one that nobody has, because it failed and they have
-no room for it: then they make some.
+no room for it: then they make some. Likewise, urgent tasks displace others from full
+schedules.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Container, Iterable, Iterator, Sequence
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import TeamProfile, shortcoming
@@ -70,6 +71,33 @@ def recalls_for_room(
             for task in held[-surplus:]:
                 reason = 'its robot has no room for what must be done before'
                 yield RecallTask(task.id, task.attempt, reason, now)
+
+
+def displacements(
+    ledger: Ledger,
+    paths: Mapping[RobotId, Sequence[TaskId]],
+    capacity: int,
+    now: float,
+) -> Iterator[RecallTask]:
+    """What robots must give back whose new paths are too long: the lowest priority first, then the
+    last in the path. Tasks that others in a path wait for go only if nothing else can."""
+    awaited = {
+        one
+        for path in paths.values()
+        for task_id in path
+        for one in ledger.tasks[task_id].spec.predecessors
+    }
+    for path in paths.values():
+        tasks = [task for task in map(ledger.tasks.__getitem__, path) if not task.trouble]
+        new = [task.spec.priority for task in tasks if task.state is TaskState.PENDING]
+        lesser = [
+            task
+            for task in reversed(tasks)
+            if task.state is TaskState.AWARDED and task.spec.priority < max(new, default=0)
+        ]
+        lesser.sort(key=lambda task: (task.id in awaited, task.spec.priority))
+        for task in lesser[: max(len(tasks) - capacity, 0)]:
+            yield RecallTask(task.id, task.attempt, 'displaced by a more urgent task', now)
 
 
 def _is_stuck(task: Task, ledger: Ledger, unplaced: Container[TaskId]) -> bool:

@@ -21,6 +21,7 @@ from muster.core.allocation.account import Account, Offer, encode_account
 from muster.core.allocation.evaluation import evaluate_path
 from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.messages import RobotModel, TradeAsk, TradeReply, in_cents
+from muster.core.allocation.priority import urgent_first
 from muster.core.allocation.search import Plan
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Search
@@ -136,6 +137,7 @@ class Trader:
         stated = self._planner.formulate(robots, (), now.node, self._private.known)
         if not stated.slots:
             return
+        stated = urgent_first(stated, self._planner.priorities(stated))
         stated, before, lost = present_plan(stated)
         for one in recalls_of_lost(self._ledger, stated, lost, now.node):
             self._replica.propose(f'recall {one.task_id} {one.attempt}', one)

@@ -11,12 +11,14 @@ single tasks.
 
 from __future__ import annotations
 
+import dataclasses
 import math
 import zlib
 from collections.abc import Iterable, Mapping, Sequence
 
 import msgspec
 
+from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
@@ -33,13 +35,18 @@ MOST_NAMED = 5
 def file_digests(config: CoordinatorConfig) -> dict[str, int]:
     """The entries that all robots should have alike, such as `skill 'go_to'`, each with a digest
     of its settings."""
-    entries = {
-        skill_entry(kind): zlib.crc32(msgspec.msgpack.encode(skill, order='deterministic'))
-        for kind, skill in config.skills.items()
-    }
+    entries = {skill_entry(kind): _digest(skill) for kind, skill in config.skills.items()}
     for kind, names in (('tool', config.tools), ('dock', config.docks), ('cost', config.costs)):
         entries |= {f'{kind} {name!r}': 0 for name in names}
     return dict(sorted(entries.items()))
+
+
+def _digest(skill: SkillProfile) -> int:
+    """Equal to that of releases without `interruptible`, unless that is set."""
+    settings = dataclasses.asdict(skill)
+    if not skill.interruptible:
+        del settings['interruptible']
+    return zlib.crc32(msgspec.msgpack.encode(settings, order='deterministic'))
 
 
 def skill_entry(kind: str) -> str:

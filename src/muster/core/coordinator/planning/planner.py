@@ -20,6 +20,7 @@ from muster.core.allocation.formulation import (
 )
 from muster.core.allocation.messages import Bid, RobotModel
 from muster.core.allocation.outline import UNKNOWN_SKILL
+from muster.core.allocation.priority import interrupted, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Running
@@ -33,6 +34,7 @@ from muster.core.types import (
     RobotId,
     RobotReport,
     TaskId,
+    TaskSpec,
     TaskState,
 )
 
@@ -97,9 +99,24 @@ class Planner:
         team = self.team
         if self.docks != team.docks:
             team = dataclasses.replace(team, docks=self.docks)
-        priced = bidder.price(team, me, held, [self.work_of(one) for one in known], now, extras)
+        works = [self.work_of(one) for one in known]
+        priced = bidder.price(team, me, held, works, now, extras, self.running(me))
         by_task = dict(zip((task.id for task in known), priced, strict=True)) | declined
         return tuple(by_task.get(one, Bid(refusal='does not know it')) for one in lots)
+
+    def running(self, model: RobotModel) -> TaskSpec | None:
+        """The task that a robot is at on its own, if any."""
+        task = self._ledger.tasks.get(model.outlook.task_id)
+        return None if task is None or task.sets_out_together else task.spec
+
+    def would_interrupt(self, model: RobotModel, priority: int) -> bool:
+        """Whether a robot would drop its running task for one of this priority."""
+        running = self.running(model)
+        return running is not None and may_interrupt(self.team.skills, running, priority)
+
+    def priorities(self, stated: Formulation) -> list[int]:
+        """The priority of each slot."""
+        return [self._ledger.tasks[task_id].spec.priority for task_id, _ in stated.slots]
 
     def declines(self, task: Task) -> str:
         """Why this robot's files rule a task out; empty when they describe it."""
@@ -169,6 +186,8 @@ class Planner:
                     ends[task.id] = outlook.free_in_s
         for task in lots:
             works[task.id] = self.work_of(task)
+        top = max((work.spec.priority for work in works.values()), default=0)
+        robots = [interrupted(one) if self.would_interrupt(one, top) else one for one in robots]
         now = Circumstances(at, ends, private, refused, ledger.queues())
         return formulate(self.team, robots, held, works, now)
 

@@ -139,7 +139,8 @@ class Squad:
         bids = []
         for robot in robots:
             held = [work for work in self._held(robot) if work.task_id not in offered]
-            bids.append(bidder.price(self._planner.team, robot, held, works, at, {}))
+            running = self._planner.running(robot)
+            bids.append(bidder.price(self._planner.team, robot, held, works, at, {}, running))
         return tuple(
             _price(lot.spec, [row[place] for row in bids]) for place, lot in enumerate(lots)
         )

@@ -6,17 +6,20 @@
 The summaries of all units say which few of them look best for a task. Their leaders are asked what
 it would cost the robot that can do it cheapest, and the lowest price wins; which robot does it is
 for an auction in the squad to say. Where very much waits at once, the summaries alone decide: what
-counts then is that every squad gets its share soon.
+counts then is that every squad gets its share soon. Tasks of lower priority take up no room: a
+full squad takes an urgent task, and returns what that displaces.
 """
 
 from __future__ import annotations
 
 import math
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from itertools import groupby
 
 from muster.core.allocation.messages import Lot, Offer, Prices
+from muster.core.allocation.priority import may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
@@ -30,7 +33,7 @@ from muster.core.types import GroupId, Instant, TaskId, TaskState
 ASKED = 3
 """Units that are asked about a task."""
 MOST_ASKED_LOTS = 48
-"""Where more tasks wait, nobody is asked."""
+"""Where more tasks wait, units are asked only about the highest priorities that fit."""
 MOST_DEALT = 1000
 """Tasks given out in one entry."""
 SHUNNED_S = 60.0
@@ -110,19 +113,19 @@ class Dealer:
         self._given_back = {
             key: until for key, until in self._given_back.items() if until > now.steady
         }
-        rooms = self._rooms(now)
         companies = self._companies(now)
-        if not companies or not any(room > 0 for room in rooms.values()):
-            return
-        count = sum(map(len, companies))
+        rooms = {level: self._rooms(now, level) for level in set(map(_priority, companies))}
+        companies = [
+            company
+            for company in companies
+            if any(room > 0 for room in rooms[_priority(company)].values())
+        ][:MOST_DEALT]
         guesses = {
-            task.id: self._guesses(task, rooms)
-            for company in companies[:MOST_DEALT]
+            task.id: self._guesses(task, rooms[_priority(company)])
+            for company in companies
             for task in company
         }
-        if count > MOST_ASKED_LOTS:
-            self._deal(companies[:MOST_DEALT], guesses, now)
-        else:
+        if companies:
             self._ask(companies, guesses, now)
 
     def _companies(self, now: Instant) -> list[Company]:
@@ -145,7 +148,7 @@ class Dealer:
                 for mate in company
             ):
                 found.append(company)
-        found.sort(key=lambda company: -max(mate.spec.priority for mate in company))
+        found.sort(key=lambda company: -_priority(company))
         return found
 
     def _recall(self, task: Task, now: Instant) -> None:
@@ -154,13 +157,22 @@ class Dealer:
         recall = RecallTask(task.id, task.attempt, reason, now.node)
         self._replica.propose(f'recall {task.id} {task.attempt}', recall)
 
-    def _rooms(self, now: Instant) -> dict[GroupId, int]:
-        """How many more tasks each unit could hold."""
+    def _rooms(self, now: Instant, priority: int) -> dict[GroupId, int]:
+        """How many more tasks of a priority each unit could hold."""
         summaries = self._attendance.summaries
         return {
-            unit: summaries[unit].capacity - self._ledger.count_held(unit)
+            unit: summaries[unit].capacity
+            - sum(
+                task.spec.priority >= priority or self._keeps_its_robot(task, priority)
+                for task in self._ledger.held_by(unit)
+            )
             for unit in self._attendance.present(now)
         }
+
+    def _keeps_its_robot(self, task: Task, priority: int) -> bool:
+        return task.state is TaskState.EXECUTING and not may_interrupt(
+            self._config.skills, task.spec, priority
+        )
 
     def _guesses(self, task: Task, units: Iterable[GroupId]) -> dict[GroupId, float]:
         config = self._config
@@ -183,14 +195,18 @@ class Dealer:
     ) -> None:
         self._number += 1
         lots: dict[GroupId, list[Lot]] = defaultdict(list)
-        for company in companies:
+        asked = _worth_asking(companies)
+        guessed = {task.id: dict(guesses[task.id]) for one in companies[asked:] for task in one}
+        for company in companies[:asked]:
             totals = self._totals(company, guesses)
             for unit in sorted(totals, key=lambda unit: (totals[unit], unit))[:ASKED]:
                 lots[unit] += (Lot(task.id, as_ordered(task, ())) for task in company)
         if not lots:
+            self._deal(companies, guessed, now)
             return
         closes_at = now.steady + self._config.auction.bid_timeout_s
         one = self._round = _Round(self._number, closes_at, companies, set(lots))
+        one.costs.update(guessed)
         for unit, mine in lots.items():
             one.lots[unit] = tuple(lot.task_id for lot in mine)
             offer = Offer(
@@ -224,8 +240,9 @@ class Dealer:
     ) -> None:
         """Give each company to whom it costs least. What a unit gets makes it dearer for the
         next."""
-        rooms = self._rooms(now)
-        load: dict[GroupId, float] = dict.fromkeys(rooms, 0.0)
+        rooms = {level: self._rooms(now, level) for level in set(map(_priority, companies))}
+        dealt: Counter[GroupId] = Counter()
+        load: dict[GroupId, float] = defaultdict(float)
         awards: list[Award] = []
         for company in companies:
             if any(self._ledger.tasks[task.id] is not task for task in company):
@@ -233,13 +250,13 @@ class Dealer:
             totals = {
                 unit: total
                 for unit, total in self._totals(company, costs).items()
-                if rooms.get(unit, 0) >= len(company)
+                if rooms[_priority(company)].get(unit, 0) - dealt[unit] >= len(company)
             }
             if not totals:
                 continue
             unit = min(totals, key=lambda one: (totals[one] + load[one], one))
             summary = self._attendance.summaries[unit]
-            rooms[unit] -= len(company)
+            dealt[unit] += len(company)
             new_s = max(totals[unit] - summary.backlog_s * len(company), 1.0)
             load[unit] += new_s / max(summary.robots, 1)
             reason = _reason(unit, totals)
@@ -250,6 +267,22 @@ class Dealer:
         if awards:
             self._replica.propose(_KEY, AwardTasks(tuple(awards), now.node))
             self.wake()
+
+
+def _priority(company: Company) -> int:
+    return max(task.spec.priority for task in company)
+
+
+def _worth_asking(companies: list[Company]) -> int:
+    """How many of the first companies the units price: whole priorities, while they fit."""
+    count = lots = 0
+    for _, group in groupby(companies, _priority):
+        alike = list(group)
+        lots += sum(map(len, alike))
+        if lots > MOST_ASKED_LOTS:
+            break
+        count += len(alike)
+    return count
 
 
 def _reason(unit: GroupId, totals: Mapping[GroupId, float]) -> str:

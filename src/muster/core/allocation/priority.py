@@ -1,0 +1,78 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""How tasks of higher priority get ahead of others: weights, displacement and interruption."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Mapping, Sequence
+
+import msgspec
+import numpy as np
+
+from muster.core.allocation.config import SkillProfile
+from muster.core.allocation.formulation import Formulation
+from muster.core.allocation.messages import RobotModel
+from muster.core.types import Outlook, TaskSpec
+
+STEP = 100.0
+"""A task's delay counts this many times that of a task of the next lower priority in the plan."""
+SPREAD = 1e6
+"""Largest such factor between the highest and the lowest priority."""
+INTERRUPTION_S = 5.0
+"""[s] that an interruption is planned with, so that an idle robot nearby is preferred."""
+
+
+def may_interrupt(skills: Mapping[str, SkillProfile], running: TaskSpec, priority: int) -> bool:
+    """Whether a running task stops for one of this priority. Robots that work together go on."""
+    skill = skills.get(running.kind)
+    is_alone = running.robots_needed <= 1 and not running.starts_with
+    return skill is not None and skill.interruptible and is_alone and running.priority < priority
+
+
+def interrupted(model: RobotModel) -> RobotModel:
+    """A robot as it would be after dropping its running task."""
+    free_in_s = min(model.outlook.free_in_s, INTERRUPTION_S)
+    outlook = Outlook(model.report.pose, free_in_s, model.report.battery, model.outlook.task_id)
+    return msgspec.structs.replace(model, outlook=outlook)
+
+
+def urgent_first(stated: Formulation, priorities: Sequence[int]) -> Formulation:
+    """The problem weighted so that a full schedule of lesser tasks cannot outweigh an urgent one.
+
+    Parameters
+    ----------
+    priorities : of each slot.
+    """
+    levels, rank = np.unique(np.asarray(priorities, dtype=np.int64), return_inverse=True)
+    if len(levels) < 2:
+        return stated
+    factor = min(STEP, SPREAD ** (1 / (len(levels) - 1))) ** rank
+    problem = stated.problem
+    problem = problem._replace(
+        weight=problem.weight * factor,
+        late_rate=problem.late_rate * factor,
+        private=problem.private * factor,
+    )
+    return dataclasses.replace(stated, problem=problem)
+
+
+def with_room(
+    stated: Formulation,
+    routes: Sequence[Sequence[int]],
+    priorities: Sequence[int],
+    priority: int,
+) -> Formulation:
+    """The problem as tasks of one priority see it: those of lower priority take up no room.
+
+    Parameters
+    ----------
+    priorities : of each slot.
+    """
+    capacity = stated.problem.max_tasks
+    lower = [sum(priorities[slot] < priority for slot in route) for route in routes]
+    most = np.maximum(capacity + lower, [len(route) for route in routes]).astype(capacity.dtype)
+    if np.array_equal(most, capacity):
+        return stated
+    return dataclasses.replace(stated, problem=stated.problem._replace(max_tasks=most))
