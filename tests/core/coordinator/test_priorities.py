@@ -71,9 +71,7 @@ def test_an_urgent_task_is_next_in_a_full_schedule_and_nothing_is_lost(
 def test_a_task_that_no_robot_can_take_displaces_nothing() -> None:
     team = team_at_work(1, auction=AuctionConfig(schedule_capacity=1))
     chores = [submitted(team, f'q{number}', priority=10) for number in range(2)]
-    urgent = submitted(
-        team, 'urgent', priority=255, stops=BENCH, deadline_s=team.instant.node + 45
-    )
+    urgent = unplaceable(team)
     assert team.task(urgent).state is TaskState.PENDING
     assert [(team.task(one).robot, team.task(one).attempt) for one in chores] == [('r1', 1)] * 2
 
@@ -118,3 +116,13 @@ def test_a_free_robot_waits_for_an_urgent_task_only_for_a_bounded_time() -> None
     assert team['r1'].started == [(first, 1)]
     team.run(2.0)
     assert team['r1'].started[-1][0] == second
+
+
+def test_a_batch_is_begun_with_the_best_task_even_if_that_arrives_last() -> None:
+    team = team_at_work(1, auction=AuctionConfig(schedule_capacity=20))
+    for number in range(16):
+        team.submit(f'far{number}', stops=BENCH)
+    team.run(0.3)
+    team.submit('near', stops=(Stop(place='dock'),))
+    team.run(0.6)
+    assert team['r1'].started == [(team.reply('near').task_id, 1)]

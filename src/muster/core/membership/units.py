@@ -51,6 +51,8 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """The most of each that one of the robots has now."""
     speed_factor: float = 1.0
     """[0..1] of the robot in the worst mode; 0 if one is unfit."""
+    free: tuple[tuple[Pose2D, float], ...] = ()
+    """Where, and in how many seconds, each robot has done what it holds. Empty in large units."""
 
 
 class Stage(enum.IntEnum):

@@ -15,6 +15,7 @@ from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
+from muster.core.coordinator.planning.batch import PLANNING_S, BatchWindow
 from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.ledger.commands import (
     EndTask,
@@ -49,6 +50,7 @@ class Backlog:
         self._state = state
         self._alone = alone
         self._heartbeats = heartbeats
+        self._batch = BatchWindow(PLANNING_S)
         self._standby_until: float | None = None
         self._stood_by_for: set[TaskId] = set()
 
@@ -91,13 +93,16 @@ class Backlog:
         return ''
 
     def stands_by(self, chosen: Task, now: Instant) -> bool:
-        """Whether a free robot puts off its next task, because an urgent one that it could do has
-        not begun: the leader moves that here if it is then done sooner."""
+        """Whether a free robot puts off its next task, because the leader may yet give it a better
+        one: a batch is being planned, or an urgent task that it could do has not begun."""
         spec = chosen.spec
         if spec.priority >= HIGH_PRIORITY or spec.deadline_s or chosen.sets_out_together:
             self._standby_until = None
             return False
-        urgent = {task.id for task in self._replica.ledger.open_tasks() if self._needs(task, now)}
+        tasks = self._replica.ledger.open_tasks()
+        if self._config.auction.trade_budget_s > 0 and self._batch.is_open(tasks, now):
+            return True
+        urgent = {task.id for task in tasks if self._needs(task, now)}
         self._stood_by_for &= urgent
         if self._state.has_lease and urgent - self._stood_by_for:
             if self._standby_until is None:

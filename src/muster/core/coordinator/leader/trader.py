@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 
@@ -29,6 +29,7 @@ from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.planning.batch import PLANNING_S, BatchWindow
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.present_plan import LATE_S, present_plan, recalls_of_lost
 from muster.core.coordinator.planning.private_costs import PrivateCosts
@@ -91,6 +92,7 @@ class Trader:
         self._searches = replica.raft.term << 20
         self._search: _Search | None = None
         self._ask: _Ask | None = None
+        self._batch = BatchWindow(PLANNING_S)
         self._is_stale = False
         self._next_at = -math.inf
         self._free_at: dict[RobotId, float] = {}
@@ -111,10 +113,12 @@ class Trader:
         if self._search is not None and now.steady > self._search.until:
             self._search = None
         is_free = self._search is None and self._ask is None
-        if not (is_free and is_calm and now.steady >= self._next_at):
+        held = (task for robot in self._roster for task in self._ledger.held_by(robot))
+        is_batch = self._is_stale and self._batch.is_open(held, now)
+        if not (is_free and is_calm and (is_batch or now.steady >= self._next_at)):
             return
         if self._is_stale or self._is_somebody_late(now):
-            self._begin(now)
+            self._begin(now, is_batch)
 
     def _is_somebody_late(self, now: Instant) -> bool:
         """A robot with work ahead of it has fallen behind the newest plan: that work may be better
@@ -129,7 +133,7 @@ class Trader:
 
     # The search
 
-    def _begin(self, now: Instant) -> None:
+    def _begin(self, now: Instant, is_batch: bool) -> None:
         self._is_stale = False
         self._next_at = now.steady + PAUSE_S
         robots = tuple(self._models(now))
@@ -137,6 +141,8 @@ class Trader:
         stated = self._planner.formulate(robots, (), now.node, self._private.known)
         if not stated.slots:
             return
+        if is_batch:  # nobody relies on its first plan yet
+            stated = replace(stated, problem=stated.problem._replace(stability=0.0))
         stated = urgent_first(stated, self._planner.priorities(stated))
         stated, before, lost = present_plan(stated)
         for one in recalls_of_lost(self._ledger, stated, lost, now.node):

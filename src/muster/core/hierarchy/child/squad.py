@@ -192,6 +192,8 @@ class Squad:
             + (task.spec.duration_s or skills.get(task.spec.kind, UNKNOWN_SKILL).duration_s)
             for task in self._to_come(model)
         )
+        stops = [stop for task in self._to_come(model) for stop in task.spec.stops]
+        end = (stops and self._config.roadmap.pose_of(stops[-1])) or model.outlook.pose
         return Summary(
             robots=1,
             capacity=self._config.auction.schedule_capacity + 1,
@@ -200,6 +202,7 @@ class Squad:
             capabilities=dict.fromkeys(left, 1),
             quantities=amounts,
             speed_factor=report.speed_factor,
+            free=((end, model.outlook.free_in_s + ahead_s),),
         )
 
 

@@ -23,8 +23,11 @@ from muster.core.allocation.priority import may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.planning.batch import BATCH_TASKS, BatchWindow
+from muster.core.coordinator.planning.planner import Planner
 from muster.core.hierarchy.base.summary import guess
 from muster.core.hierarchy.parent.attendance import Attendance
+from muster.core.hierarchy.parent.batch_plan import plan_batch
 from muster.core.hierarchy.parent.order_book import as_ordered
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.task import Task
@@ -40,6 +43,8 @@ SHUNNED_S = 60.0
 """Added to the price of a unit that has failed at the task or from which an operator took it."""
 REST_S = 3.0
 """A unit that gave a task back is not given it again sooner."""
+GATHERING_S = 0.35
+"""[s] for the rest of a batch to arrive, before any of it is given out."""
 _KEY = 'deal'
 
 Company = tuple[Task, ...]
@@ -72,6 +77,8 @@ class Dealer:
         self._attendance = attendance
         self._outbox = outbox
         self._round: _Round | None = None
+        self._team = Planner(config, replica.ledger).team
+        self._batch = BatchWindow(GATHERING_S)
         self._number = 0
         self._next_at = -math.inf
         self._given_back: dict[tuple[TaskId, GroupId], float] = {}
@@ -109,6 +116,9 @@ class Dealer:
         self._next_at = now.steady + self._config.auction.retry_s
         if not self._ledger.waiting_tasks():
             self._next_at = math.inf
+            return
+        if self._batch.is_open(self._ledger.waiting_tasks(), now):
+            self.wake()
             return
         self._given_back = {
             key: until for key, until in self._given_back.items() if until > now.steady
@@ -244,6 +254,9 @@ class Dealer:
         dealt: Counter[GroupId] = Counter()
         load: dict[GroupId, float] = defaultdict(float)
         awards: list[Award] = []
+        planned = self._plan(companies, costs, now)
+        turn = {task_id: place for place, task_id in enumerate(planned)}
+        companies = sorted(companies, key=lambda one: (-_priority(one), turn.get(one[0].id, -1)))
         for company in companies:
             if any(self._ledger.tasks[task.id] is not task for task in company):
                 continue  # it has changed while its price was asked for
@@ -254,12 +267,19 @@ class Dealer:
             }
             if not totals:
                 continue
-            unit = min(totals, key=lambda one: (totals[one] + load[one], one))
+            unit = planned.get(company[0].id) or min(
+                totals, key=lambda one: (totals[one] + load[one], one)
+            )
+            if unit not in totals:
+                continue  # it waits for room there, or for the next round
             summary = self._attendance.summaries[unit]
             dealt[unit] += len(company)
             new_s = max(totals[unit] - summary.backlog_s * len(company), 1.0)
             load[unit] += new_s / max(summary.robots, 1)
-            reason = _reason(unit, totals)
+            is_planned = company[0].id in planned
+            reason = (
+                f'the plan for its batch has it in {unit}' if is_planned else _reason(unit, totals)
+            )
             awards += (
                 Award(task.id, task.attempt + 1, unit, round(totals[unit], 1), reason)
                 for task in company
@@ -267,6 +287,29 @@ class Dealer:
         if awards:
             self._replica.propose(_KEY, AwardTasks(tuple(awards), now.node))
             self.wake()
+
+    def _plan(
+        self,
+        companies: list[Company],
+        costs: Mapping[TaskId, Mapping[GroupId, float]],
+        now: Instant,
+    ) -> dict[TaskId, GroupId]:
+        """Units for the plain tasks that are too many to ask about, where there is room for many
+        of them."""
+        rest = companies[_worth_asking(companies) :]
+        tasks = [one[0] for one in rest if len(one) == 1 and one[0].spec.robots_needed <= 1]
+        rooms = self._rooms(now, 0)
+        if len(tasks) <= MOST_ASKED_LOTS or sum(rooms.values()) < BATCH_TASKS:
+            return {}
+        summaries = {
+            unit: self._attendance.summaries[unit] for unit, room in rooms.items() if room > 0
+        }
+        able = {
+            task.id: self._totals((task,), costs)
+            for task in tasks
+            if not (task.avoid or task.failed_on)
+        }
+        return plan_batch(self._team, summaries, [one for one in tasks if one.id in able], able)
 
 
 def _priority(company: Company) -> int:

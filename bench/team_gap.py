@@ -1,0 +1,179 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""How much later a running team finishes a batch of tasks than the search's own offline plan.
+
+    python bench/team_gap.py [--robots 10] [--tasks 100] [--seeds 3]
+
+The real coordinators run in virtual time on an open floor. Bodies move at their nominal speed, and
+the leader's search gets `trade_budget_s` of processor time, as on a robot.
+"""
+
+from __future__ import annotations
+
+import argparse
+import json
+import random
+import tempfile
+import time
+from collections.abc import Callable
+from pathlib import Path
+from statistics import fmean
+from typing import Any
+from unittest import mock
+
+import numpy as np
+import yaml
+
+from muster.core.allocation import kernel, search
+from muster.core.allocation.problem import Problem, make_problem
+from muster.core.types import Pose2D, Stop, Submit, TaskSpec
+from muster.runtime.configure import coordinator_config, upper_groups
+from muster.runtime.files.team_file import read_team
+from muster.simulation import robot
+from muster.simulation.given_team import GivenTeam, GivenTeamRun
+
+SIDE_M = 30.0
+NEIGHBOURS = 12
+"""Lanes from each place to the nearest others."""
+WORK_S = 3.0
+SUBMITTED_AT_S = 6.0
+TIME_LIMIT_S = 3600.0
+OFFLINE_S = 1.0
+"""Processor time for the offline plan."""
+
+
+def measure(robots: int, tasks: int, one_squad: bool, seed: int) -> float:
+    """The team's mean finishing time over that of the offline plan, on a random instance."""
+    rng = random.Random(seed)
+    spots = [
+        (round(rng.uniform(0, SIDE_M), 2), round(rng.uniform(0, SIDE_M), 2))
+        for _ in range(robots + tasks)
+    ]
+    team, world = _files(spots, robots, one_squad)
+    search.warm()
+    kernel.use_compiled(True)
+
+    def improve(problem: Problem, plan: search.Plan, **options: Any) -> search.Plan:
+        used = _budget(team.allocation.trade_budget_s)
+        options |= {'is_over': lambda: used() >= 1, 'progress': used, 'iterations': None}
+        return search.improve(problem, plan, **options)
+
+    with mock.patch.object(robot, 'improve', improve):
+        online = _team_finish(team, world, range(robots, robots + tasks), seed)
+    roadmap = world.roadmap()
+    ways = roadmap.matrix([Pose2D(*spot) for spot in spots])
+    return online / _offline_finish(ways, robots, team.motion)
+
+
+def _files(spots: list[tuple[float, float]], robots: int, one_squad: bool) -> tuple[Any, Any]:
+    points = np.array(spots)
+    nearest = np.argsort(np.linalg.norm(points[:, None] - points, axis=2), axis=1)
+    pairs = {
+        (min(one, other), max(one, other))
+        for one, row in enumerate(nearest.tolist())
+        for other in row[1 : NEIGHBOURS + 1]
+    }
+    world = {
+        'name': 'open',
+        'bounds': [-2, -2, SIDE_M + 2, SIDE_M + 2],
+        'places': {f'p{i}': {'x': x, 'y': y} for i, (x, y) in enumerate(spots)},
+        'lanes': [[f'p{a}', f'p{b}'] for a, b in sorted(pairs)],
+    }
+    team = {
+        'team': 'gap',
+        'world': 'world.yaml',
+        'robots': [
+            {'name': f'r{i:02}', 'squad': 'alpha' if one_squad else '', 'start': [x, y, 0]}
+            for i, (x, y) in enumerate(spots[:robots])
+        ],
+        'skills': {'inspect': {'duration_s': WORK_S}},
+    }
+    with tempfile.TemporaryDirectory() as folder:
+        (Path(folder) / 'world.yaml').write_text(yaml.safe_dump(world))
+        (Path(folder) / 'team.yaml').write_text(yaml.safe_dump(team))
+        return read_team(Path(folder) / 'team.yaml')
+
+
+def _team_finish(team: Any, world: Any, places: range, seed: int) -> float:
+    """[s] mean time from the submission of the batch to the end of a task."""
+    names = [one.name for one in team.robots]
+    given = GivenTeam(
+        {name: coordinator_config(team, world, name) for name in names},
+        upper_groups(team),
+        {name: team.start_pose(name) for name in names},
+    )
+    run: Any = GivenTeamRun(given, seed, TIME_LIMIT_S)
+    run.referee.observe = run.referee.sends = run.referee.writes = lambda *_: None
+    run.traffic.check = lambda: None
+    ends: dict[str, float] = {}
+    record = run.referee.execution_ended
+
+    def ended(name: str, start: Any) -> None:
+        if start.spec.kind == 'inspect':
+            ends[start.task_id] = run.agenda.now - SUBMITTED_AT_S
+        record(name, start)
+
+    run.referee.execution_ended = ended
+    for one in run.robots.values():
+        run.agenda.at(0.0, one.boot)
+        run.agenda.at(0.1, one.body.sense)
+    run.agenda.run(SUBMITTED_AT_S)
+    for place in places:
+        spec = TaskSpec(kind='inspect', stops=(Stop(place=f'p{place}'),))
+        run.operators.ask(Submit(f'q{place}', spec))
+    while len(ends) < len(places):
+        if run.agenda.now > TIME_LIMIT_S:
+            raise RuntimeError(f'the team finished only {len(ends)} of {len(places)} tasks')
+        run.agenda.run(run.agenda.now + 1)
+    return fmean(ends.values())
+
+
+def _offline_finish(ways: np.ndarray, robots: int, motion: Any) -> float:
+    """[s] the same mean in the plan that the search finds with all tasks known."""
+    problem = make_problem(
+        ways,
+        range(robots),
+        range(robots, len(ways)),
+        speed=motion.speed,
+        work_s=WORK_S,
+        joules_per_m=motion.walking_w / motion.speed,
+        idle_w=motion.idle_w,
+        w_sum=0,
+        w_latency=1,
+        w_energy=0.002,
+    )
+    used = _budget(OFFLINE_S)
+    plan = search.construct(problem, search.empty_plan(problem), range(problem.tasks))
+    plan = search.improve(problem, plan, seed=0, is_over=lambda: used() >= 1, progress=used)
+    ends = []
+    for at, route in enumerate(plan.routes):
+        path = [at, *(robots + task for task in route)]
+        ends += list(np.cumsum(ways[path[:-1], path[1:]] / motion.speed + WORK_S))
+    return fmean(ends)
+
+
+def _budget(seconds: float) -> Callable[[], float]:
+    """The share of a budget of processor time that is used from now on."""
+    began = time.process_time()
+    return lambda: (time.process_time() - began) / seconds
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument('--robots', type=int, default=10)
+    parser.add_argument('--tasks', type=int, default=100)
+    parser.add_argument('--seeds', type=int, default=3)
+    options = parser.parse_args()
+    figures = {
+        name: fmean(
+            measure(options.robots, options.tasks, one_squad, seed)
+            for seed in range(options.seeds)
+        )
+        for name, one_squad in (('team_gap_one_squad', True), ('team_gap_squads', False))
+    }
+    print(json.dumps(figures))
+
+
+if __name__ == '__main__':
+    main()

@@ -1,0 +1,40 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Detects a batch of new tasks, so that the team plans it as a whole before anybody sets out.
+
+A robot's first task decides where it works for a long time, and an auction over a part of a batch
+chooses it badly. A short wait costs less than that.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable
+
+from muster.core.ledger.task import Task
+from muster.core.types import Instant
+
+BATCH_TASKS = 16
+"""So many tasks submitted within `BATCH_S` are a batch."""
+BATCH_S = 1.0
+PLANNING_S = 0.7
+"""[s] that the leader of a squad has to improve the plan of a batch."""
+QUIET_S = 30.0
+"""[s] from one wait to the next, at least: a steady stream of tasks is not held up."""
+
+
+class BatchWindow:
+    """The time from noticing a batch until work on it goes ahead."""
+
+    def __init__(self, length_s: float) -> None:
+        self._length_s = length_s
+        self._opened_at = -math.inf
+
+    def is_open(self, tasks: Iterable[Task], now: Instant) -> bool:
+        """Whether to wait; the window opens if `tasks` hold a batch."""
+        if now.steady - self._opened_at >= QUIET_S:
+            fresh = sum(now.node - task.submitted_at < BATCH_S for task in tasks)
+            if fresh >= BATCH_TASKS:
+                self._opened_at = now.steady
+        return now.steady - self._opened_at < self._length_s
