@@ -53,6 +53,7 @@ nav:
   - Guides:
       - installing.md
       - deploying.md
+      - humanoids.md
       - sites.md
       - security.md
       - health.md

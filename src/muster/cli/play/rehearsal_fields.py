@@ -49,6 +49,7 @@ HONOURED: Mapping[str, str] = {
 """Names of fields, by model."""
 
 _NO_PHYSICS = 'bodies have no physics'
+_NO_SERVERS = 'no server is called: a task is its stops and its duration'
 IGNORED: Mapping[str, Mapping[str, str]] = {
     'Team': {
         'network': 'the network is simulated',
@@ -58,6 +59,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
     },
     'Retention': {'archive_days': 'nothing is archived'},
     'RobotEntry': {'model': _NO_PHYSICS, 'tier': _NO_PHYSICS},
+    'SkillEntry': {'ros': _NO_SERVERS},
     'World': {
         'stairs': 'they are walked like level floor',
         'parcels': 'a delivery visits its stops, and nothing is carried',

@@ -132,6 +132,11 @@ class SkillsNode(LifecycleNode):
         self._piloting: Piloting | None = None
         self._workplace: Workplace | None = None
 
+    @property
+    def skills(self) -> Mapping[str, SkillFactory]:
+        """The skills that it has been given so far, by task kind."""
+        return self._skills
+
     def teach(self, skills: Mapping[str, SkillFactory]) -> None:
         """Have tasks of these kinds done this way from the next configuration on."""
         self._skills |= skills
