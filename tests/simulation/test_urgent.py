@@ -7,10 +7,13 @@ from __future__ import annotations
 
 from functools import partial
 
+import pytest
+
 from muster.core.types import Stop, Submit, TaskSpec
 from muster.simulation.run import TeamRun
 
 
+@pytest.mark.slow
 def test_an_urgent_task_displaces_work_from_a_full_squad() -> None:
     team = TeamRun(1, 6, 12.0, (), squads=2, has_operators=False, has_zones=False)
     stops = (Stop(place='place_22'),)
