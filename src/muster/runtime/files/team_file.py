@@ -114,6 +114,8 @@ class SkillEntry(Strict):
     """Least amounts that a robot must have."""
     tools: tuple[str, ...] = ()
     """Some of the team's."""
+    interruptible: bool = False
+    """A running task of this kind stops for one of higher priority, and is done again later."""
     ros: CallEntry | None = None
     """The ROS action or service that performs it; left out, an installed skill does."""
 

@@ -139,7 +139,8 @@ class Squad:
         bids = []
         for robot in robots:
             held = [work for work in self._held(robot) if work.task_id not in offered]
-            bids.append(bidder.price(self._planner.team, robot, held, works, at, {}))
+            running = self._planner.running(robot)
+            bids.append(bidder.price(self._planner.team, robot, held, works, at, {}, running))
         return tuple(
             _price(lot.spec, [row[place] for row in bids]) for place, lot in enumerate(lots)
         )
@@ -191,6 +192,8 @@ class Squad:
             + (task.spec.duration_s or skills.get(task.spec.kind, UNKNOWN_SKILL).duration_s)
             for task in self._to_come(model)
         )
+        stops = [stop for task in self._to_come(model) for stop in task.spec.stops]
+        end = (stops and self._config.roadmap.pose_of(stops[-1])) or model.outlook.pose
         return Summary(
             robots=1,
             capacity=self._config.auction.schedule_capacity + 1,
@@ -199,6 +202,7 @@ class Squad:
             capabilities=dict.fromkeys(left, 1),
             quantities=amounts,
             speed_factor=report.speed_factor,
+            free=((end, model.outlook.free_in_s + ahead_s),),
         )
 
 
