@@ -50,6 +50,9 @@ then."""
 BESIDE_M = 1.3
 """[m] from a goal at which a robot makes do when somebody else stands on it."""
 OCCUPIED_M = 0.75
+QUEUE_M, QUEUE_S = 1.7, 10.0
+"""[m] from a goal at which a robot lets a nearer one go first, and for how long [s].
+Otherwise the two would circle it."""
 LOOKS_AROUND_S = 5.0
 """[s] between looks for another way, while a robot waits for its turn on the nearest one."""
 ASIDE_M = 0.4
@@ -132,6 +135,7 @@ class Navigator:
         self._headway_s = -math.inf
         self._patience_s = -math.inf
         self._has_waited = False
+        self._queued_s = math.inf
         self._traffic_s = -math.inf
         """When somebody nearby last moved."""
         self._looks_at_s = math.inf
@@ -172,9 +176,11 @@ class Navigator:
         if remaining_m < self._best_m - HEADWAY_M:
             self._best_m = remaining_m
             self._headway_s = self._patience_s = body.now_s
+        if self._is_second(body, others):
+            return self._queue(body, Surroundings(others, velocities), remaining_m)
         if body.now_s - self._headway_s > STUCK_S:
-            if self._is_occupied(here, others) and gap(here, goal) < BESIDE_M:
-                return self._beside_goal(body, Surroundings(others, velocities), remaining_m)
+            if not self._must_arrive and self._is_occupied(others) and gap(here, goal) < BESIDE_M:
+                return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
             if body.now_s - self._patience_s > PATIENCE_S:
                 where = f'({goal.x:.1f}, {goal.y:.1f})'
                 detail = f'the way to {where} stays blocked, {remaining_m:.1f} m before it'
@@ -200,19 +206,30 @@ class Navigator:
             obstacle=obstacle,
         )
 
-    def _beside_goal(self, body: BodyView, around: Surroundings, remaining_m: float) -> Leg:
-        """Somebody stands on the goal. Reporting that makes an idle teammate leave."""
-        if not self._must_arrive:
-            return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
-        if body.now_s - self._patience_s > PATIENCE_S:
+    def _is_second(self, body: BodyView, others: Array) -> bool:
+        """It is about to arrive, and somebody is nearer to the goal: at first, or on it."""
+        metres = gap(body.pose, self.goal)
+        if not self._must_arrive or metres > QUEUE_M:
+            return False
+        if _nearest(self.goal, others) >= min(NEAR_GOAL_M, metres):
+            return False
+        self._queued_s = min(self._queued_s, body.now_s)
+        return body.now_s - self._queued_s < QUEUE_S or self._is_occupied(others)
+
+    def _queue(self, body: BodyView, around: Surroundings, remaining_m: float) -> Leg:
+        """Wait for the goal. Reporting who stays on it makes an idle teammate leave."""
+        waited_s = body.now_s - self._queued_s
+        if waited_s > PATIENCE_S:
             detail = f'somebody has stood there for {PATIENCE_S:.0f} s'
             return Leg(Getting.NOWHERE, detail=detail, trouble=Trouble.OCCUPIED)
-        obstacle = None if self._is_in_traffic(body) else self.goal
+        self._headway_s = body.now_s
+        is_stuck = waited_s > STUCK_S and not self._is_in_traffic(body)
         here, command = body.pose, STANDING
         if gap(here, self.goal) < NEAR_GOAL_M:  # too near for the other to arrive, or to leave
             away = np.array((here.x - self.goal.x, here.y - self.goal.y)) / gap(here, self.goal)
             velocity = self._avoidance.choose(_soon(body), SIDESTEP_LIMIT * away, around)
             command = body_command(here.yaw, velocity, is_crowded=True)
+        obstacle = self.goal if is_stuck else None
         return Leg(Getting.UNDER_WAY, command, remaining_m, self._route, obstacle=obstacle)
 
     def _heed_surroundings(self, body: BodyView) -> None:
@@ -330,11 +347,8 @@ class Navigator:
         speed = min(SPEED, APPROACH_GAIN * left_m)
         return offset / max(distance, 1e-6) * speed
 
-    def _is_occupied(self, here: Pose2D, others: Array) -> bool:
-        nearest_m = _nearest(self.goal, others)
-        return nearest_m < (
-            min(OCCUPIED_M, gap(here, self.goal)) if self._must_arrive else OCCUPIED_M
-        )
+    def _is_occupied(self, others: Array) -> bool:
+        return _nearest(self.goal, others) < OCCUPIED_M
 
 
 def body_command(yaw: float, velocity: Array, is_crowded: bool = False) -> Twist2D:
