@@ -50,7 +50,7 @@ then."""
 BESIDE_M = 1.3
 """[m] from a goal at which a robot makes do when somebody else stands on it."""
 OCCUPIED_M = 0.75
-QUEUE_M, QUEUE_S = 1.7, 10.0
+QUEUE_M, QUEUE_S = 1.4, 10.0
 """[m] from a goal at which a robot lets a nearer one go first, and for how long [s].
 Otherwise the two would circle it."""
 LOOKS_AROUND_S = 5.0
