@@ -105,7 +105,7 @@ class Walker:
         view = BodyView(
             *(now, self.pose, velocity, 1.0, False, others),
             wait_at=gate.wait_at,
-            conditions=gate.conditions(self._conditions),
+            conditions=gate.conditions(self._conditions, self.pose),
         )
         step = gate.let(self._skill.step(view), self.pose, self._word, view)
         if step.obstacle or self._obstacles.points:

@@ -31,6 +31,7 @@ ALLOWED = {
     'functools',
     'graphlib',
     'hashlib',
+    'heapq',
     'hmac',
     'itertools',
     'json',

@@ -91,8 +91,8 @@ SHORT_RUNS = (
         ('load_large_s', 'derive_from_map_s', 'award_latency_large_vs_25'),
         REAL_TIME,
     ),
-    short_run('traffic', '--quick', '', ('waiting_share_4', 'contacts'), (pytest.mark.physics,)),
     short_run('talk', '', 'bench.SEEDS = 1', ('envelopes_wifi_working',)),
+    short_run('traffic', '--quick', '', ('waiting_share_4', 'contacts'), (pytest.mark.physics,)),
     short_run(
         'trust',
         '--domain {domain} --fuzz-seconds 0',

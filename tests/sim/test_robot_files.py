@@ -70,7 +70,8 @@ def test_meshes_are_named_by_paths_that_exist() -> None:
 
 def test_a_package_that_is_missing_is_named_with_the_remedy() -> None:
     with pytest.raises(
-        ConfigurationError, match=r"'no_such_robots' .* not installed; run `make setup`"
+        ConfigurationError,
+        match=r"'no_such_robots' .* not installed; run `muster prepare`, or `make setup`",
     ):
         Asset('no_such_robots', 'robot.urdf').locate()
     with pytest.raises(ConfigurationError, match='another version'):

@@ -6,7 +6,7 @@
 import pytest
 
 from muster.core.ledger import aisles as admission
-from muster.core.types import Pose2D, separation
+from muster.core.types import OBSTACLE, Blocker, Pose2D, separation
 from muster.simulation.referees.referee import InvariantViolationError
 
 from .floors import Site, shelves
@@ -44,6 +44,17 @@ def test_the_referee_finds_a_jam(tmp_path, monkeypatch):
     monkeypatch.setattr('muster.simulation.referees.crowd.STANDSTILL_S', 10.0)
     with pytest.raises(InvariantViolationError, match='I10'):
         head_on(tmp_path).until_all_done(120)
+
+
+def test_robots_that_follow_each_other_up_to_an_obstacle_all_back_out(tmp_path):
+    site = Site(tmp_path, shelves(), [*WEST, (1, 4.2)])
+    site.run.terrain.put(Blocker('', OBSTACLE, Pose2D(11, 1.8), (('c0', 'd0'),)))
+    for first in ('dock_w0', 'w0'):
+        site.submit(first, 'dock_e0')
+    site.until(lambda: sum(site.pose(one).x > 9 for one in inside(site)) == 2, 40)
+    site.until(lambda: site.run.ledger.blockers, 20)
+    site.until_all_done(120)
+    assert all(task.attempt == 1 for task in site.run.ledger.tasks.values())
 
 
 def test_an_idle_robot_leaves_an_aisle_for_a_parking_place(tmp_path):

@@ -19,7 +19,7 @@ from muster.core.site.rules import Arc, RouteConditions
 from muster.core.traffic.aisles import WOBBLE_M, Aisles, CanWalk, Move, Passage
 from muster.core.traffic.slots import Slot
 from muster.core.traffic.spots import Spots, is_taken
-from muster.core.types import Delay, Pose2D, separation
+from muster.core.types import OBSTACLE, Delay, Pose2D, separation
 
 ASKS_M = 3.0
 """[m] before an aisle at which its passage is requested."""
@@ -38,6 +38,8 @@ INSIDE_PATIENCE_S = 2.0
 INSIDE_DETOUR_M = 60.0
 LED_AFTER_S = 4.0
 """[s] after which it is led to its exit, whatever its path is."""
+SELF_M = 0.55
+"""[m] within which an obstacle that was reported in an aisle is the body itself."""
 
 
 class Demand(NamedTuple):
@@ -76,6 +78,20 @@ class Guide:
         """When each was first and last refused, and its cost [m]."""
         self._stands_since = math.inf
         self._spot: tuple[Move, Pose2D] | None = None
+
+    def conditions(self, known: RouteConditions, here: Pose2D) -> RouteConditions:
+        """The team's conditions as this body plans with them: with the passages that it was
+        refused, and without reports of itself as an obstacle."""
+        blockers = known.blockers
+        if blockers and self.demand.is_inside:
+            blockers = tuple(
+                one
+                for one in blockers
+                if one.cause != OBSTACLE or separation(one.at, here) > SELF_M
+            )
+        if not self.delays and blockers == known.blockers:
+            return known
+        return RouteConditions(known.closed, blockers, (*known.delays, *self.delays))
 
     def stand(self, here: Pose2D, permit: Permit | None) -> Demand:
         """The body is idle. Inside, it keeps the exit that it holds, and asks for none."""
@@ -122,7 +138,9 @@ class Guide:
             needs |= passage.slots if passage is not None else frozenset()
         elif is_inside:
             wants = passage.slots
-            needs |= self._leave(here, passage, permit, is_held, now)
+            out = self._leave(here, passage, permit, is_held, now)
+            # Without an exit it returns everything, so that all who are shut in can turn round.
+            needs = needs | out if out or not permit.refused else frozenset()
         else:
             wants = passage.slots
             self._wait_outside(here, passage, permit, others, now)

@@ -50,11 +50,9 @@ class Gate:
         self._guide = Guide(aisles, spots) if aisles else None
         self._refuge: Pose2D | None = None
 
-    def conditions(self, known: RouteConditions) -> RouteConditions:
-        """The team's conditions, with the passages that this body was refused."""
-        if self._guide is None or not self._guide.delays:
-            return known
-        return RouteConditions(known.closed, known.blockers, (*known.delays, *self._guide.delays))
+    def conditions(self, known: RouteConditions, here: Pose2D) -> RouteConditions:
+        """The conditions under which this body is to plan its routes."""
+        return known if self._guide is None else self._guide.conditions(known, here)
 
     def stand(self, here: Pose2D, word: ClearZone) -> None:
         """The body has no work."""

@@ -151,7 +151,7 @@ class Workplace:
         view = self._body.view(
             node_time,
             self.gate.wait_at,
-            self.gate.conditions(self._authority.conditions),
+            self.gate.conditions(self._authority.conditions, self._body.pose),
             self._access.is_held,
         )
         if self._piloting is not None:

@@ -24,9 +24,9 @@ from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guide import Guide, Permit
 from muster.core.types import OBSTACLE, Blocker, Delay, Pose2D, separation
 from muster.simulation.feet import STUCK_S, Feet
-from muster.simulation.legs import Leg
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.terrain import between
+from muster.simulation.walking.legs import Leg
 
 STEP_M = 0.5
 RETRY_S = 0.25
@@ -58,8 +58,7 @@ class AisleFeet(Feet):
 
     def reroute(self, conditions: RouteConditions) -> None:
         self._known = conditions
-        delays = (*conditions.delays, *self._delays)
-        super().reroute(msgspec.structs.replace(conditions, delays=delays))
+        super().reroute(conditions)
 
     def forget(self) -> None:
         super().forget()
@@ -72,6 +71,7 @@ class AisleFeet(Feet):
 
     def _plan(self, stops: Sequence[tuple[Pose2D, float]]) -> bool:
         self._is_off_route = False
+        self._conditions = self._guide.conditions(self._known, self._pose)
         is_planned = super()._plan(stops)
         self._legs = deque(step for leg in self._legs for step in _steps(leg))
         return is_planned
@@ -83,7 +83,7 @@ class AisleFeet(Feet):
         leg, here, guide = self._legs[0], self._pose, self._guide
         if self._permit is not None:
             path = [one.end for one in islice(self._legs, PATH_STEPS)]
-            met = (*self._known.blockers, *self._met)
+            met = (*guide.conditions(self._known, here).blockers, *self._met)
             conditions = RouteConditions(self._known.closed, met)
             others = self._crowd.others(self._robot)
             guide.update(here, path, leg.end, self._permit, conditions, others, self._agenda.now)
