@@ -7,6 +7,8 @@ import itertools
 
 import pytest
 
+from muster.core.site.rules import RouteConditions
+from muster.core.traffic.guide import Guide, Permit
 from muster.core.traffic.slots import conflict
 from muster.core.types import Pose2D, separation
 from muster.runtime.files.world_file import World
@@ -96,3 +98,16 @@ def test_waiting_robots_get_spots_of_their_own_off_the_lanes():
     assert all(separation(a, b) > 0.85 for a, b in itertools.combinations(taken, 2))
     assert not any(world.roadmap().lanes_near(spot, 0.8) for spot in taken)
     assert all(aisles.at(spot) is None for spot in taken)
+
+
+@pytest.mark.parametrize('towards', [(3.5, Y), (5.0, Y + 3)])
+def test_a_body_that_has_strayed_into_an_aisle_asks_for_a_way_out_and_takes_it(towards):
+    guide, here = Guide(*found(shelves())), Pose2D(5.15, Y)
+    ahead = Pose2D(4.8, Y)
+    guide.update(here, [Pose2D(*towards)], ahead, Permit(), RouteConditions(), (), 0.0)
+    assert guide.demand.is_inside
+    assert guide.must_stand
+    permit = Permit(guide.demand.wants)
+    guide.update(here, [Pose2D(*towards)], ahead, permit, RouteConditions(), (), 0.1)
+    assert not guide.must_stand
+    assert guide.demand.needs

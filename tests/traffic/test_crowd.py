@@ -6,7 +6,7 @@
 import pytest
 
 from muster.core.ledger import aisles as admission
-from muster.core.types import OBSTACLE, Blocker, Pose2D, separation
+from muster.core.types import OBSTACLE, Blocker, Leave, Pose2D, separation
 from muster.simulation.referees.referee import InvariantViolationError
 
 from .floors import Site, shelves
@@ -67,6 +67,15 @@ def test_an_idle_robot_leaves_an_aisle_for_a_parking_place(tmp_path):
     site.until(lambda: any(separation(site.pose(one), lot) < 0.1 for one in ('r0', 'r1')), 30)
     site.run.agenda.run(site.run.agenda.now + 10)
     assert separation(site.pose('r0'), site.pose('r1')) > 0.8
+
+
+def test_a_parked_robot_can_leave_the_team(tmp_path):
+    site = Site(tmp_path, shelves(rows=1), [(1, 1.8), (17, 1.8), (16, 1), (6, 1.8)])
+    site.until(lambda: not inside(site), 30)
+    site.run.agenda.run(site.run.agenda.now + 8)
+    assert site.run.ledger.reservation_of('r3', 'spot')
+    site.run.operators.ask(Leave('bye', 'r3'))
+    site.until(lambda: 'r3' not in site.run.ledger.members, 20)
 
 
 def test_an_idle_robot_leaves_a_dock_that_another_needs(tmp_path):

@@ -129,7 +129,13 @@ class Guide:
         def is_allowed(move: Move) -> bool:
             return aisles.pieces[move.piece].allowed[move.direction] and is_open(move)
 
-        passage = aisles.passage(here, path or (ahead,), ASKS_M, (is_held, is_allowed, is_open))
+        exits = (is_held, is_allowed, is_open)
+        passage = aisles.passage(here, path or (ahead,), ASKS_M, exits)
+        own = aisles.at(here)
+        if own is not None and not self._holds(own, held):
+            # It may have strayed in, so that its path leaves at once: it needs the floor under it.
+            is_on_path = passage is not None and any(move.piece == own for move in passage.moves)
+            passage = passage if is_on_path else aisles.passage(here, (), ASKS_M, exits) or passage
         needs = held & self._under(here)
         self.wait_at, self.must_stand = None, False
         if passage is None or passage.slots <= held:
@@ -145,13 +151,14 @@ class Guide:
             wants = passage.slots
             self._wait_outside(here, passage, permit, others, now)
         entered = aisles.at(here if is_inside else ahead)
-        if entered is not None and not any(
-            aisles.slot_of(Move(entered, side)) in held for side in (0, 1)
-        ):
+        if entered is not None and not self._holds(entered, held):
             self.must_stand = True
         self.may_turn = not is_inside or bool(needs)
         self.demand = Demand(needs, wants, is_inside)
         self._update_delays(now)
+
+    def _holds(self, piece: int, held: frozenset[Slot]) -> bool:
+        return any(self._aisles.slot_of(Move(piece, side)) in held for side in (0, 1))
 
     def _under(self, here: Pose2D) -> set[Slot]:
         aisles = self._aisles

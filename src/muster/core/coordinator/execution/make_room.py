@@ -51,9 +51,11 @@ class MakeRoom:
         self._tried: list[Pose2D] = []
 
     def tick(self, running: Running | None) -> None:
-        """Return the spot when the robot has other things to do."""
+        """Return the spot when the robot has other things to do, or is to leave its squad."""
         if running is not None and running.errand is not Errand.MAKE_ROOM:
             self._candidates, self._spot, self._tried = [], None, []
+        if running is None and self._config.me in self._ledger.leaving:
+            self._spot = None
         mine = self._ledger.reservation_of(self._config.me, SPOT)
         wanted = next(iter(self._candidates), self._spot)
         if mine is not None and (wanted is None or mine.names != _cells(wanted)):
