@@ -76,9 +76,11 @@ def test_a_robot_dies_before_anybody_learns_that_it_has_done_its_work(team: Host
 
 
 def test_a_robot_that_stood_still_for_longer_than_its_lease_lets_go(team: HostedTeam) -> None:
-    request = team.submit('b', 'd')
+    """It is paused far from both stops, where it has no reason to make room afterwards."""
+    request = team.submit('a', 'e')
     robot = team.performer(request)
     team.until(lambda: team.robots[robot].progress > 0.1, 'a robot on its way')
+    team.until(lambda: 2.5 < team.robots[robot].pose.x < 5.5, 'a robot between the stops')
     begun = len(team.record.history)
     with team.is_paused(robot):
         team.until(lambda: team.attempt(request) > 1, 'another attempt')
