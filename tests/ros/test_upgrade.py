@@ -34,9 +34,9 @@ def old(tmp_path: Path) -> str:
     folder.mkdir()
     subprocess.run(['tar', '-x', '-C', str(folder)], input=archive.stdout, check=True)
     # Hides the installed entry points, which name modules of this release.
-    info = folder / 'src' / 'muster-0.1.0.dist-info'
+    info = folder / 'src' / 'muster_ros-0.1.0.dist-info'
     info.mkdir()
-    (info / 'METADATA').write_text('Name: muster\nVersion: 0.1.0\n')
+    (info / 'METADATA').write_text('Name: muster-ros\nVersion: 0.1.0\n')
     skills = '[muster.skills]\ngo_to = muster_sim.skills.go_to:GoTo\n'
     (info / 'entry_points.txt').write_text(skills)
     paths = [str(folder / 'src'), str(folder / 'sim')]
