@@ -5,6 +5,7 @@
 
 import math
 import pickle
+from types import SimpleNamespace
 
 import msgspec
 import pytest
@@ -15,7 +16,7 @@ from rclpy.serialization import serialize_message
 
 from muster.core.coordinator.base.views import ResourceView
 from muster.core.types import Pose2D
-from muster.dashboard.recorder import ROBOT_POSE, pose_data
+from muster.dashboard.recorder import ROBOT_POSE, battery_of, pose_data
 from muster.dashboard.recording.channel import Channel
 from muster.dashboard.recording.history import Historian
 from muster.dashboard.recording.mcap_file import Said
@@ -210,3 +211,13 @@ def test_a_recording_without_a_map_tells_who_queued_for_a_tool():
         say(second, '/diagnostics', 'diagnostic_msgs/msg/DiagnosticArray', array)
     read = Reader(page('trio', Historian().read(said), None))
     assert ['trolley', 'tool', '8.0 s', '100.0%'] in read.rows
+
+
+def test_a_pose_record_has_a_numeric_battery_also_when_it_is_unknown():
+    view = SimpleNamespace(
+        pose=Pose2D(0, 0), battery=math.nan, task_id='', is_fit=True, activity='', schedule=()
+    )
+    assert pose_data(view)['battery'] == 1.0
+    assert math.isnan(battery_of(pose_data(view)))
+    view.battery = 0.25
+    assert battery_of(pose_data(view)) == 0.25

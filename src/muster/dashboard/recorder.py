@@ -23,8 +23,10 @@ from muster.dashboard.tables import stop_name
 from muster.invariants.record import LEDGER_TASK, LedgerTask, Record, encode_line
 
 ROBOT_POSE = 'robot_pose'
-"""subject = robot; data: x, y [m], yaw [rad], battery [0..1] if known, task_id, is_fit,
+"""subject = robot; data: x, y [m], yaw [rad], battery [0..1], task_id, is_fit,
 activity, and if there are any: level, next_task, queued_for (names of resources by kind)."""
+_UNKNOWN_BATTERY = {'battery': 1.0, 'battery_unknown': True}
+"""Programs written for release 0.1 expect a number in every record."""
 ROTATED_FILES = 4
 """Older parts that a rotating recorder keeps: `events.jsonl.1` is the newest of them."""
 
@@ -109,6 +111,11 @@ class Recorder:
             self.note(LEDGER_TASK, task_id=task.id, data=msgspec.to_builtins(entry))
 
 
+def battery_of(data: Mapping[str, Any]) -> float:
+    """[0..1] in the `data` of a `robot_pose` record; NaN if it is unknown."""
+    return math.nan if data.get('battery_unknown') else float(data.get('battery', math.nan))
+
+
 def pose_data(view: RobotView, queued_for: Mapping[str, str] | None = None) -> dict[str, Any]:
     """The `data` of a `robot_pose` record."""
     return {
@@ -116,7 +123,7 @@ def pose_data(view: RobotView, queued_for: Mapping[str, str] | None = None) -> d
         'y': round(view.pose.y, 3),
         'yaw': round(view.pose.yaw, 3),
         **({'level': view.pose.level} if view.pose.level else {}),
-        **({} if math.isnan(view.battery) else {'battery': round(view.battery, 4)}),
+        **(_UNKNOWN_BATTERY if math.isnan(view.battery) else {'battery': round(view.battery, 4)}),
         'task_id': view.task_id,
         'is_fit': view.is_fit,
         'activity': view.activity,

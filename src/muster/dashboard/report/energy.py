@@ -13,7 +13,7 @@ from matplotlib.figure import Figure
 
 from muster.core.types import RobotId
 from muster.dashboard.palette import ROBOT_COLOURS
-from muster.dashboard.recorder import ROBOT_POSE
+from muster.dashboard.recorder import ROBOT_POSE, battery_of
 from muster.invariants import History
 from muster.runtime.charts import plain_text
 
@@ -30,7 +30,7 @@ def draw_energy(
         told = [one for one in history if one.kind == ROBOT_POSE and one.subject == robot]
         axes.plot(
             [one.at - start for one in told],
-            [100 * float(one.data.get('battery', 'nan')) for one in told],
+            [100 * battery_of(one.data) for one in told],
             color=ROBOT_COLOURS[index % len(ROBOT_COLOURS)],
             linestyle=('-', '--', ':')[index // len(ROBOT_COLOURS) % 3],
             label=robot,

@@ -13,7 +13,7 @@ import msgspec
 
 from muster.core.types import RobotId
 from muster.dashboard.paths import LEAP_M
-from muster.dashboard.recorder import ROBOT_POSE
+from muster.dashboard.recorder import ROBOT_POSE, battery_of
 from muster.invariants import History
 from muster.invariants.record import PROCESS_EXITED, RUN_READY
 
@@ -91,7 +91,7 @@ def robot_figures(history: History, robots: Iterable[RobotId]) -> tuple[RobotFig
         told = [one for one in history if one.kind == ROBOT_POSE and one.subject == robot]
         if not told:
             continue
-        batteries = [float(one.data['battery']) for one in told if 'battery' in one.data]
+        batteries = [x for one in told if not math.isnan(x := battery_of(one.data))]
         changes = [after - before for before, after in itertools.pairwise(batteries)]
         steps = [
             math.hypot(after.data['x'] - before.data['x'], after.data['y'] - before.data['y'])
