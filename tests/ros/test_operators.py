@@ -114,5 +114,6 @@ def test_a_task_is_changed_and_taken_back_while_it_is_done(
     assert third.robot != task.robot
     assert abs(bodies[third.robot].pose.x) < 0.5
     assert agreed_leader(wire)
-    assert wire.kinds().count('execution_started') == wire.kinds().count('execution_ended') == 3
+    kinds = [one.kind for one in wire.events if one.task_id == task.id]  # others may make room
+    assert kinds.count('execution_started') == kinds.count('execution_ended') == 3
     assert {'task_taken_back', 'task_amended'} <= set(wire.kinds())
