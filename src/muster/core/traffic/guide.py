@@ -120,8 +120,9 @@ class Guide:
         others : bodies nearby.
         """
         aisles, held = self._aisles, permit.slots
-        is_inside = aisles.at(here) is not None
-        is_open = self._open_moves(here, conditions)
+        own = aisles.at(here)
+        is_inside = own is not None
+        is_open = self._open_moves(here, own, conditions)
 
         def is_held(move: Move) -> bool:
             return aisles.slot_of(move) in held and is_open(move)
@@ -131,7 +132,6 @@ class Guide:
 
         exits = (is_held, is_allowed, is_open)
         passage = aisles.passage(here, path or (ahead,), ASKS_M, exits)
-        own = aisles.at(here)
         if own is not None and not self._holds(own, held):
             # It may have strayed in, so that its path leaves at once: it needs the floor under it.
             is_on_path = passage is not None and any(move.piece == own for move in passage.moves)
@@ -150,7 +150,7 @@ class Guide:
         else:
             wants = passage.slots
             self._wait_outside(here, passage, permit, others, now)
-        entered = aisles.at(here if is_inside else ahead)
+        entered = own if is_inside else aisles.at(ahead)
         if entered is not None and not self._holds(entered, held):
             self.must_stand = True
         self.may_turn = not is_inside or bool(needs)
@@ -201,9 +201,9 @@ class Guide:
             self.must_stand = False
         return aisles.slots(out)
 
-    def _open_moves(self, here: Pose2D, conditions: RouteConditions) -> CanWalk:
+    def _open_moves(self, here: Pose2D, own: int | None, conditions: RouteConditions) -> CanWalk:
         """Moves that lead past no blocker, and over no closed lane but the body's own."""
-        aisles, own = self._aisles, self._aisles.at(here)
+        aisles = self._aisles
 
         def is_open(move: Move) -> bool:
             piece = aisles.pieces[move.piece]
