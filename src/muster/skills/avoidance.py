@@ -20,7 +20,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
-from muster.runtime.files.floor import Floor
+from muster.runtime.files.floor import BODY_M, Floor
 
 Array = NDArray[np.float64]
 
@@ -37,6 +37,8 @@ IMMINENT_S = 1.5
 """[s] within which it matters more than anything else."""
 FAN = np.radians((0, -12, 12, -25, 25, -40, 40, -60, 60, -85, 85, -120, 120, 180))
 SPEEDS = np.array((1.0, 0.7, 0.4))
+ONWARDS = np.flatnonzero(np.abs(FAN) < np.radians(30)) * len(SPEEDS)
+"""The candidates that go on at full speed."""
 LOOK_AHEAD_S = np.array((0.4, 0.9, 1.5))
 """[s] at which a candidate's way is probed for walls and shelves."""
 
@@ -150,6 +152,8 @@ class Avoidance:
         ahead = here + candidates[:, np.newaxis] * LOOK_AHEAD_S[:, np.newaxis]
         clearance = self._floor.clearance(ahead.reshape(-1, 2)).reshape(len(candidates), -1)
         least = clearance.min(axis=1)
+        # A doorway has no more room to offer, however long a body hesitates before it.
+        comfort_m = min(comfort_m, max(BODY_M, float(least[ONWARDS].max())))
         cost = SCENERY_COST * np.maximum(0.0, comfort_m - least)
         return cost + SOLID_COST * np.maximum(0.0, SOLID_M - least)
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import enum
 import itertools
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 from numpy.typing import NDArray
@@ -27,6 +27,7 @@ from muster.skills.avoidance import (
     Surroundings,
 )
 from muster.skills.routing import Router, gap, span
+from muster.skills.standoff import PASSING_M, Standoff
 
 Array = NDArray[np.float64]
 
@@ -129,6 +130,7 @@ class Navigator:
         self._floor = router.floor_at(goal)
         self._avoidance = Avoidance(self._floor)
         self._neighbourhood = Neighbourhood()
+        self._standoff = Standoff(router)
         self._goal_comfort_m = min(COMFORT_M, self._floor.room_at(goal) - ARRIVED_M)
         self._route: tuple[Pose2D, ...] = ()
         self._best_m = math.inf
@@ -136,6 +138,7 @@ class Navigator:
         self._patience_s = -math.inf
         self._has_waited = False
         self._queued_s = math.inf
+        self._goal_free_s = -math.inf
         self._traffic_s = -math.inf
         """When somebody nearby last moved."""
         self._looks_at_s = math.inf
@@ -166,7 +169,8 @@ class Navigator:
         if self._has_waited and not self._plan(body):
             return self._nowhere('no way leads on from where it waited')
         has_company = _nearest(here, others) < COMPANY_M
-        self._pass_waypoints(here, CUT_M if has_company else CARROT_M)
+        if not self._standoff.is_on(body.now_s):
+            self._pass_waypoints(here, CUT_M if has_company else CARROT_M)
         remaining_m = self._remaining(here)
         if body.is_held or self._is_in_cabin(here):
             self._headway_s = self._patience_s = body.now_s
@@ -176,6 +180,8 @@ class Navigator:
         if remaining_m < self._best_m - HEADWAY_M:
             self._best_m = remaining_m
             self._headway_s = self._patience_s = body.now_s
+        if (command := self._manoeuvre(body, others, velocities)) is not None:
+            return Leg(Getting.UNDER_WAY, command, remaining_m, self._route)
         if self._is_second(body, others):
             return self._queue(body, Surroundings(others, velocities), remaining_m)
         if body.now_s - self._headway_s > STUCK_S:
@@ -206,11 +212,24 @@ class Navigator:
             obstacle=obstacle,
         )
 
+    def _manoeuvre(self, body: BodyView, others: Array, velocities: Array) -> Twist2D | None:
+        """The command that ends a standoff; None if there is none."""
+        standoff, has_met = self._standoff, self._is_in_traffic(body)
+        route = standoff.begin(body, self._route, self._floor, self._patience_s, has_met)
+        self._route = route or self._route
+        target = standoff.target(body)
+        if target is None:
+            return None
+        self._headway_s = body.now_s
+        return self._step_to(body, target, Surroundings(others, velocities, PASSING_M, BODY_M))
+
     def _is_second(self, body: BodyView, others: Array) -> bool:
         """It is about to arrive, and somebody is nearer to the goal: at first, or on it."""
         metres = gap(body.pose, self.goal)
         if not self._must_arrive or metres > QUEUE_M:
             return False
+        if not self._is_occupied(others):
+            self._goal_free_s = body.now_s
         if _nearest(self.goal, others) >= min(NEAR_GOAL_M, metres):
             return False
         self._queued_s = min(self._queued_s, body.now_s)
@@ -218,7 +237,7 @@ class Navigator:
 
     def _queue(self, body: BodyView, around: Surroundings, remaining_m: float) -> Leg:
         """Wait for the goal. Reporting who stays on it makes an idle teammate leave."""
-        waited_s = body.now_s - self._queued_s
+        waited_s = body.now_s - max(self._queued_s, self._goal_free_s)
         if waited_s > PATIENCE_S:
             detail = f'somebody has stood there for {PATIENCE_S:.0f} s'
             return Leg(Getting.NOWHERE, detail=detail, trouble=Trouble.OCCUPIED)
@@ -278,17 +297,21 @@ class Navigator:
             self._has_waited = True
             self._looks_at_s = body.now_s + LOOKS_AROUND_S
         self._headway_s = self._patience_s = body.now_s
-        here, command = body.pose, STANDING
         if body.now_s >= self._looks_at_s:
             self._look_around(body)
+        command = self._step_to(body, spot, Surroundings(others, velocities))
+        return Leg(Getting.UNDER_WAY, command, self._remaining(body.pose), self._route)
+
+    def _step_to(self, body: BodyView, spot: Pose2D, around: Surroundings) -> Twist2D:
+        here = body.pose
         distance = gap(here, spot)
-        if distance > ASIDE_M:
-            speed = min(SPEED, APPROACH_GAIN * distance)
-            wanted = np.array((spot.x - here.x, spot.y - here.y)) / distance * speed
-            around = Surroundings(others + LAG_S * velocities, velocities)
-            velocity = self._avoidance.choose(_soon(body), wanted, around)
-            command = body_command(here.yaw, velocity, _nearest(here, others) < CROWDED_M)
-        return Leg(Getting.UNDER_WAY, command, self._remaining(here), self._route)
+        if distance <= ASIDE_M:
+            return STANDING
+        speed = min(SPEED, APPROACH_GAIN * distance)
+        wanted = np.array((spot.x - here.x, spot.y - here.y)) / distance * speed
+        soon = replace(around, others=around.others + LAG_S * around.velocities)
+        velocity = self._avoidance.choose(_soon(body), wanted, soon)
+        return body_command(here.yaw, velocity, _nearest(here, around.others) < CROWDED_M)
 
     def _look_around(self, body: BodyView) -> None:
         """Take another way if it is no longer than what would have been walked meanwhile."""

@@ -49,6 +49,10 @@ class Router:
         self.zones = world.one_at_a_time()
         self.heed(RouteConditions())
 
+    @property
+    def world(self) -> World:
+        return self._world
+
     def with_shut(self, doors: frozenset[str]) -> Router:
         """The same for a world in which exactly these doors are shut."""
         return Router(self._world, doors)

@@ -39,17 +39,23 @@ class Spots:
         self, roadmap: Roadmap, clearance: Clearance, is_restricted: Callable[[Pose2D], bool]
     ) -> None:
         self._roadmap = roadmap
-        self._clearance = clearance
+        self.clearance = clearance
         self._is_restricted = is_restricted
         self.near = lru_cache(1024)(self._find)
         """Spots with a straight walk to a pose, the best first, a body's room apart."""
 
-    def choose(self, anchor: Pose2D, here: Pose2D, others: Sequence[Pose2D]) -> Pose2D | None:
+    def choose(
+        self,
+        anchor: Pose2D,
+        here: Pose2D,
+        others: Sequence[Pose2D],
+        can_reach: Callable[[Pose2D], bool] = lambda spot: True,
+    ) -> Pose2D | None:
         """A spot near an anchor that nobody else stands on, or is about to."""
         free = [
             (rank, spot)
             for rank, spot in enumerate(self.near(anchor))
-            if not is_taken(spot, here, others)
+            if not is_taken(spot, here, others) and can_reach(spot)
         ]
         best = min(free, key=lambda one: 0.5 * one[0] + separation(one[1], here), default=None)
         return best[1] if best is not None else None
@@ -59,12 +65,12 @@ class Spots:
         steps = np.arange(-math.ceil(REACH_M / GRID_M), math.ceil(REACH_M / GRID_M) + 1)
         grid = np.stack(np.meshgrid(steps, steps), axis=-1).reshape(-1, 2)
         points = (np.round(origin / GRID_M) + grid) * GRID_M
-        points = points[self._clearance(points, level) >= ROOM_M]
+        points = points[self.clearance(points, level) >= ROOM_M]
         if not len(points):
             return ()
         lines = origin + np.linspace(0, 1, 24)[:, None, None] * (points - origin)
-        least = self._clearance(lines.reshape(-1, 2), level).reshape(24, -1).min(axis=0)
-        points = points[least >= min(0.25, float(self._clearance(origin[None], level)[0]))]
+        least = self.clearance(lines.reshape(-1, 2), level).reshape(24, -1).min(axis=0)
+        points = points[least >= min(0.25, float(self.clearance(origin[None], level)[0]))]
         off_lane = np.full(len(points), OFF_LANE_M)
         for ends, _ in self._roadmap.lanes_near(anchor, 1.5 * REACH_M + OFF_LANE_M):
             a, b = (np.array((at.x, at.y)) for at in map(self._roadmap.places.__getitem__, ends))

@@ -74,6 +74,8 @@ class Gate:
             way = (here, *step.path) if step.path else (here, ahead)
             zone, metres = self._zones.ahead(way, ASKS_M)
         self.wait_at, demand = None, Demand()
+        if zone != self.whereabouts.zone:
+            self._refuge = None
         if not is_inside and zone != word.zone and metres < WAITS_M:
             self.wait_at = self._spot_before(zone, here, view.neighbours if view else ())
         entered = zone if is_inside else self._zones.ahead((here, ahead), ASKS_M)[0]
@@ -82,7 +84,8 @@ class Gate:
         self.whereabouts = Whereabouts(zone, is_inside, word.order, demand)
         if entered in ('', word.zone):
             return step
-        return dataclasses.replace(step, command=Twist2D(), activity=f'waiting for {entered}')
+        turn = Twist2D(0.0, 0.0, 0.0 if is_inside else step.command.wz)
+        return dataclasses.replace(step, command=turn, activity=f'waiting for {entered}')
 
     def _let_into_aisle(
         self, guide: Guide, step: SkillStep, view: BodyView, permit: Permit
@@ -101,14 +104,17 @@ class Gate:
         return step, guide.demand
 
     def _spot_before(self, zone: str, here: Pose2D, others: Sequence[Pose2D]) -> Pose2D:
-        """The zone's nearest refuge, or a spot near it if somebody else is there."""
-        refuge = self._zones.nearest_refuge(zone, here)
-        spot = self._refuge
-        if self._spots is not None and is_taken(spot or refuge, here, others):
-            spot = self._spots.choose(refuge, here, others)
-        is_near = self._spots is not None and spot in self._spots.near(refuge) if spot else False
-        self._refuge = spot if is_near else None
-        return self._refuge or refuge
+        """The zone's nearest refuge. That lies on a lane, so among others a spot near it."""
+        refuge, spots, spot = self._zones.nearest_refuge(zone, here), self._spots, self._refuge
+        if spots is None or not (others or spot):
+            return refuge
+
+        def can_reach(at: Pose2D) -> bool:
+            return not self._zones.ahead((here, at), math.inf)[0]
+
+        if spot is None or is_taken(spot, here, others) or not can_reach(spot):
+            self._refuge = spot = spots.choose(refuge, here, others, can_reach) or here
+        return spot
 
 
 def _projected(here: Pose2D, command: Twist2D, seconds: float) -> Pose2D:
