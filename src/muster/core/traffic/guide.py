@@ -6,7 +6,8 @@
 Outside, a body whose passage is not granted waits on a spot of its own. Inside, it always holds an
 exit. If its path changes there and the new passage is refused, it takes that exit rather than
 wait. A refused passage also makes its first lane dearer for a while, so that the body looks for
-another route, and for a longer one the longer it has waited.
+another route, and for a longer one the longer it has waited. A body that holds its way back, and
+finds somebody standing ahead, backs out: the other may be waiting for those very slots.
 """
 
 from __future__ import annotations
@@ -38,6 +39,10 @@ INSIDE_PATIENCE_S = 2.0
 INSIDE_DETOUR_M = 60.0
 LED_AFTER_S = 4.0
 """[s] after which it is led to its exit, whatever its path is."""
+BACKS_OUT_S, AHEAD_M = 8.0, 2.0
+"""[s] without headway after which a body backs out, if somebody is within so many metres ahead."""
+LEAVES_S = 3.0
+"""[s] for which a body that has come out keeps the floor behind it."""
 SELF_M = 0.55
 """[m] within which an obstacle that was reported in an aisle is the body itself."""
 
@@ -78,6 +83,11 @@ class Guide:
         """When each was first and last refused, and its cost [m]."""
         self._stands_since = math.inf
         self._spot: tuple[Move, Pose2D] | None = None
+        self._inside_at = -math.inf
+        self._headway: tuple[Pose2D, float] | None = None
+        """Where and when the body last got on."""
+        self._back: tuple[Move, ...] = ()
+        """The exit by which it backs out."""
 
     def conditions(self, known: RouteConditions, here: Pose2D) -> RouteConditions:
         """The team's conditions as this body plans with them: with the passages that it was
@@ -97,6 +107,7 @@ class Guide:
         """The body is idle. Inside, it keeps the exit that it holds, and asks for none."""
         aisles, held = self._aisles, permit.slots if permit is not None else frozenset()
         self.wait_at, self._stands_since, self._spot = None, math.inf, None
+        self._headway, self._back = None, ()
         out = aisles.exit(here, None, lambda move: aisles.slot_of(move) in held) if held else ()
         needs = held & (aisles.slots(out) | self._under(here)) if out else frozenset()
         self.demand = Demand(needs, is_inside=aisles.at(here) is not None)
@@ -136,11 +147,14 @@ class Guide:
             # It may have strayed in, so that its path leaves at once: it needs the floor under it.
             is_on_path = passage is not None and any(move.piece == own for move in passage.moves)
             passage = passage if is_on_path else aisles.passage(here, (), ASKS_M, exits) or passage
-        needs = held & self._under(here)
+        self._inside_at = now if is_inside else self._inside_at
+        needs = held & self._under(here) if now - self._inside_at < LEAVES_S else frozenset()
         self.wait_at, self.must_stand = None, False
-        if passage is None or passage.slots <= held:
+        wants: frozenset[Slot] = frozenset()
+        if back := self._way_back(here, own, path, held, others, now):
+            needs, self.wait_at = held & aisles.slots(back), self._next_point(here, back)
+        elif passage is None or passage.slots <= held:
             self._stands_since, self._spot = math.inf, None
-            wants: frozenset[Slot] = frozenset()
             needs |= passage.slots if passage is not None else frozenset()
         elif is_inside:
             wants = passage.slots
@@ -195,11 +209,50 @@ class Guide:
         if out and missing is not None and stood_s > INSIDE_PATIENCE_S:
             self._note_refusal(missing, INSIDE_DETOUR_M, now)
         if out and stood_s > LED_AFTER_S:
-            ends = (aisles.point(move, aisles.pieces[move.piece].length) for move in out[:-1])
-            last = aisles.point(out[-1], aisles.pieces[out[-1].piece].length + 2 * ANCHOR_M)
-            self.wait_at = next((at for at in ends if separation(at, here) > 1.5 * WOBBLE_M), last)
-            self.must_stand = False
+            self.wait_at, self.must_stand = self._next_point(here, out), False
         return aisles.slots(out)
+
+    def _next_point(self, here: Pose2D, out: Sequence[Move]) -> Pose2D:
+        """Where a body heads that is led along an exit."""
+        aisles = self._aisles
+        ends = (aisles.point(move, aisles.pieces[move.piece].length) for move in out[:-1])
+        last = aisles.point(out[-1], aisles.pieces[out[-1].piece].length + 2 * ANCHOR_M)
+        return next((at for at in ends if separation(at, here) > 1.5 * WOBBLE_M), last)
+
+    def _way_back(
+        self,
+        here: Pose2D,
+        own: int | None,
+        path: Sequence[Pose2D],
+        held: frozenset[Slot],
+        others: Sequence[Pose2D],
+        now: float,
+    ) -> tuple[Move, ...]:
+        """The rest of the exit by which the body backs out; none if it does not."""
+        aisles = self._aisles
+        to = next((at for at in path if separation(at, here) > WOBBLE_M), None)
+        if self._headway is None or to is None or separation(self._headway[0], here) > WOBBLE_M:
+            self._headway = (here, now)
+        if own is None:
+            self._back = ()
+        elif not self._back and to is not None and now - self._headway[1] > BACKS_OUT_S:
+            piece = aisles.pieces[own]
+            mine = piece.locate(here.x, here.y)[0]
+            sign = 1 if piece.locate(to.x, to.y)[0] > mine else -1
+            near = (at for at in others if separation(at, here) < AHEAD_M)
+            if any(sign * (piece.locate(at.x, at.y)[0] - mine) > 0 for at in near):
+                away = Move(own, int(sign > 0))
+                self._back = aisles.exit(
+                    here,
+                    away,
+                    lambda move: (
+                        aisles.slot_of(move) in held and (move.piece != own or move == away)
+                    ),
+                )
+        pieces = [move.piece for move in self._back]
+        rest = self._back[pieces.index(own) :] if own is not None and own in pieces else ()
+        self._back = rest if all(aisles.slot_of(move) in held for move in rest) else ()
+        return self._back
 
     def _open_moves(self, here: Pose2D, own: int | None, conditions: RouteConditions) -> CanWalk:
         """Moves that lead past no blocker, and over no closed lane but the body's own."""
