@@ -68,7 +68,8 @@ class MakeRoom:
 
         Parameters
         ----------
-        is_posted : it has a reason to be where it is, and leaves only for who is stuck.
+        is_posted : it has a reason to be where it is, and leaves only for who is stuck or needs
+            the dock.
         """
         if not self._candidates and now >= self._due and WALK in self._config.skills:
             self._due = now + LOOK_S
@@ -93,6 +94,8 @@ class MakeRoom:
     def _is_in_the_way(self, here: Pose2D, is_posted: bool) -> bool:
         if any(separation(at, here) < NEAR_M for at in self._obstacles()):
             return True
+        if any(separation(at, here) < ROOM_M for at in self._wanted_docks()):
+            return True
         if self._config.aisles.at(here) is not None:
             return not is_posted
         return not is_posted and any(separation(at, here) < ROOM_M for at in self._needed())
@@ -106,12 +109,16 @@ class MakeRoom:
         config, ledger = self._config, self._ledger
         if config.spots is None:
             return []
-        wanted = (dock for dock, queue in ledger.queues().items() if set(queue) - {config.me})
         others = (robot for robot in ledger.roster if robot != config.me)
         tasks = (task for robot in others for task in ledger.held_by(robot)[:1])
         stops = (stop for task in tasks if config.me not in task.crew for stop in task.spec.stops)
-        poses = (*map(config.roadmap.places.get, wanted), *map(config.roadmap.pose_of, stops))
-        return [at for at in poses if at is not None]
+        return [*self._wanted_docks(), *filter(None, map(config.roadmap.pose_of, stops))]
+
+    def _wanted_docks(self) -> list[Pose2D]:
+        """Those at which it is another robot's turn."""
+        config, queues = self._config, self._ledger.queues().items()
+        wanted = (dock for dock, queue in queues if queue and queue[0] != config.me)
+        return list(filter(None, map(config.roadmap.places.get, wanted))) if config.spots else []
 
     def _places_to_go(self, here: Pose2D) -> list[Pose2D]:
         config, roadmap = self._config, self._config.roadmap

@@ -240,6 +240,8 @@ class Performer:
             is_promised=has_promised or any(task.has_set_out for task in able),
         )
         if running is not None and not running.stopping_because:
+            if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
+                prospect = Prospect(is_promised=prospect.is_promised)  # it can wait elsewhere
             reason = self._reason_to_stop(running, prospect, now)
             reason = reason or self._backlog.reason_to_interrupt(running, chosen)
             if reason:
