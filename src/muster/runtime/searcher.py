@@ -64,7 +64,7 @@ class Searcher:
             movable=effect.movable,
             progress=lambda: (time.monotonic() - began) / effect.budget_s,
         )
-        return SearchEnded(effect.number, plan)
+        return SearchEnded(effect.number, plan, effect.group)
 
 
 def _warm_up() -> None:

@@ -339,7 +339,7 @@ class SimulatedRobot:
                         movable=effect.movable,
                         iterations=SEARCH_STEPS,
                     )
-                self._step(SearchEnded(effect.number, plan))
+                self._step(SearchEnded(effect.number, plan, effect.group))
 
         self.shared.agenda.after(effect.budget_s, come_back)
 

@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 
 import msgspec
 import numpy as np
+from numpy.typing import NDArray
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.allocation.formulation import Formulation
@@ -38,6 +39,13 @@ def interrupted(model: RobotModel) -> RobotModel:
     return msgspec.structs.replace(model, outlook=outlook)
 
 
+def priority_factors(priorities: Sequence[int]) -> NDArray[np.float64]:
+    """How many times the delay of each task counts; 1 for the lowest priority among them."""
+    levels, rank = np.unique(np.asarray(priorities, dtype=np.int64), return_inverse=True)
+    step = min(STEP, SPREAD ** (1 / max(len(levels) - 1, 1)))
+    return np.asarray(step**rank, dtype=np.float64)
+
+
 def urgent_first(stated: Formulation, priorities: Sequence[int]) -> Formulation:
     """The problem weighted so that a full schedule of lesser tasks cannot outweigh an urgent one.
 
@@ -45,10 +53,9 @@ def urgent_first(stated: Formulation, priorities: Sequence[int]) -> Formulation:
     ----------
     priorities : of each slot.
     """
-    levels, rank = np.unique(np.asarray(priorities, dtype=np.int64), return_inverse=True)
-    if len(levels) < 2:
+    if len(set(priorities)) < 2:
         return stated
-    factor = min(STEP, SPREAD ** (1 / (len(levels) - 1))) ** rank
+    factor = priority_factors(priorities)
     problem = stated.problem
     problem = problem._replace(
         weight=problem.weight * factor,

@@ -26,6 +26,7 @@ from muster.core.coordinator.base.events import (
     Event,
     Persisted,
     RequestReceived,
+    SearchEnded,
     StorageFailed,
 )
 from muster.core.coordinator.base.outbox import Outbox
@@ -183,6 +184,9 @@ class Host:
             case StorageFailed(reason=reason, group=group) if group:
                 leave = self.stations[group].replica.leave
                 leave('storage_failed', f'{group}: {reason}; mend the disk')
+            case SearchEnded(group=group) if group:
+                if (directorate := self.stations[group].directorate) is not None:
+                    directorate.searched(event, now)
             case RequestReceived(request=request):
                 station = self._floors[-1].station
                 if station is not None:

@@ -32,6 +32,19 @@ from muster.core.types import (
 )
 
 
+class Schedule(msgspec.Struct, frozen=True, array_like=True):
+    """What one robot has before it."""
+
+    robot: RobotId
+    free_at: Pose2D
+    free_in_s: float
+    """Where and when it has done what it is at."""
+    tasks: tuple[TaskId, ...]
+    """Those that it has not begun, in order."""
+    is_predictable: bool
+    """It is in full health, and has no costs or refusals of its own."""
+
+
 class Summary(msgspec.Struct, frozen=True, array_like=True):
     """All robots of a unit in one."""
 
@@ -51,8 +64,8 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """The most of each that one of the robots has now."""
     speed_factor: float = 1.0
     """[0..1] of the robot in the worst mode; 0 if one is unfit."""
-    free: tuple[tuple[Pose2D, float], ...] = ()
-    """Where, and in how many seconds, each robot has done what it holds. Empty in large units."""
+    schedules: tuple[Schedule, ...] = ()
+    """Of the robots of a squad; empty for a group of squads."""
 
 
 class Stage(enum.IntEnum):
@@ -214,6 +227,8 @@ class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """The ledger features that the team has enabled, as bits."""
     crowding: float = 0.0
     """With `blockers`."""
+    asked_back: tuple[tuple[TaskId, int], ...] = ()
+    """Orders that another squad can do sooner: the unit returns those that have not begun."""
 
 
 class AskThere(msgspec.Struct, frozen=True, array_like=True):

@@ -125,6 +125,8 @@ class Search(msgspec.Struct, frozen=True):
     movable: NDArray[np.bool_]
     """(T,) tasks that may change place."""
     budget_s: float
+    group: GroupId = ''
+    """The group above the squads that asks; empty for the squad."""
 
 
 Effect: TypeAlias = (

@@ -92,6 +92,8 @@ class SearchEnded(msgspec.Struct, frozen=True):
 
     number: int
     plan: Plan | None
+    group: GroupId = ''
+    """`Search.group`, carried back."""
 
 
 Event: TypeAlias = (

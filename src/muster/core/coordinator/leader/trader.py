@@ -7,6 +7,7 @@ The search runs on the robots' cost models, off the thread that steps the machin
 put to the robots concerned: those that would lose tasks must promise not to begin them meanwhile,
 those that would get tasks must know of no cost that the leader does not. When all agree, one entry
 of the ledger moves everything at once; when one does not, or is silent, nothing has happened.
+With a backlog, a trade also awards pending tasks, and recalls those that they replace.
 """
 
 from __future__ import annotations
@@ -29,11 +30,12 @@ from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.planning.backlog_plan import BacklogPlan
 from muster.core.coordinator.planning.batch import PLANNING_S, BatchWindow
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.present_plan import LATE_S, present_plan, recalls_of_lost
 from muster.core.coordinator.planning.private_costs import PrivateCosts
-from muster.core.ledger.commands import Award, TradeTasks
+from muster.core.ledger.commands import Award, AwardTasks, RecallTask, TradeTasks
 from muster.core.ledger.task import Task
 from muster.core.membership.watch import Watch
 from muster.core.types import Instant, RobotId, Severity, TaskId, TaskState
@@ -54,12 +56,16 @@ class _Search:
     before: Plan
     attempts: Mapping[TaskId, int]
     until: float
+    present: Plan
+    """What the robots hold; `before` also has the backlog."""
+    pending: frozenset[TaskId]
 
 
 @dataclass
 class _Ask:
     number: int
     command: TradeTasks
+    first: tuple[RecallTask | AwardTasks, ...]
     waiting: set[RobotId]
     takers: Mapping[RobotId, tuple[TaskId, ...]]
     until: float
@@ -93,6 +99,7 @@ class Trader:
         self._search: _Search | None = None
         self._ask: _Ask | None = None
         self._batch = BatchWindow(PLANNING_S)
+        self._backlog = BacklogPlan(config.auction, replica.ledger)
         self._is_stale = False
         self._next_at = -math.inf
         self._free_at: dict[RobotId, float] = {}
@@ -138,18 +145,22 @@ class Trader:
         self._next_at = now.steady + PAUSE_S
         robots = tuple(self._models(now))
         self._free_at = {one.robot: now.node + one.outlook.free_in_s for one in robots}
-        stated = self._planner.formulate(robots, (), now.node, self._private.known)
+        pending = self._backlog.tasks([one.robot for one in robots])
+        stated = self._planner.formulate(robots, pending, now.node, self._private.known)
         if not stated.slots:
             return
         if is_batch:  # nobody relies on its first plan yet
             stated = replace(stated, problem=stated.problem._replace(stability=0.0))
         stated = urgent_first(stated, self._planner.priorities(stated))
-        stated, before, lost = present_plan(stated)
+        stated, present, lost = present_plan(stated)
         for one in recalls_of_lost(self._ledger, stated, lost, now.node):
             self._replica.propose(f'recall {one.task_id} {one.attempt}', one)
         is_settled = len(robots) == len(stated.slots) == 1
         if is_settled or self._config.auction.trade_budget_s <= 0:
             return
+        before = present
+        if pending and not lost:
+            stated, before = self._backlog.extend(stated, present, pending)
         tasks = [self._ledger.tasks[task_id] for task_id, _ in stated.slots]
         self._searches += 1
         self._search = _Search(
@@ -158,6 +169,8 @@ class Trader:
             before,
             {task.id: task.attempt for slot, task in enumerate(tasks) if slot not in lost},
             now.steady + SEARCH_PATIENCE_S,
+            present,
+            frozenset(task.id for task in pending),
         )
         movable = [self._is_movable(task) for task in tasks]
         self._outbox.search(
@@ -198,56 +211,64 @@ class Trader:
         if plan is None or self._ask is not None:
             return
         gain = search.before.cost - plan.cost
-        if not gain >= MIN_GAIN or not self._still_fits(search):
-            return
-        self._propose(search, plan, gain, now)
+        if search.before is not search.present:
+            plan = self._backlog.heads(search.stated, plan)
+        if gain >= MIN_GAIN and plan.routes != search.present.routes and self._still_fits(search):
+            self._propose(search, plan, gain, now)
 
     def _still_fits(self, search: _Search) -> bool:
         """Nobody has begun or lost any of it meanwhile."""
         tasks = self._ledger.tasks
         return all(
-            tasks[task_id].state is TaskState.AWARDED and tasks[task_id].attempt == attempt
+            tasks[task_id].attempt == attempt
+            and tasks[task_id].state
+            is (TaskState.PENDING if task_id in search.pending else TaskState.AWARDED)
             for task_id, attempt in search.attempts.items()
         )
 
     # The agreement
 
     def _propose(self, search: _Search, plan: Plan, gain: float, now: Instant) -> None:
-        stated, before = search.stated, search.before
+        stated, before = search.stated, search.present
         former, latter = stated.crews(before), stated.crews(plan)
-        if former.keys() != latter.keys():
+        if search.before is before and former.keys() != latter.keys():
             return
-        moved = tuple(task_id for task_id in former if former[task_id] != latter[task_id])
+        moved = [one for one in {**former, **latter} if former.get(one) != latter.get(one)]
         if not all(self._is_movable(self._ledger.tasks[task_id]) for task_id in moved):
             return
         self._number += 1
         account = Account('trade', self._number, self._replica.raft.term, gain=round(gain, 2))
-        command = TradeTasks(
-            self._number,
-            self._replica.raft.term,
-            tuple(
-                self._award(stated, task_id, former, latter, before, plan, account)
-                for task_id in moved
-            ),
-            now.node,
-            {
-                robot: stated.names(route)
-                for robot, route, old in zip(
-                    stated.robots, plan.routes, before.routes, strict=True
-                )
-                if route != old
-            },
-        )
+        paths = {
+            robot: stated.names(route)
+            for robot, route, old in zip(stated.robots, plan.routes, before.routes, strict=True)
+            if route != old
+        }
+        awards = [
+            self._award(stated, task_id, former, latter, before, plan, account)
+            for task_id in moved
+            if task_id in latter
+        ]
+        traded = tuple(one for one in awards if one.task_id in former)
+        command = TradeTasks(self._number, self._replica.raft.term, traded, now.node, paths)
+        first: list[RecallTask | AwardTasks] = [
+            RecallTask(one, search.attempts[one], 'the plan of the backlog has it later', now.node)
+            for one in moved
+            if one not in latter
+        ]
+        if fresh := tuple(one for one in awards if one.task_id not in former):
+            first.append(AwardTasks(fresh, now.node, paths))
         gives: dict[RobotId, list[tuple[TaskId, int]]] = {}
         takes: dict[RobotId, list[tuple[TaskId, float]]] = {}
         for task_id in moved:
-            taker = latter[task_id][0]
-            gives.setdefault(former[task_id][0], []).append((task_id, search.attempts[task_id]))
-            assumed = self._private.known.get((taker, task_id), 0.0)
-            takes.setdefault(taker, []).append((task_id, assumed))
+            for giver in former.get(task_id, ()):
+                gives.setdefault(giver, []).append((task_id, search.attempts[task_id]))
+            for taker in latter.get(task_id, ()):
+                assumed = self._private.known.get((taker, task_id), 0.0)
+                takes.setdefault(taker, []).append((task_id, assumed))
         self._ask = _Ask(
             self._number,
             command,
+            tuple(first),
             set(gives) | set(takes),
             {robot: tuple(one for one, _ in some) for robot, some in takes.items()},
             now.steady + self._config.auction.bid_timeout_s,
@@ -272,17 +293,20 @@ class Trader:
         plan: Plan,
         account: Account,
     ) -> Award:
-        giver, taker = former[task_id][0], latter[task_id][0]
+        giver, taker = former.get(task_id, ('',))[0], latter[task_id][0]
         (slot,) = stated.slots_of(task_id)
         offers = tuple(
             Offer(robot, _share(stated, stated.robots.index(robot), route.routes, slot))
             for robot, route in ((taker, plan), (giver, before))
+            if robot
         )
         told = Account(account.how, account.number, account.term, offers, gain=account.gain)
-        reason = (
-            f'traded from {giver}: it saves the team {account.gain:.0f} in all '
-            f'(cost {offers[0].cost:.0f} here, {offers[1].cost:.0f} there)'
-        )
+        reason = f'the plan of the backlog has it here, at a cost of {offers[0].cost:.0f}'
+        if giver:
+            reason = (
+                f'traded from {giver}: it saves the team {account.gain:.0f} in all '
+                f'(cost {offers[0].cost:.0f} here, {offers[1].cost:.0f} there)'
+            )
         return Award(
             task_id,
             self._ledger.tasks[task_id].attempt + 1,
@@ -309,6 +333,8 @@ class Trader:
         refusals = {robot: words for robot, words in ask.answered.items() if words}
         if not ask.waiting and not refusals:
             self._ask = None
+            for number, command in enumerate(ask.first):
+                self._replica.propose(f'{_KEY} {number}', command)
             self._replica.propose(_KEY, ask.command)
         elif refusals or now.steady >= ask.until:
             self._ask = None

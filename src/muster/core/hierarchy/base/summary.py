@@ -14,9 +14,6 @@ from muster.core.membership.units import Summary
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, TaskSpec
 
-MOST_LISTED = 16
-"""Robots that a summary lists one by one: its size must not grow with the team."""
-
 
 def merge(parts: Sequence[Summary]) -> Summary:
     """The summary of all robots of several units."""
@@ -44,7 +41,6 @@ def merge(parts: Sequence[Summary]) -> Summary:
         capabilities=dict(sorted(capabilities.items())),
         quantities=dict(sorted(quantities.items())),
         speed_factor=min((part.speed_factor for part in parts), default=0.0),
-        free=tuple(one for part in able for one in part.free) if robots <= MOST_LISTED else (),
     )
 
 

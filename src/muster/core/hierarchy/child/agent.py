@@ -157,6 +157,8 @@ class Agent:
                 grant.blockers, now.node, is_from_above=True, crowding=grant.crowding
             )
             self.unit.replica.propose('blockers', blockers)
+        for task_id, order in grant.asked_back:
+            self._trade_away(task_id, order, now)
         if grant.duty is not None:
             duty = FollowDuty(grant.duty, now.node)
             self.unit.replica.propose(f'duty {grant.duty.number}', duty)
@@ -185,6 +187,14 @@ class Agent:
         priced = tuple(-1.0 if math.isinf(cost) else round(cost, 1) for cost in costs)
         answer = Prices(unit=self.unit.name, term=offer.term, number=offer.number, costs=priced)
         self._outbox.send(sender, answer)
+
+    def _trade_away(self, task_id: TaskId, order: int, now: Instant) -> None:
+        task = self.unit.replica.ledger.tasks.get(task_id)
+        if task is None or task.order != order or task.is_returned:
+            return
+        if task.state is TaskState.AWARDED:
+            back = ReturnTask(task_id, order, 'another squad can do it sooner', now.node)
+            self.unit.replica.propose(f'return {task_id} {order}', back)
 
     def _take_in(self) -> None:
         """Note whole companies; what is incomplete waits for its rest."""

@@ -8,6 +8,8 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
+import msgspec
+
 from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import Circumstances, Work
@@ -21,7 +23,7 @@ from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.base.summary import merge
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
-from muster.core.membership.units import Headcount, Summary
+from muster.core.membership.units import Headcount, Schedule, Summary
 from muster.core.membership.watch import Watch
 from muster.core.squads.forming import halve
 from muster.core.squads.sizes import SizeLimits
@@ -36,6 +38,8 @@ from muster.core.types import (
     TaskState,
 )
 
+MOST_LISTED = 16
+"""Robots whose schedules a summary lists: its size must not grow with the team."""
 NOMINAL_WAY_S = 10.0
 """[s] on the way to a task, for a backlog that need not be exact."""
 
@@ -70,7 +74,10 @@ class Squad:
 
     def summary(self, now: Instant) -> Summary:
         """How its robots fare."""
-        return merge([self._summary_of(robot, now) for robot in self._roster])
+        whole = merge([self._summary_of(robot, now) for robot in self._roster])
+        able = [robot for robot in self._roster if self._is_able(robot, now)]
+        schedules = tuple(self._schedule_of(robot, now) for robot in able[:MOST_LISTED])
+        return msgspec.structs.replace(whole, schedules=schedules)
 
     def crews(self) -> dict[GroupId, dict[RobotId, RobotProfile]]:
         """Who belongs to it: also who is to go to another squad, for as long as it has not arrived
@@ -176,6 +183,14 @@ class Squad:
             if task.state is TaskState.AWARDED and task.id != model.outlook.task_id
         ]
 
+    def _schedule_of(self, robot: RobotId, now: Instant) -> Schedule:
+        model = self._model(robot)
+        report, outlook = model.report, model.outlook
+        is_nominal = not (report.lost_capabilities or report.limits or report.speed_factor < 1)
+        tasks = tuple(task.id for task in self._to_come(model))
+        is_predictable = is_nominal and self._watch.is_foreseeable(robot, now.steady)
+        return Schedule(robot, outlook.pose, outlook.free_in_s, tasks, is_predictable)
+
     def _summary_of(self, robot: RobotId, now: Instant) -> Summary:
         if not self._is_able(robot, now):
             return Summary(unfit=1, speed_factor=0.0)
@@ -192,8 +207,6 @@ class Squad:
             + (task.spec.duration_s or skills.get(task.spec.kind, UNKNOWN_SKILL).duration_s)
             for task in self._to_come(model)
         )
-        stops = [stop for task in self._to_come(model) for stop in task.spec.stops]
-        end = (stops and self._config.roadmap.pose_of(stops[-1])) or model.outlook.pose
         return Summary(
             robots=1,
             capacity=self._config.auction.schedule_capacity + 1,
@@ -202,7 +215,6 @@ class Squad:
             capabilities=dict.fromkeys(left, 1),
             quantities=amounts,
             speed_factor=report.speed_factor,
-            free=((end, model.outlook.free_in_s + ahead_s),),
         )
 
 

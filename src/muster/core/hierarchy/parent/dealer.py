@@ -5,7 +5,8 @@
 
 The summaries of all units say which few of them look best for a task. Their leaders are asked what
 it would cost the robot that can do it cheapest, and the lowest price wins; which robot does it is
-for an auction in the squad to say. Where very much waits at once, the summaries alone decide: what
+for an auction in the squad to say. A batch, a backlog and tasks that are being traded go where the
+`TeamPlan` has them. Where very much waits and there is no plan, the summaries alone decide: what
 counts then is that every squad gets its share soon. Tasks of lower priority take up no room: a
 full squad takes an urgent task, and returns what that displaces.
 """
@@ -23,12 +24,12 @@ from muster.core.allocation.priority import may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.planning.batch import BATCH_TASKS, BatchWindow
-from muster.core.coordinator.planning.planner import Planner
+from muster.core.coordinator.planning.backlog_plan import is_loose
+from muster.core.coordinator.planning.batch import BatchWindow
 from muster.core.hierarchy.base.summary import guess
 from muster.core.hierarchy.parent.attendance import Attendance
-from muster.core.hierarchy.parent.batch_plan import plan_batch
 from muster.core.hierarchy.parent.order_book import as_ordered
+from muster.core.hierarchy.parent.team_plan import TeamPlan
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, Instant, TaskId, TaskState
@@ -70,6 +71,7 @@ class Dealer:
         replica: Replica,
         attendance: Attendance,
         outbox: Outbox,
+        plan: TeamPlan,
     ) -> None:
         self._config = config
         self._replica = replica
@@ -77,7 +79,7 @@ class Dealer:
         self._attendance = attendance
         self._outbox = outbox
         self._round: _Round | None = None
-        self._team = Planner(config, replica.ledger).team
+        self._plan = plan
         self._batch = BatchWindow(GATHERING_S)
         self._number = 0
         self._next_at = -math.inf
@@ -111,13 +113,16 @@ class Dealer:
                 self._deal(one.companies, one.costs, now)
         elif now.steady >= self._next_at and not self._replica.is_under_way(_KEY):
             self._open(now)
+        is_calm = self._round is None and not self._replica.is_under_way(_KEY)
+        if is_calm and now.steady < self._next_at:
+            self._plan.tick(now)
 
     def _open(self, now: Instant) -> None:
         self._next_at = now.steady + self._config.auction.retry_s
         if not self._ledger.waiting_tasks():
             self._next_at = math.inf
             return
-        if self._batch.is_open(self._ledger.waiting_tasks(), now):
+        if self._batch.is_open(self._ledger.waiting_tasks(), now) or self._plan.holds_up(now):
             self.wake()
             return
         self._given_back = {
@@ -207,7 +212,11 @@ class Dealer:
         lots: dict[GroupId, list[Lot]] = defaultdict(list)
         asked = _worth_asking(companies)
         guessed = {task.id: dict(guesses[task.id]) for one in companies[asked:] for task in one}
+        planned = self._plan.squads(now)
         for company in companies[:asked]:
+            if len(company) == 1 and planned.get(company[0].id) in self._totals(company, guesses):
+                guessed[company[0].id] = dict(guesses[company[0].id])
+                continue
             totals = self._totals(company, guesses)
             for unit in sorted(totals, key=lambda unit: (totals[unit], unit))[:ASKED]:
                 lots[unit] += (Lot(task.id, as_ordered(task, ())) for task in company)
@@ -254,31 +263,31 @@ class Dealer:
         dealt: Counter[GroupId] = Counter()
         load: dict[GroupId, float] = defaultdict(float)
         awards: list[Award] = []
-        planned = self._plan(companies, costs, now)
+        planned = self._plan.squads(now)
         turn = {task_id: place for place, task_id in enumerate(planned)}
-        companies = sorted(companies, key=lambda one: (-_priority(one), turn.get(one[0].id, -1)))
+        companies = sorted(companies, key=lambda one: (-_priority(one), _turn(one[0], turn)))
         for company in companies:
             if any(self._ledger.tasks[task.id] is not task for task in company):
                 continue  # it has changed while its price was asked for
+            able = self._totals(company, costs)
             totals = {
                 unit: total
-                for unit, total in self._totals(company, costs).items()
+                for unit, total in able.items()
                 if rooms[_priority(company)].get(unit, 0) - dealt[unit] >= len(company)
             }
             if not totals:
                 continue
-            unit = planned.get(company[0].id) or min(
-                totals, key=lambda one: (totals[one] + load[one], one)
-            )
+            is_planned = len(company) == 1 and planned.get(company[0].id) in able
+            cheapest = min(totals, key=lambda one: (totals[one] + load[one], one))
+            unit = planned[company[0].id] if is_planned else cheapest
             if unit not in totals:
                 continue  # it waits for room there, or for the next round
             summary = self._attendance.summaries[unit]
             dealt[unit] += len(company)
             new_s = max(totals[unit] - summary.backlog_s * len(company), 1.0)
             load[unit] += new_s / max(summary.robots, 1)
-            is_planned = company[0].id in planned
             reason = (
-                f'the plan for its batch has it in {unit}' if is_planned else _reason(unit, totals)
+                f'the plan of the team has it in {unit}' if is_planned else _reason(unit, totals)
             )
             awards += (
                 Award(task.id, task.attempt + 1, unit, round(totals[unit], 1), reason)
@@ -288,32 +297,14 @@ class Dealer:
             self._replica.propose(_KEY, AwardTasks(tuple(awards), now.node))
             self.wake()
 
-    def _plan(
-        self,
-        companies: list[Company],
-        costs: Mapping[TaskId, Mapping[GroupId, float]],
-        now: Instant,
-    ) -> dict[TaskId, GroupId]:
-        """Units for the plain tasks that are too many to ask about, where there is room for many
-        of them."""
-        rest = companies[_worth_asking(companies) :]
-        tasks = [one[0] for one in rest if len(one) == 1 and one[0].spec.robots_needed <= 1]
-        rooms = self._rooms(now, 0)
-        if len(tasks) <= MOST_ASKED_LOTS or sum(rooms.values()) < BATCH_TASKS:
-            return {}
-        summaries = {
-            unit: self._attendance.summaries[unit] for unit, room in rooms.items() if room > 0
-        }
-        able = {
-            task.id: self._totals((task,), costs)
-            for task in tasks
-            if not (task.avoid or task.failed_on)
-        }
-        return plan_batch(self._team, summaries, [one for one in tasks if one.id in able], able)
-
 
 def _priority(company: Company) -> int:
     return max(task.spec.priority for task in company)
+
+
+def _turn(task: Task, planned: Mapping[TaskId, int]) -> float:
+    """What a plan cannot cover goes before it, and what it has no room for after it."""
+    return planned.get(task.id, math.inf if planned and is_loose(task) else -1)
 
 
 def _worth_asking(companies: list[Company]) -> int:

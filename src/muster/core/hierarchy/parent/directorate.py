@@ -16,10 +16,12 @@ from typing import Any
 
 from muster.core.allocation.messages import Lot, Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
+from muster.core.coordinator.planning.planner import Planner
 from muster.core.hierarchy.base.homes import Elsewhere, crews_to_be, elsewhere
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.summary import guess, merge
@@ -31,6 +33,7 @@ from muster.core.hierarchy.parent.intake import as_they_are, reason_to_refuse_te
 from muster.core.hierarchy.parent.order_book import OrderBook
 from muster.core.hierarchy.parent.seating import Seating
 from muster.core.hierarchy.parent.sizing import Sizing
+from muster.core.hierarchy.parent.team_plan import TeamPlan
 from muster.core.hierarchy.parent.turns import Turns
 from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo
@@ -111,7 +114,9 @@ class Directorate(LeaderTerm):
         self.attendance = Attendance(group, replica, time.now)
         self._group = group
         self._has_authority = has_authority
-        self._dealer = Dealer(config, replica, self.attendance, outbox)
+        team = Planner(config, replica.ledger).team
+        self._plan = TeamPlan(team, group.name, replica, self.attendance, self._crews_now, outbox)
+        self._dealer = Dealer(config, replica, self.attendance, outbox, self._plan)
         self._seating = Seating(group, replica, outbox)
         self._turns = Turns(replica, lambda: self.attendance.units, self._is_top)
         self._sizing = Sizing(group, replica, self.attendance, self._crews_now, config.skills)
@@ -248,6 +253,10 @@ class Directorate(LeaderTerm):
     def priced(self, prices: Prices) -> None:
         self._dealer.priced(prices)
 
+    def searched(self, event: SearchEnded, now: Instant) -> None:
+        self._plan.searched(event, now)
+        self._dealer.wake()
+
     def applied(self, result: Applied) -> None:
         """A command took effect: units may have something else to do."""
         super().applied(result)
@@ -350,6 +359,7 @@ class Directorate(LeaderTerm):
             blockers=None if knows_blockers else blockers,
             crowding=self._ledger.crowding,
             features=self._ledger.enabled,
+            asked_back=self._plan.asked_back(unit, now),
         )
         self._outbox.send(self.attendance.contacts[unit], grant)
 
