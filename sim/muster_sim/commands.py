@@ -55,7 +55,7 @@ def world() -> None:
     default=1,
     show_default=True,
     type=click.IntRange(0, 25),
-    help='Aisles for one robot at a time.',
+    help='Aisles in which robots cannot pass each other.',
 )
 @docks_option
 @seed_option
@@ -218,9 +218,8 @@ def render(run: Path, output: Path, **wishes: Any) -> None:
 def _give(world: World, output: Path | None, comment: str) -> None:
     from muster.sites.derivation import derive_roadmap
     from muster.sites.writing import world_text
-    from muster_sim.worlds.narrow import mark_narrow
 
-    world = mark_narrow(derive_roadmap(world))
+    world = derive_roadmap(world)
     text = world_text(world, f'Generated: {comment}.')
     if output is None:
         echo(text, nl=False)
@@ -228,7 +227,7 @@ def _give(world: World, output: Path | None, comment: str) -> None:
     _write(
         output,
         text,
-        f'{len(world.places)} places, {len(world.lanes)} lanes, {len(world.zones)} zones',
+        f'{len(world.places)} places, {len(world.lanes)} lanes',
     )
 
 

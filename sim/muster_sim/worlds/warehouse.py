@@ -25,7 +25,7 @@ MARGIN_M = 3.0
 def warehouse(
     rng: random.Random, *, rows: int = 4, shelves: int = 3, narrow: int = 1, docks: int = 2
 ) -> World:
-    """A hall with `rows` of `shelves` each; `narrow` of the aisles are for one robot at a time."""
+    """A hall with `rows` of `shelves` each; `narrow` of the aisles are too narrow to pass in."""
     widths = [AISLE_M] * (rows - 1)
     for index in rng.sample(range(rows - 1), min(narrow, rows - 1)):
         widths[index] = NARROW_M
