@@ -20,7 +20,6 @@ from collections.abc import Callable
 from pathlib import Path
 from statistics import fmean
 from typing import Any
-from unittest import mock
 
 import numpy as np
 import yaml
@@ -51,19 +50,32 @@ def measure(robots: int, tasks: int, one_squad: bool, seed: int) -> float:
         for _ in range(robots + tasks)
     ]
     team, world = _files(spots, robots, one_squad)
+    use_real_search_budget(team.allocation.trade_budget_s)
+    online = _team_finish(team, world, range(robots, robots + tasks), seed)
+    roadmap = world.roadmap()
+    ways = roadmap.matrix([Pose2D(*spot) for spot in spots])
+    return online / _offline_finish(ways, robots, team.motion)
+
+
+def use_real_search_budget(seconds: float) -> None:
+    """Give the searches of all simulated leaders processor time, in place of a few steps."""
     search.warm()
     kernel.use_compiled(True)
 
     def improve(problem: Problem, plan: search.Plan, **options: Any) -> search.Plan:
-        used = _budget(team.allocation.trade_budget_s)
+        used = _budget(seconds)
         options |= {'is_over': lambda: used() >= 1, 'progress': used, 'iterations': None}
         return search.improve(problem, plan, **options)
 
-    with mock.patch.object(robot, 'improve', improve):
-        online = _team_finish(team, world, range(robots, robots + tasks), seed)
-    roadmap = world.roadmap()
-    ways = roadmap.matrix([Pose2D(*spot) for spot in spots])
-    return online / _offline_finish(ways, robots, team.motion)
+    robot.improve = improve
+
+
+def gaps(seeds: range, robots: int = 10, tasks: int = 100) -> dict[str, float]:
+    """The mean of `measure`, in one squad and in the squads that form by default."""
+    return {
+        name: fmean(measure(robots, tasks, one_squad, seed) for seed in seeds)
+        for name, one_squad in (('team_gap_one_squad', True), ('team_gap_squads', False))
+    }
 
 
 def _files(spots: list[tuple[float, float]], robots: int, one_squad: bool) -> tuple[Any, Any]:
@@ -165,14 +177,7 @@ def main() -> None:
     parser.add_argument('--tasks', type=int, default=100)
     parser.add_argument('--seeds', type=int, default=3)
     options = parser.parse_args()
-    figures = {
-        name: fmean(
-            measure(options.robots, options.tasks, one_squad, seed)
-            for seed in range(options.seeds)
-        )
-        for name, one_squad in (('team_gap_one_squad', True), ('team_gap_squads', False))
-    }
-    print(json.dumps(figures))
+    print(json.dumps(gaps(range(options.seeds), options.robots, options.tasks)))
 
 
 if __name__ == '__main__':

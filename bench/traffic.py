@@ -15,6 +15,7 @@ from pathlib import Path
 
 from aims import Aim, Bound
 from harness import Report, parser, publish
+from team_gap import gaps
 from traffic_floor import starts, warehouse
 from traffic_peer import pibt_tasks_per_hour
 from traffic_run import Result, TrafficRun
@@ -29,18 +30,27 @@ AIMS = {
     'longest_standstill_s': Aim(Bound.AT_MOST, 60.0),
     'contacts': Aim(Bound.AT_MOST, 0.0),
     'throughput_with_dead_robot': Aim(Bound.AT_LEAST, 0.85),
+    'team_gap_one_squad': Aim(Bound.AT_MOST, 1.03),
+    'team_gap_squads': Aim(Bound.AT_MOST, 1.06),
+    'envelope_growth': Aim(Bound.AT_MOST, 1.1),
     'falls_walking_8': Aim(Bound.AT_MOST, 0.0),
     'contacts_walking_8': Aim(Bound.AT_MOST, 0.0),
 }
-PARTS = ('16', '32', 'dead', '64', 'walking')
+PARTS = ('16', '32', 'dead', '64', 'walking', 'zones', 'gap')
+DOINGS = ('walking', 'slow', 'waiting', 'idle')
 KILLED_AFTER_S = 30
 
 
 def on_warehouse(
-    robots: int, seconds: float, seed: int, tier: str = 'kinematic', kills: bool = False
+    robots: int,
+    seconds: float,
+    seed: int,
+    tier: str = 'kinematic',
+    kills: bool = False,
+    has_zones: bool = False,
 ) -> tuple[Result, float | None]:
     """muster's result, and PIBT's tasks per hour if it is installed."""
-    floor = warehouse(12 if robots > 32 else 6)
+    floor = warehouse(12 if robots > 32 else 6, has_zones)
     placed = starts(floor['bounds'][3], robots)
     picks, stations = (
         [x for x in floor['places'] if x.startswith(k)] for k in ('pick', 'station')
@@ -83,12 +93,14 @@ def figures_of(name: str, runs: list[tuple[Result, float | None]]) -> dict[str, 
     results, peers = [one for one, _ in runs], [peer for _, peer in runs if peer]
     shares = sum((one.shares for one in results[1:]), results[0].shares)
     rate = statistics.fmean(one.tasks_per_hour for one in results)
+    done = sum(one.done for one in results)
     return {
         f'tasks_per_hour_{name}': rate,
         **({f'throughput_vs_pibt_{name}': rate / statistics.fmean(peers)} if peers else {}),
         f'longest_standstill_s_{name}': max(one.longest_standstill_s for one in results),
         f'contacts_{name}': sum(one.contacts for one in results),
-        f'waiting_share_{name}': shares['waits'] / shares.total(),
+        **{f'{doing}_share_{name}': shares[doing] / shares.total() for doing in DOINGS},
+        f'metres_per_task_{name}': sum(x.metres for x in results) / max(done, 1),
         f'failed_attempts_{name}': sum(one.failures.total() for one in results),
         f'envelopes_per_robot_s_{name}': statistics.fmean(
             x.envelopes_per_robot_s for x in results
@@ -113,6 +125,14 @@ def main() -> int:
     if 'walking' in parts:
         runs = [on_warehouse(8, seconds, 0, tier='dynamic')]
         found |= figures_of('walking_8', runs) | {'falls_walking_8': runs[0][0].falls}
+    if 'zones' in parts:
+        found |= figures_of('zones', [on_warehouse(32, seconds, n, has_zones=True) for n in seeds])
+    if 'gap' in parts:
+        found |= gaps(seeds)
+    sizes = sorted((one for one in parts if one.isdigit()), key=int)
+    if len(sizes) > 1:
+        fewest, most = (found[f'envelopes_per_robot_s_{one}'] for one in (sizes[0], sizes[-1]))
+        found['envelope_growth'] = most / fewest
     for path in chosen.site:
         sites = [(on_site(path, 8, seconds, seed), None) for seed in seeds]
         found |= figures_of(path.name.partition('.')[0], sites)

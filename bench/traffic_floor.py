@@ -4,7 +4,7 @@
 """A warehouse of one-lane aisles, and the robots' start poses in it.
 
 Two blocks of 10 m shelves have aisles of 1.2 m with five pick places each. A 4 m cross aisle lies
-between them, and a 6 m hall with one station per aisle on either side. Nothing is marked.
+between them, and a 6 m hall with one station per aisle on either side.
 """
 
 from __future__ import annotations
@@ -17,10 +17,11 @@ PITCH_M = 2 * AISLE_M
 BLOCKS = ((6.0, 'west', 'mid'), (20.0, 'mid', 'east'))
 
 
-def warehouse(aisles: int = 6) -> dict[str, Any]:
-    """The contents of its world file."""
+def warehouse(aisles: int = 6, has_zones: bool = False) -> dict[str, Any]:
+    """The contents of its world file; with zones, each aisle admits one robot."""
     places: dict[str, dict[str, float]] = {}
     lanes: list[tuple[str, str]] = []
+    zones: dict[str, Any] = {}
     for row in range(aisles):
         y = round(1.5 * AISLE_M + row * PITCH_M, 2)
         for name, x in (('west', 4.5), ('mid', 18.0), ('east', 31.5)):
@@ -32,7 +33,9 @@ def warehouse(aisles: int = 6) -> dict[str, Any]:
         for block, (x, left, right) in enumerate(BLOCKS):
             picks = {f'pick_{block}_{row}_{n}': {'x': x + 1 + 2 * n, 'y': y} for n in range(5)}
             places |= picks
-            lanes += itertools.pairwise((f'{left}_{row}', *picks, f'{right}_{row}'))
+            along = list(itertools.pairwise((f'{left}_{row}', *picks, f'{right}_{row}')))
+            lanes += along
+            zones[f'aisle_{block}_{row}'] = {'lanes': list(map(list, along)), 'width': AISLE_M}
     shelves = [
         {
             'name': f'shelf_{block}_{row}',
@@ -48,6 +51,7 @@ def warehouse(aisles: int = 6) -> dict[str, Any]:
         'boxes': shelves,
         'places': places,
         'lanes': [list(ends) for ends in lanes],
+        'zones': zones if has_zones else {},
     }
 
 

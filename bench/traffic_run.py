@@ -20,6 +20,7 @@ from typing import Any
 
 import numpy as np
 import yaml
+from team_gap import use_real_search_budget
 
 from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
 from muster.core.coordinator.base.events import BodySensed, Event, SkillEnded, SkillProgressed
@@ -39,12 +40,14 @@ from muster_sim.world import World as Physics
 
 START_S, RATE_HZ = 6.0, 10
 SENSED_M, CONTACT_M, STILL_M = 5.0, 0.5, 1.5
+FULL_SPEED = 0.5
 
 
 @dataclass
 class Result:
     """Of one run."""
 
+    done: int = 0
     tasks_per_hour: float = 0.0
     longest_standstill_s: float = 0.0
     """That a robot with work stayed within `STILL_M` of one point."""
@@ -52,6 +55,8 @@ class Result:
     closest_m: float = math.inf
     falls: int = 0
     envelopes_per_robot_s: float = 0.0
+    metres: float = 0.0
+    """Walked by all robots."""
     shares: Counter[str] = field(default_factory=Counter)
     """Robot seconds by what was done in them."""
     failures: Counter[str] = field(default_factory=Counter)
@@ -152,6 +157,7 @@ class TrafficRun:
         placed = tuple(RobotStart(one.name, one.start, tier=tier) for one in team.robots)
         self._physics = Physics(Setup(self.world, placed))
         self._stops, self._rng = stops, random.Random(seed)
+        use_real_search_budget(team.allocation.trade_budget_s)
         self._asked = self._done = self._tick = 0
         self._anchors = [(pose, START_S) for pose in poses.values()]
         self._touching: set[tuple[int, int]] = set()
@@ -164,6 +170,7 @@ class TrafficRun:
         while self._tick < (START_S + seconds) * RATE_HZ:
             self._step()
         robots, result = self.run.robots.values(), self.result
+        result.done = self._done
         result.tasks_per_hour = self._done * 3600 / seconds
         result.envelopes_per_robot_s = sum(one.sent for one in robots) / len(robots) / seconds
         result.falls = int(np.count_nonzero(self._physics.robots.position[:, 2] < 0.4))
@@ -230,8 +237,10 @@ class TrafficRun:
     def _count_waiting(self, now: float) -> None:
         result = self.result
         for n, body in enumerate(self.bodies):
-            is_waiting = body.gate.wait_at is not None
-            result.shares['idle' if not body.work else 'waits' if is_waiting else 'walks'] += 1
+            speed = math.hypot(*self._physics.robots.velocity[n, :2])
+            result.metres += speed
+            doing = 'waiting' if body.gate.wait_at else 'slow' if speed < FULL_SPEED else 'walking'
+            result.shares[doing if body.work else 'idle'] += 1
             if body.work is None or _apart(body.pose, self._anchors[n][0]) > STILL_M:
                 self._anchors[n] = (body.pose, now)
             stood_s = now - self._anchors[n][1]
