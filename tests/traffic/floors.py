@@ -32,23 +32,51 @@ def shelves(rows=2, width=1.2, **more):
     return {'name': 'w', 'bounds': bounds, 'boxes': boxes, 'places': places, 'lanes': lanes} | more
 
 
+def two_rooms():
+    """Joined at x = 4 by a doorway for one."""
+    xs = {'west': 1, 'before': 3, 'behind': 5, 'east': 7}
+    return {
+        'name': 'w',
+        'bounds': [0, 0, 8, 6],
+        'walls': [{'start': [4, 0], 'end': [4, 2.45]}, {'start': [4, 3.55], 'end': [4, 6]}],
+        'places': {name: {'x': x, 'y': 3} for name, x in xs.items()},
+        'lanes': [list(ends) for ends in itertools.pairwise(xs)],
+    }
+
+
+def hall(columns, rows):
+    """Open floor with places `pX_Y`, 2 m apart."""
+    cells = list(itertools.product(range(columns), range(rows)))
+    return {
+        'name': 'w',
+        'bounds': [-3, -3, 2 * columns + 1, 2 * rows + 1],
+        'places': {f'p{x}_{y}': {'x': 2 * x, 'y': 2 * y} for x, y in cells},
+        'lanes': [
+            [f'p{x}_{y}', f'p{x + dx}_{y + dy}']
+            for x, y in cells
+            for dx, dy in ((1, 0), (0, 1))
+            if (x + dx, y + dy) in cells
+        ],
+    }
+
+
 class Site:
     """A team that is ready for work."""
 
-    def __init__(self, folder, world, starts, seed=0, squads=1, batteries=None):
+    def __init__(self, folder, world, starts, seed=0, squads=1, batteries=None, **more):
         robots = [
             {'name': f'r{n}', 'start': [*at, 0], 'squad': f's{n % squads}'}
             for n, at in enumerate(starts)
         ]
         skills = {'go_to': {'stops': [1, 8]}, 'charge': {}}
-        team = {'team': 't', 'world': 'w.yaml', 'robots': robots, 'skills': skills}
+        team = {'team': 't', 'world': 'w.yaml', 'robots': robots, 'skills': skills} | more
         team['motion'] = {'charge_w': 1000.0}
         (folder / 'w.yaml').write_text(yaml.safe_dump(world))
         (folder / 't.yaml').write_text(yaml.safe_dump(team))
         team, self.world = read_team(folder / 't.yaml')
         configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
         poses = {name: team.start_pose(name) for name in configs}
-        given = GivenTeam(configs, upper_groups(team), poses, batteries or {})
+        given = GivenTeam(configs, upper_groups(team), poses, batteries or {}, takes_up_room=True)
         self.run = run = GivenTeamRun(given, seed, 1e9)
         self.rng, self.asked = random.Random(seed), 0
         for robot in run.robots.values():
@@ -56,9 +84,11 @@ class Site:
             run.agenda.at(0.1, robot.body.sense)
         run.agenda.run(5.0)
 
-    def submit(self, *places):
+    def submit(self, *places, robots=1):
         self.asked += 1
-        spec = TaskSpec(kind='go_to', stops=tuple(Stop(place=one) for one in places))
+        spec = TaskSpec(
+            kind='go_to', stops=tuple(Stop(place=one) for one in places), robots_needed=robots
+        )
         self.run.operators.ask(Submit(f'q{self.asked}', spec))
 
     def pose(self, robot):

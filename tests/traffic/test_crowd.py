@@ -7,9 +7,11 @@ import pytest
 
 from muster.core.ledger import aisles as admission
 from muster.core.types import OBSTACLE, Blocker, Leave, Pose2D, separation
+from muster.simulation.campaign import is_crowded, run_of
+from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.referee import InvariantViolationError
 
-from .floors import Site, shelves
+from .floors import Site, hall, shelves, two_rooms
 
 WEST, EAST = [(1, 1.8), (2.2, 1.8)], [(17, 1.8)]
 
@@ -84,6 +86,54 @@ def test_an_idle_robot_leaves_a_dock_that_another_needs(tmp_path):
     site = Site(tmp_path, world, [(1, 1.8), (3.5, 1.8), (17, 1.8)], batteries={'r1': 0.15})
     site.until(lambda: separation(site.pose('r0'), Pose2D(1, 1.8)) > 1.0, 20)
     site.until(lambda: site.run.robots['r1'].body.battery.level > 0.152, 60)
+
+
+def swapping(tmp_path, world, west, east):
+    at = [(world['places'][name]['x'], world['places'][name]['y']) for name in (west, east)]
+    site = Site(tmp_path, world, at)
+    site.submit(west, east)
+    site.submit(east, west)
+    return site
+
+
+@pytest.mark.parametrize('ends', [(hall(4, 1), 'p0_0', 'p3_0'), (two_rooms(), 'west', 'east')])
+def test_bodies_get_past_each_other_outside_aisles(tmp_path, ends):
+    site = swapping(tmp_path, *ends)
+    site.until(lambda: site.pose('r0').x > site.pose('r1').x, 40)
+    assert separation(site.pose('r0'), site.pose('r1')) > 0.5
+    site.until_all_done(40)
+
+
+def test_the_referee_finds_bodies_that_overlap_on_open_floor(tmp_path, monkeypatch):
+    monkeypatch.setattr(Crowd, 'in_the_way', lambda self, robot, end: None)
+    with pytest.raises(InvariantViolationError, match='I9'):
+        swapping(tmp_path, hall(4, 1), 'p0_0', 'p3_0').until_all_done(40)
+
+
+def test_a_robot_that_waits_for_its_partner_leaves_a_dock_that_the_partner_needs(tmp_path):
+    world = hall(3, 1)
+    world['places']['p0_0']['kind'] = 'dock'
+    site = Site(tmp_path, world, [(0, 0), (4, 0)], batteries={'r1': 0.1})
+    site.submit('p2_0', robots=2)
+    site.until(lambda: site.run.robots['r1'].body.battery.level > 0.102, 40)
+    assert separation(site.pose('r0'), Pose2D(0, 0)) > 1.0
+
+
+CROWDED_SEEDS = list(filter(is_crowded, range(200)))
+
+
+@pytest.mark.parametrize(
+    ('seed', 'robots', 'squads'),
+    [
+        pytest.param(CROWDED_SEEDS[0], 3, 1, marks=pytest.mark.slow),
+        *(pytest.param(n, 5, 1, marks=pytest.mark.soak) for n in CROWDED_SEEDS[1:9]),
+    ],
+)
+def test_campaigns_have_runs_among_shelves_that_keep_the_promises(seed, robots, squads):
+    run = run_of(seed, robots, 40.0, squads=squads)
+    result = run.run()
+    assert result.violation == ''
+    assert result.bites and run.traffic.crowd.most_in_aisles > 0
 
 
 def crowded(tmp_path, seed, robots, squads, tasks):

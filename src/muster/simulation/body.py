@@ -12,7 +12,7 @@ from __future__ import annotations
 import json
 import random
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
 from muster.core.coordinator.base.events import (
@@ -306,7 +306,7 @@ class Body:
         else:
             work_s = AT_STOP_S * max(1, len(goals))
             trip = Trip(goals, motion.speed, work_s, watts, watts, then, fail, lasts_s)
-        self.feet.go(trip)
+        self.feet.go(replace(trip, may_stop_beside=spec.robots_needed > 1))
 
     def _finish(self, work: _Work) -> None:
         if self._rng.random() < self._failure_rate:

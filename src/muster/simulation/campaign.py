@@ -8,13 +8,15 @@ The failing seed is run again with ever fewer faults, so that what is printed is
 
 from __future__ import annotations
 
+import random
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 
 import msgspec
 
 from muster.simulation import shrink
 from muster.simulation.crew import results_of
+from muster.simulation.faults import Fault
 from muster.simulation.run import RunResult, TeamRun
 
 COUNTED = (
@@ -27,6 +29,8 @@ COUNTED = (
     'passages',
 )
 """What is added up over all runs."""
+CROWDED = 0.15
+"""Share of the runs that are among shelves, with bodies that take up room."""
 
 
 class CampaignResult(msgspec.Struct, frozen=True, kw_only=True):
@@ -45,6 +49,17 @@ class CampaignResult(msgspec.Struct, frozen=True, kw_only=True):
     bites: dict[str, int]
     worst_wait_s: float
     passages: int = 0
+
+
+def is_crowded(seed: int) -> bool:
+    return random.Random(f'{seed}/crowded').random() < CROWDED
+
+
+def run_of(
+    seed: int, robots: int, seconds: float, faults: Sequence[Fault] | None = None, squads: int = 1
+) -> TeamRun:
+    """The run that a seed stands for in a campaign."""
+    return TeamRun(seed, robots, seconds, faults, squads, has_aisles=is_crowded(seed))
 
 
 def run_campaign(
@@ -112,7 +127,7 @@ def shrink_failure(result: RunResult) -> RunResult:
     """The same failure with as few faults as possible; the run itself if it does not repeat."""
     return shrink.shrink_failure(
         result,
-        lambda faults: TeamRun(
+        lambda faults: run_of(
             result.seed, result.robots, result.seconds, faults, result.squads
         ).run(),
     )
@@ -120,4 +135,4 @@ def shrink_failure(result: RunResult) -> RunResult:
 
 def _run_one(job: tuple[int, int, float, int]) -> RunResult:
     seed, robots, seconds, squads = job
-    return TeamRun(seed, robots, seconds, squads=squads).run()
+    return run_of(seed, robots, seconds, squads=squads).run()

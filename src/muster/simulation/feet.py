@@ -54,6 +54,8 @@ class Trip:
     on_failed: Callable[[str], None]
     lasts_s: float | None = None
     """[s] into which the first plan is scaled; None for true times."""
+    may_stop_beside: bool = False
+    """A goal that somebody else is on counts as reached from nearby."""
 
 
 class Feet:

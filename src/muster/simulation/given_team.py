@@ -17,7 +17,6 @@ from muster.core.types import Pose2D, RobotId, RobotProfile
 from muster.simulation.battery import Battery
 from muster.simulation.body import Body
 from muster.simulation.clock import draw_clock
-from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.run import TeamRun
 from muster.simulation.terrain import Doorway, Terrain
@@ -34,6 +33,8 @@ class GivenTeam:
     batteries: Mapping[RobotId, float] = field(default_factory=dict)
     """[0..1] charge at the start; full unless given."""
     doors: tuple[Doorway, ...] = ()
+    takes_up_room: bool = False
+    """Whether bodies do so even on a site without aisles."""
 
 
 class GivenTeamRun(TeamRun):
@@ -91,9 +92,8 @@ class GivenTeamRun(TeamRun):
         self.groups = self._team.groups
         first = self._team.configs[names[0]]
         self._watch_traffic(first.skills)
-        if first.aisles:
-            self.traffic.crowd = Crowd(self.agenda, first.aisles, first.spots)
-            self.referee.on_committed = self.traffic.committed
+        if first.spots is not None and (first.aisles or self._team.takes_up_room):
+            self._watch_crowd(first.aisles, first.spots)
         energy = EnergyReferee(self.agenda, first.roadmap, first.motion, first.skills, first.docks)
         for name in names:
             config = self._team.configs[name]

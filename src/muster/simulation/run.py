@@ -32,7 +32,17 @@ from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import LAN, WIFI, Timing
 from muster.core.site.zones import Zones
 from muster.core.squads.sizes import SizeLimits
-from muster.core.types import GroupId, MusterError, Response, RobotId, RobotProfile
+from muster.core.traffic.aisles import Aisles
+from muster.core.traffic.spots import Spots
+from muster.core.types import (
+    GroupId,
+    MusterError,
+    Pose2D,
+    Response,
+    RobotId,
+    RobotProfile,
+    separation,
+)
 from muster.simulation.agenda import Agenda
 from muster.simulation.battery import Battery
 from muster.simulation.body import Body
@@ -66,6 +76,7 @@ from muster.simulation.locksmith import Locksmith
 from muster.simulation.maintenance import Maintenance
 from muster.simulation.mistakes import Mistakes
 from muster.simulation.network import Network
+from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.progress import ProgressReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
@@ -74,7 +85,7 @@ from muster.simulation.referees.traffic import LAMP, TOOLED, TROLLEY, TrafficRef
 from muster.simulation.referees.zone_progress import TeamZoneProgress, ZoneProgress
 from muster.simulation.robot import SimulatedRobot, Surroundings
 from muster.simulation.route_referee import RouteReferee
-from muster.simulation.sites import grid
+from muster.simulation.sites import among_shelves, grid
 from muster.simulation.terrain import Terrain
 from muster.simulation.turnover import Turnover
 from muster.simulation.workload import PLACES, Operators
@@ -113,6 +124,8 @@ ZONED = 0.4
 """Share of the runs in which parts of the roadmap have room for one robot."""
 LEVELLED = 0.35
 """Share of those in which that part is a lift, on a site with one-way lanes and a speed limit."""
+CROWDED_STANDSTILL_S = 60.0
+"""[s] the bound of I10 in runs among shelves, whose bodies are quick."""
 COUNTED_REPORTS = {
     'robot_adopted': 'robots adopted',
     'robot_moved': 'robots that changed squads',
@@ -123,6 +136,8 @@ PATIENCE_S = 60.0
 """[s] after which operators cancel what the team has no robots for any more."""
 EXTRA_S = 120.0
 """What a run may last beyond its time, for tasks to end: with the faults over, they must."""
+CROWDED_EXTRA_S = 480.0
+"""The same among shelves, where an attempt may wait 75 s for its goal."""
 
 
 Disturbance = TypeVar('Disturbance', Partition, DeafLink, BadWeather, ThinNetwork)
@@ -176,7 +191,9 @@ class TeamRun:
         has_operators: bool = True,
         has_zones: bool | None = None,
         has_levels: bool = False,
+        has_aisles: bool = False,
     ) -> None:
+        self._has_aisles = has_aisles
         self.seed, self.seconds, self.squads = seed, seconds, squads
         self._founders = self._choose_founders(robots)
         names = tuple(self._founders)
@@ -201,6 +218,8 @@ class TeamRun:
             self._on_response,
             self._on_report,
         )
+        if has_aisles:
+            has_zones = has_levels = False
         if has_zones is None:
             has_zones = self._stream('zoned').random() < ZONED
             has_levels |= has_zones and self._stream('levelled').random() < LEVELLED
@@ -272,7 +291,8 @@ class TeamRun:
     def _play(self) -> None:
         """Let the time pass, and judge the end."""
         self.agenda.run(self.seconds)
-        while not self._is_finished() and self.agenda.now < self.seconds + EXTRA_S:
+        extra_s = CROWDED_EXTRA_S if self._has_aisles else EXTRA_S
+        while not self._is_finished() and self.agenda.now < self.seconds + extra_s:
             self.agenda.run(self.agenda.now + 1.0)
             if self.agenda.now > self.seconds + PATIENCE_S and not self.groups:
                 self._give_up_the_hopeless()
@@ -316,10 +336,12 @@ class TeamRun:
 
     def _build(self, names: tuple[RobotId, ...], timing: Timing) -> None:
         rng = self._stream('team')
-        roadmap = grid(self._has_levels)
+        docks = DOCKS if self.squads == 1 else (*DOCKS, *MORE_DOCKS)
+        roadmap, aisles, spots = (
+            among_shelves(docks) if self._has_aisles else (grid(self._has_levels), Aisles(), None)
+        )
         poses = roadmap.places
         batteries = self._stream('batteries')
-        docks = DOCKS if self.squads == 1 else (*DOCKS, *MORE_DOCKS)
         zones = Zones(poses, roadmap.lanes, rules=roadmap.rules)
         if self._has_zones and not zones:
             zones = draw_zones(self._stream('zones'), roadmap, docks)
@@ -343,8 +365,10 @@ class TeamRun:
             sizes=self._stream('sizes').choice(SQUAD_SIZES),
         )
         founders = tuple(self._founders)
-        self._watch_traffic(TOOLED)
+        self._watch_traffic(TOOLED if zones else {})
         self.traffic.routes = RouteReferee(self.agenda, roadmap)
+        if spots is not None:
+            self._watch_crowd(aisles, spots, CROWDED_STANDSTILL_S)
         home = next(pose for pose in poses.values() if not zones.at(pose))
         for name in names:
             is_guest = name not in self._founders
@@ -367,12 +391,14 @@ class TeamRun:
                 tools=(LAMP, TROLLEY) if zones else (),
                 levels=len(groups_above(name, self.groups)),
                 home=home,
+                aisles=aisles,
+                spots=spots,
             )
             motion = energy.own[name] = config.own_motion
             clock = draw_clock(rng, config.membership.clock_drift)
             body = Body(
                 name,
-                poses[rng.choice(PLACES)],
+                self._clear_of_others(poses[rng.choice(PLACES)], poses),
                 roadmap,
                 self.agenda,
                 self._stream(f'body {name}'),
@@ -380,7 +406,7 @@ class TeamRun:
                 energy,
                 Battery(self.agenda, motion.battery_j, batteries.uniform(*CHARGED), motion.idle_w),
             )
-            if zones:
+            if zones or aisles:
                 body.heed(zones, self.traffic, Terrain())
             self._add(config, clock, body)
             if is_guest:
@@ -393,6 +419,27 @@ class TeamRun:
         self.traffic = TrafficReferee(self.agenda, self._top, skills)
         if self._has_zones:
             self.referee.on_committed = self.traffic.committed
+
+    def _watch_crowd(self, aisles: Aisles, spots: Spots, bound_s: float | None = None) -> None:
+        """Bodies take up room, from when their robots come until they have left the team."""
+
+        def is_there(name: RobotId) -> bool:
+            host = self.robots[name].host
+            return (
+                name in self._founders if host is None else not host.coordinator.replica.has_left
+            )
+
+        self.traffic.crowd = Crowd(self.agenda, aisles, spots, is_there, bound_s)
+        self.referee.on_committed = self.traffic.committed
+
+    def _clear_of_others(self, place: Pose2D, places: Mapping[str, Pose2D]) -> Pose2D:
+        """A start at a place; where bodies take up room and it is taken, one off the lanes."""
+        crowd, taken = self.traffic.crowd, [one.body.pose for one in self.robots.values()]
+        if crowd is None:
+            return place
+        aside = (at for one in places.values() for at in crowd.spots.near(one))
+        free = (at for at in (place, *aside) if all(separation(at, x) > 0.8 for x in taken))
+        return next(free, place)
 
     def _add(self, config: CoordinatorConfig, clock: Clock, body: Body) -> None:
         """One more robot, with disks of its own."""

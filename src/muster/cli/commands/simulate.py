@@ -155,12 +155,12 @@ def _endless(seeds: range | None, stop: StopSignals) -> Iterator[int]:
 
 
 def _trace(is_team: bool, seed: int, robots: int | None, squads: int, seconds: float) -> ExitCode:
+    from muster.simulation.campaign import run_of
     from muster.simulation.consensus.run import GroupRun
-    from muster.simulation.run import TeamRun
 
     run: RunResult | GroupResult
     if is_team and robots is not None:
-        run = TeamRun(seed, robots, seconds, squads=squads).run()
+        run = run_of(seed, robots, seconds, squads=squads).run()
     else:
         run = GroupRun(seed, robots, seconds).run()
     echo('\n'.join(run.trace))

@@ -52,6 +52,7 @@ class Rehearsal:
             starts={name: stage.team.start_pose(name) for name in robots},
             batteries={entry.name: entry.battery for entry in stage.team.robots},
             doors=tuple(_doorways(stage.world, configs[robots[0]].roadmap)),
+            takes_up_room=True,
         )
         self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
         self._run.is_over = self._is_over

@@ -1,11 +1,11 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Walks a simulated body on a site with aisles, in which bodies take up room.
+"""Walks a simulated body that takes up room.
 
 The body takes short steps, and asks the same `Guide` as a real one before each. In an aisle it
-stays behind the body ahead, and reports one that does not move as an obstacle. On open floor there
-is room to pass, and bodies are taken to do so.
+stays behind the body ahead, and reports one that does not move as an obstacle. On open floor it
+goes round others, steps aside where there is no way round, and queues for a goal that is taken.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ import math
 from collections import deque
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import islice
+from itertools import islice, pairwise, takewhile
 
 import msgspec
 
@@ -23,7 +23,7 @@ from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guide import Guide, Permit
 from muster.core.types import OBSTACLE, Blocker, Delay, Pose2D, separation
-from muster.simulation.feet import STUCK_S, Feet
+from muster.simulation.feet import PATIENCE_S, STUCK_S, Feet
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.terrain import between
 from muster.simulation.walking.legs import Leg
@@ -32,6 +32,11 @@ STEP_M = 0.5
 RETRY_S = 0.25
 PATH_STEPS = 400
 """That the guide is shown."""
+QUEUE_M = 1.9
+"""[m] from a goal that is taken within which a body takes no further step."""
+GIVES_WAY_S = (1.5, 4.0)
+"""[s] without a way round after which the body with more room steps aside, and then any body."""
+ASIDE_S = 3.0
 
 
 class AisleFeet(Feet):
@@ -44,7 +49,9 @@ class AisleFeet(Feet):
         self._known = RouteConditions()
         self._delays: tuple[Delay, ...] = ()
         self._is_off_route = False
-        self._blocked_since = math.inf
+        self._blocked_since = self._queued_since = math.inf
+        self._aside: Pose2D | None = None
+        self._aside_until = -math.inf
         crowd.stands(self._robot, self._pose)
 
     def whereabouts(self) -> Whereabouts:
@@ -66,8 +73,17 @@ class AisleFeet(Feet):
 
     def halt(self) -> None:
         super().halt()
-        self._is_off_route, self._blocked_since = False, math.inf
+        self._is_off_route, self._aside = False, None
+        self._blocked_since = self._queued_since = math.inf
         self._crowd.stands(self._robot, self._pose)
+
+    def _break_off(self) -> None:
+        super()._break_off()
+        self._crowd.stands(self._robot, self._pose, is_delayed=None)
+
+    def _fail(self, why: str) -> None:
+        self._crowd.stands(self._robot, self._pose)
+        super()._fail(why)
 
     def _plan(self, stops: Sequence[tuple[Pose2D, float]]) -> bool:
         self._is_off_route = False
@@ -91,42 +107,122 @@ class AisleFeet(Feet):
                 self._delays = guide.delays
                 self.reroute(self._known)
                 return
-            if not leg.is_work and guide.wait_at is not None and not self._step_to(guide.wait_at):
-                self._hold(is_delayed=bool(self._permit.refused))
-                return
-            if not leg.is_work and guide.must_stand and guide.wait_at is None:
-                self._hold(is_delayed=False)
-                return
+        if not leg.is_work and not self._may_step():
+            return
         leg = self._legs[0]
         ahead = self._crowd.in_the_way(self._robot, leg.end) if leg.metres else None
-        if ahead is not None:
+        if ahead is not None and not self._finds_way_round():
             self._stay_behind(ahead)
             return
-        self._blocked_since = math.inf
+        leg, self._blocked_since = self._legs[0], math.inf
         super()._set_out()
-        if not self.awaits:
+        if self.awaits:
+            self._crowd.stands(self._robot, here)
+        else:
             self._crowd.steps(self._robot, here, leg.end, leg.is_work)
+
+    def _may_step(self) -> bool:
+        """Whether the first leg is to be begun, which may be a new one; else the body stands."""
+        guide, permit, now = self._guide, self._permit, self._agenda.now
+        is_guided = permit is not None
+        if now >= self._aside_until:
+            self._aside = None
+        spot = self._aside or (guide.wait_at if is_guided else None)
+        if spot is not None:
+            if self._step_to(spot):
+                self._aside_until = now + ASIDE_S
+                return True
+            self._hold(is_delayed=permit is not None and bool(permit.refused))
+            return False
+        if is_guided and guide.must_stand:
+            self._hold(is_delayed=False)
+            return False
+        return not self._queues()
+
+    def _queues(self) -> bool:
+        """Stand before a goal on open floor that somebody else is on, or make do with less."""
+        here, trip, now = self._pose, self._trip, self._agenda.now
+        way = list(takewhile(lambda leg: not leg.is_work, islice(self._legs, 8)))
+        goal = self._legs[len(way)] if len(way) < len(self._legs) else None
+        is_near = goal is not None and goal.is_work and sum(x.metres for x in way) <= QUEUE_M
+        if goal is None or not is_near:
+            return False
+        if not self._crowd.is_taken(self._robot, goal.end):
+            self._queued_since = math.inf
+            return False
+        self._queued_since = min(self._queued_since, now)
+        waited_s, zone = now - self._queued_since, self._zones.at(here)
+        if trip is not None and trip.may_stop_beside:
+            for _ in way:
+                self._legs.popleft()
+            self._legs[0], self._is_stale = replace(goal, start=here, end=here, zone=zone), True
+            return False
+        if not self._is_open_floor(here) and waited_s <= PATIENCE_S:
+            return False
+        if self._crowd.keeps_waiting(self._robot):
+            self._aside = self._crowd.spot_away_from(self._robot, goal.end)
+            self._aside_until = now + ASIDE_S
+        if waited_s > STUCK_S:
+            self._memory.update(here, goal.end, now)
+        if waited_s > PATIENCE_S:
+            self._fail(f'somebody has stood there for {PATIENCE_S:.0f} s')
+        else:
+            self._hold(is_delayed=False)
+        return True
 
     def _step_to(self, spot: Pose2D) -> bool:
         """Put a step towards a spot before the route; False if the body is to stand instead."""
-        here, trip = self._pose, self._trip
+        here, crowd = self._pose, self._crowd
         metres = separation(here, spot)
-        is_inside = self._crowd.aisles.at(here) is not None
-        if trip is None or metres < 0.1 or (self._guide.must_stand and is_inside):
+        is_inside = crowd.aisles.at(here) is not None
+        if metres < 0.2 or (self._guide.must_stand and is_inside):
             return False
         end = between(here, spot, min(1.0, STEP_M / metres))
-        if not is_inside and self._crowd.aisles.at(end) is not None:
+        if not is_inside and crowd.in_the_way(self._robot, end) is not None:
+            end = next(iter(crowd.way_round(self._robot, spot)), end)
+        if not is_inside and (not self._is_open_floor(end) or crowd.in_the_way(self._robot, end)):
             return False
-        seconds = separation(here, end) / trip.speed
-        self._legs.appendleft(Leg(here, end, self._zones.at(end), seconds))
+        self._legs.appendleft(self._leg(here, end))
         self._is_off_route = True
         return True
 
+    def _finds_way_round(self) -> bool:
+        """Replace the next steps by a way round those who are on them, if there is one."""
+        here = self._pose
+        if self._is_off_route or not self._is_open_floor(here):
+            return False
+        ahead = list(
+            takewhile(lambda x: x.metres and self._is_open_floor(x.end), islice(self._legs, 7))
+        )
+        for count in range(len(ahead), 0, -1):
+            goal = ahead[count - 1].end
+            way = self._crowd.way_round(self._robot, goal)
+            if way and all(map(self._is_open_floor, way)):
+                steps = [self._leg(a, b) for a, b in pairwise((here, *way[:-1], goal))]
+                if self._crowd.in_the_way(self._robot, steps[0].end) is None:
+                    self._legs = deque((*steps, *islice(self._legs, count, None)))
+                    return True
+        return False
+
+    def _leg(self, start: Pose2D, end: Pose2D) -> Leg:
+        assert self._trip is not None
+        seconds = max(separation(start, end), 1e-3) / self._trip.speed
+        return Leg(start, between(start, end, 1.0), self._zones.at(end), seconds)
+
+    def _is_open_floor(self, at: Pose2D) -> bool:
+        return self._crowd.aisles.at(at) is None and not self._zones.at(at)
+
     def _stay_behind(self, ahead: Pose2D) -> None:
-        now = self._agenda.now
+        now, here = self._agenda.now, self._pose
         self._blocked_since = min(self._blocked_since, now)
+        blocked_s = now - self._blocked_since
+        if self._is_open_floor(here) and self._crowd.is_delayed_at(ahead):
+            is_first = self._crowd.has_more_room(here, ahead)
+            if blocked_s >= GIVES_WAY_S[not is_first]:
+                self._aside = self._crowd.spot_away_from(self._robot, ahead)
+                self._aside_until = now + ASIDE_S
         lanes = self._roadmap.lanes_near(ahead, 1.0)
-        if now - self._blocked_since < STUCK_S or not lanes:
+        if blocked_s < STUCK_S or not lanes:
             self._hold(is_delayed=True)
             return
         self._stuck_since = min(self._stuck_since, self._blocked_since)
@@ -149,7 +245,7 @@ class AisleFeet(Feet):
 
 
 def _steps(leg: Leg) -> Iterator[Leg]:
-    count = max(1, math.floor(leg.metres / STEP_M))
+    count = max(1, math.ceil(leg.metres / STEP_M))
     points = [leg.start, *(between(leg.start, leg.end, n / count) for n in range(1, count))]
     for start, end in zip(points, (*points[1:], leg.end), strict=True):
         yield replace(leg, start=start, end=end, seconds=leg.seconds / count)

@@ -1,0 +1,57 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Plans that reach beyond one squad, and beyond what the schedules hold."""
+
+import pytest
+
+from muster.core.allocation import kernel
+from muster.core.allocation.account import decode_account
+from muster.core.types import TaskState
+
+from .floors import Site, hall
+
+
+@pytest.mark.slow
+def test_a_squad_that_becomes_free_takes_over_work_that_another_has_not_begun(tmp_path):
+    starts = [(x, y) for y in (-1.2, 1, 3.2) for x in (0, 22)]
+    site = Site(tmp_path, hall(12, 2), starts, squads=2)
+    eastern = {name: site.run.robots[name].body for name in ('r1', 'r3', 'r5')}
+    for body in eastern.values():
+        body.defects.append('it is being serviced')
+    site.run.agenda.run(site.run.agenda.now + 2)
+    for number in range(9):
+        site.submit(f'p{7 + number // 2}_{number % 2}')
+    site.until(lambda: len(site.run.ledger.held_by('s0')) == 9, 10)
+    site.until(lambda: site.ended(TaskState.EXECUTING) >= 2, 10)
+    begun = [one.id for one in site.run.ledger.tasks.values() if one.state is TaskState.EXECUTING]
+    for body in eastern.values():
+        body.defects.clear()
+    site.until(lambda: len(site.run.ledger.held_by('s1')) >= 4, 10)
+    assert all(site.run.ledger.holds('s0', one, 1) for one in begun)
+    site.until_all_done(90)
+    assert site.run.referee.executions == 9
+
+
+@pytest.mark.slow
+def test_the_plan_of_a_backlog_awards_pending_tasks_and_keeps_schedules_short(tmp_path):
+    pytest.importorskip('numba')
+    with kernel.running(compiled=True):
+        site = Site(tmp_path, hall(6, 4), [(1, 1), (3, 1)], coordination={'schedule_capacity': 2})
+        for place in site.rng.sample(sorted(site.world.places), 16):
+            site.submit(place)
+        planned = set()
+
+        def is_done():
+            ledger = site.run.ledger
+            for robot in site.run.robots:
+                assert sum(not one.trouble for one in ledger.held_by(robot)) <= 3
+                accounts = ((one, decode_account(one.account)) for one in ledger.held_by(robot))
+                planned.update(
+                    x.id for x, told in accounts if told.how == 'trade' and x.attempt == 1
+                )
+            return site.ended() == 16
+
+        site.until(is_done, 200)
+    assert planned
+    assert site.run.referee.executions == 16
