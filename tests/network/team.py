@@ -52,7 +52,7 @@ NETWORK = {
 class HostedTeam:
     """A context manager; a team is ready when it is entered.
 
-    Robots that die are started again after a second, as `muster up` does it.
+    Robots that die are started again after a second.
     """
 
     def __init__(self, folder: Path, size: int = 5) -> None:
@@ -367,7 +367,7 @@ class HostedTeam:
             arguments=(*self.hosts[name].inside[1:], program, *arguments),
             environment=NETWORK,
             robot=name,
-            restart=RestartPolicy(limit=100),
+            restart=RestartPolicy(delay_s=1.0, limit=100),
         )
 
     def _write_files(self) -> Path:

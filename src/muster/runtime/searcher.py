@@ -4,8 +4,8 @@
 """Searches for better plans on a thread of its own, so that none keeps a heartbeat waiting.
 
 The search is `muster.core.allocation.search.improve`; here are only the thread and the clock that
-it may not have. Where numba is installed the kernels are made ready when the first search is asked
-for, which takes a moment once per machine: until then, and without numba, they run as they are.
+it may not have. Where numba is installed the kernels are loaded after a delay, or when the first
+search is asked for. Until then, and without numba, they run as plain Python.
 """
 
 from __future__ import annotations
@@ -27,9 +27,15 @@ class Searcher:
     Parameters
     ----------
     on_outcome : called on the searcher's thread.
+    warm_after_s : [s] until the kernels are loaded. That takes a second of processor time, which a
+        starting robot needs for joining its team.
     """
 
-    def __init__(self, on_outcome: Callable[[SearchEnded], None]) -> None:
+    def __init__(
+        self, on_outcome: Callable[[SearchEnded], None], warm_after_s: float = 0.0
+    ) -> None:
+        self._warm_after_s = warm_after_s
+        self._is_needed = threading.Event()
         self._on_outcome = on_outcome
         self._queue: SimpleQueue[Search | None] = SimpleQueue()
         self._is_over = False
@@ -39,15 +45,20 @@ class Searcher:
     def submit(self, effect: Search) -> None:
         """Queue a search. Returns at once."""
         self._queue.put(effect)
+        self._is_needed.set()
 
     def stop(self, patience_s: float = 0.5) -> None:
         """Call off the search under way; there are no more outcomes. Kernels that are still being
         made ready are not waited for: their thread ends with the process."""
         self._is_over = True
         self._queue.put(None)
+        self._is_needed.set()
         self._thread.join(patience_s)
 
     def _run(self) -> None:
+        self._is_needed.wait(self._warm_after_s)
+        if self._is_over:
+            return
         _warm_up()
         while (effect := self._queue.get()) is not None:
             outcome = self._search(effect)

@@ -14,7 +14,7 @@ import math
 
 import networkx as nx
 import numpy as np
-from scipy.spatial import KDTree
+import scipy
 
 from muster.core.types import Pose2D
 from muster.runtime.files.floor import BODY_M, Array, Floor
@@ -70,7 +70,7 @@ def stacked(places: dict[str, Place]) -> list[list[str]]:
         spots.setdefault((place.x, place.y, levels[place.level]), []).append(index)
     members = list(spots.values())
     graph = nx.Graph(pair for group in members for pair in itertools.pairwise(group))
-    near = KDTree(np.array(list(spots)).reshape(-1, 3)).query_pairs(SAME_SPOT_M)
+    near = scipy.spatial.KDTree(np.array(list(spots)).reshape(-1, 3)).query_pairs(SAME_SPOT_M)
     graph.add_edges_from((members[a][0], members[b][0]) for a, b in near)
     groups = sorted(map(sorted, nx.connected_components(graph)))
     return [[names[index] for index in group] for group in groups]

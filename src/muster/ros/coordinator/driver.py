@@ -58,6 +58,8 @@ from muster.runtime.storage.wal import WriteAheadLog
 
 PEERS_PERIOD_S = 1.0
 """Between looks at who belongs to the team."""
+WARM_AFTER_S = (5.0, 12.0)
+"""[s] range of the delay before the search is loaded: robots on one computer take turns."""
 
 
 class Driver:
@@ -124,7 +126,7 @@ class Driver:
             group: LogWriter(log, partial(self._on_log_outcome, group), self._computer.hold)
             for group, log in self._logs.items()
         }
-        self._searcher = Searcher(self._step_later)
+        self._searcher = Searcher(self._step_later, random.uniform(*WARM_AFTER_S))
         self._keys = None
         if key_file is not None:
             self._keys = KeyWatch(node, key_file, fuse, event_log)

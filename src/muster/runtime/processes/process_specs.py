@@ -41,9 +41,8 @@ DISCOVERY_RANGES = {'localhost': 'LOCALHOST', 'subnet': 'SUBNET'}
 class RestartPolicy:
     """What is done about a process that ends by itself."""
 
-    delay_s: float = 1.0
-    """[s] from the end to the next start. Smaller: back sooner, but a process that cannot start
-    spins."""
+    delay_s: float = 0.1
+    """[s] from the end to the next start. Starting takes another second, so nothing spins."""
     limit: int = 5
     """Restarts within `window_s`; beyond them the process is given up. 0: never restarted."""
     window_s: float = 60.0
