@@ -24,6 +24,7 @@ from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml
 from muster.sites.document import Element, read_document
+from muster.sites.loading import load_site
 from muster.sites.team_checks import check_tasks, check_team
 from muster.sites.world_checks import BAD_NUMBER, PREVENT_RUN, Finding, Severity, check_world
 
@@ -73,8 +74,6 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
         elif kind == 'team':
             _check_team(path, findings)
         else:
-            from muster.sites.loading import load_site  # slow to import, and no run needs it
-
             site = load_site(path, **options)
             kind = site.format
             left_out = (f'left out on import: {one}' for one in site.left_out)

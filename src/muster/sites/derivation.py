@@ -24,8 +24,7 @@ from collections.abc import Iterator
 
 import networkx as nx
 import numpy as np
-from scipy.sparse import csgraph
-from scipy.spatial import KDTree
+import scipy
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import BODY_M, Array, Floor
@@ -120,13 +119,15 @@ def _roadmap(floor: Floor, space: FreeSpace, given: list[str], left_out: list[st
     if not len(space.points):
         return nx.Graph()
     matrix = space.matrix()
-    is_main = _main_area(space, csgraph.connected_components(matrix, False)[1], given, left_out)
+    is_main = _main_area(
+        space, scipy.sparse.csgraph.connected_components(matrix, False)[1], given, left_out
+    )
     central = space.central[is_main[space.central] & (space.room[space.central] >= TIGHT_M)]
     seeds = _spread(space, central, len(given), SPACING_M)
     if len(seeds) < 2:
         roomy = np.flatnonzero(is_main)
         seeds = _spread(space, roomy[roomy >= len(given)], len(given), MIN_SPACING_M)
-    costs, previous, owners = csgraph.dijkstra(
+    costs, previous, owners = scipy.sparse.csgraph.dijkstra(
         matrix, directed=False, indices=seeds, return_predecessors=True, min_only=True
     )
     paths = list(_paths_between_regions(space, costs, previous.tolist(), owners))
@@ -188,7 +189,7 @@ def _spread(space: FreeSpace, candidates: Indices, given: int, spacing_m: float)
     """The given places, and each candidate that sees no earlier choice nearby."""
     candidates = candidates[np.argsort(-space.room[candidates].round(2), kind='stable')]
     points = space.points[candidates]
-    tree = KDTree(points, balanced_tree=False)
+    tree = scipy.spatial.KDTree(points, balanced_tree=False)
     is_open = np.ones(len(candidates), dtype=bool)
 
     def cover(point: Array, radius_m: float) -> None:
@@ -281,7 +282,7 @@ class _Lanes:
         points = self._space.points
         for radius_m in (SNAP_M / 2, SNAP_M):
             waypoints = sorted(node for node in self.graph if node >= given)
-            for pair in sorted(KDTree(points[waypoints]).query_pairs(radius_m)):
+            for pair in sorted(scipy.spatial.KDTree(points[waypoints]).query_pairs(radius_m)):
                 a, b = (waypoints[index] for index in pair)
                 if a in self.graph and b in self.graph:
                     self._merge(a, b)

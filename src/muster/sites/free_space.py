@@ -8,9 +8,8 @@ from __future__ import annotations
 import math
 
 import numpy as np
+import scipy
 from numpy.typing import NDArray
-from scipy import ndimage, sparse
-from scipy.spatial import KDTree
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import BODY_M, Array, Floor
@@ -65,8 +64,8 @@ class FreeSpace:
         self.on_grid = len(places) + len(nodes)
         """The number of nodes before the gates; each stands for one block of the floor."""
         off_grid = np.r_[: len(places), self.on_grid : len(self.points)]
-        self._tree = KDTree(self.points, balanced_tree=False)
-        is_peak = room >= ndimage.maximum_filter(room, size=3) - FINE_M / 2
+        self._tree = scipy.spatial.KDTree(self.points, balanced_tree=False)
+        is_peak = room >= scipy.ndimage.maximum_filter(room, size=3) - FINE_M / 2
         self.central: Indices = numbers[is_node & is_peak]
         """Nodes in the middle of a passage or in an open area."""
         self.edges: Indices = np.concatenate((self._joins(off_grid), self._links(numbers)))
@@ -75,10 +74,10 @@ class FreeSpace:
         lengths = np.hypot(*(self.points[a] - self.points[b]).T)
         self.costs: Array = np.maximum(lengths, 1e-6) * (1 + 8 * tightness**2)
 
-    def matrix(self) -> sparse.csr_matrix:
+    def matrix(self) -> scipy.sparse.csr_matrix:
         """The cost of each edge, in one direction."""
         shape = (len(self.points),) * 2
-        return sparse.csr_matrix((self.costs, tuple(self.edges.T)), shape=shape)
+        return scipy.sparse.csr_matrix((self.costs, tuple(self.edges.T)), shape=shape)
 
     def nodes_near(self, point: Array, radius_m: float) -> list[int]:
         """The nodes within a distance of a point, in order."""
