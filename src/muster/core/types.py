@@ -158,6 +158,8 @@ class Cargo(_Sparse, frozen=True):
     """The first stop of the task at that time."""
     left_at: str = ''
     """Where the attempt set it down short of its goal, in words; empty while it is carried."""
+    step: int = 0
+    """Of a mission: the index of the step that took it up."""
 
     def __str__(self) -> str:
         where = f' was left at {self.left_at}' if self.left_at else f'{CARRIED}{self.robot}'
@@ -170,6 +172,39 @@ class Role(_Sparse, frozen=True, kw_only=True):
     name: str
     capabilities: tuple[str, ...] = ()
     quantities: dict[str, float] = {}
+
+
+MISSION = 'mission'
+"""The kind of a task with steps."""
+CONFIRM = 'confirm'
+"""The kind of a step at which the robot waits for `Confirm`."""
+
+
+class Step(_Sparse, frozen=True, kw_only=True):
+    """One step of a mission: a skill, or `CONFIRM`."""
+
+    kind: str
+    stops: tuple[Stop, ...] = ()
+    parameters: str = ''
+    """A JSON object for the skill."""
+    duration_s: float = 0.0
+    """[s] estimated work or waiting, without travel; 0: the skill's own estimate."""
+    restart_from: int = 0
+    """The step, counted from 1, at which a new attempt begins if this one was under way. 0: the
+    rule of `muster.core.missions.restart_point`."""
+    timeout_s: float = 0.0
+    """[s] after which a mission that is not confirmed fails; 0: never."""
+
+
+class Progress(_Sparse, frozen=True, kw_only=True):
+    """The step of a mission that a robot has reached. All steps before it are done."""
+
+    step: int
+    """Index into `TaskSpec.steps`."""
+    attempt: int
+    robot: RobotId
+    is_cleared: bool = False
+    """The robot may go ahead: the top group has recorded it, and confirmed it if that is due."""
 
 
 TEAM = 'team'
@@ -207,6 +242,50 @@ class TaskSpec(_Sparse, frozen=True, kw_only=True):
     """One for each robot of a coalition; without roles all robots do the same."""
     is_critical: bool = False
     """The second-best robot is kept ready, and has the task at once when the first fails."""
+    robot: RobotId = ''
+    """Only this robot may do it."""
+    labels: dict[str, str] = {}
+    """The requester's own, such as an order number."""
+    is_interruptible: bool = False
+    """It stops for a task of higher priority, even if its skill does not say so."""
+    steps: tuple[Step, ...] = ()
+    """Of a mission, whose `kind` is `MISSION`. The ledger derives its `stops` from them."""
+    on_cancel: tuple[Step, ...] = ()
+    """Clean-up, done by the robot that had begun the mission."""
+    on_failure: tuple[Step, ...] = ()
+    first_step: int = 0
+    """Set by the ledger: the index of the step at which the next attempt begins."""
+
+
+class Schedule(_Sparse, frozen=True, kw_only=True):
+    """A recurring task: by `every_s` or by `cron`."""
+
+    name: str
+    spec: TaskSpec
+    """Its `earliest_start_s` and `deadline_s` count from each occurrence."""
+    every_s: float = 0.0
+    """[s] between occurrences, the first of which is one interval after the schedule is set."""
+    cron: str = ''
+    """Five fields: minute, hour, day of month, month, day of week."""
+    time_zone: str = 'UTC'
+    """Of `cron`: an IANA name."""
+    skips_missed: bool = False
+    """Occurrences that were missed make no task; otherwise they make one together."""
+
+    def __post_init__(self) -> None:
+        super().__post_init__()
+        if self.time_zone == 'UTC':  # msgspec knows the default by its identity
+            force_setattr(self, 'time_zone', 'UTC')
+
+
+class ScheduleStatus(_Sparse, frozen=True, kw_only=True):
+    """A schedule as operators see it. Times are team time [s]."""
+
+    schedule: Schedule
+    next_at: float = 0.0
+    """0: it does not occur again."""
+    last_task: TaskId = ''
+    tasks_made: int = 0
 
 
 class Submit(msgspec.Struct, frozen=True, tag='submit'):
@@ -293,8 +372,49 @@ class SetHome(msgspec.Struct, frozen=True, tag='set_home'):
     is_home: bool
 
 
+class Confirm(msgspec.Struct, frozen=True, tag='confirm'):
+    """A mission that waits at a `CONFIRM` step is to go on."""
+
+    request_id: RequestId
+    task_id: TaskId
+
+
+class Interrupt(msgspec.Struct, frozen=True, tag='interrupt'):
+    """A task is to stop and wait, or to be resumed."""
+
+    request_id: RequestId
+    task_id: TaskId
+    is_interrupted: bool = True
+
+
+class SetSchedule(msgspec.Struct, frozen=True, tag='set_schedule'):
+    """Add a schedule, or replace the one of its name."""
+
+    request_id: RequestId
+    schedule: Schedule
+
+
+class RemoveSchedule(msgspec.Struct, frozen=True, tag='remove_schedule'):
+    """A schedule is to make no more tasks; those that it has made stay."""
+
+    request_id: RequestId
+    name: str
+
+
 Request: TypeAlias = (
-    Submit | Cancel | Amend | TakeBack | SetLane | Leave | SetPause | SetHome | Pin
+    Submit
+    | Cancel
+    | Amend
+    | TakeBack
+    | SetLane
+    | Leave
+    | SetPause
+    | SetHome
+    | Pin
+    | Confirm
+    | Interrupt
+    | SetSchedule
+    | RemoveSchedule
 )
 
 

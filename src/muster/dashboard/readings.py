@@ -25,6 +25,7 @@ from muster.core.ledger.task import Task
 from muster.core.types import Pause, Pose2D, TaskState
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 from muster.ros.base.conversions import amounts_from_msg, spec_from_msg
+from muster.ros.base.spec_extras import Extras, split_extras
 
 
 def team_of(message: ros.TeamStatus) -> TeamView:
@@ -185,6 +186,10 @@ def seconds(stamp: Any) -> float:
 
 
 def _task_of(message: ros.Task) -> Task:
+    try:
+        extras = split_extras(message.spec.parameters)[1]
+    except ValueError:
+        extras = Extras()
     return Task(
         id=message.id,
         request_id=message.request_id,
@@ -204,6 +209,8 @@ def _task_of(message: ros.Task) -> Task:
         awarded_at=message.awarded_at_s,
         started_at=message.started_at_s,
         ended_at=message.ended_at_s,
+        progress=extras.progress,
+        is_interrupted=extras.is_interrupted,
     )
 
 

@@ -15,6 +15,11 @@ uint8 SEND_HOME=10            # robot ends what it is at, goes home, and takes n
 uint8 CALL_BACK=11            # after SEND_HOME: robot works again
 uint8 PIN=12                  # robot, or all robots of a squad of that name, stay where they are; see squad
 uint8 UNPIN=13                # the team may have them change squads again
+uint8 CONFIRM=14              # the mission task_id, which waits for a confirmation, goes on
+uint8 INTERRUPT=15            # robots that have task_id stop, and it waits for RESUME_TASK
+uint8 RESUME_TASK=16          # after INTERRUPT: it is awarded again; a mission goes on from its step
+uint8 SET_SCHEDULE=17         # spec recurs; task_id names the schedule. See docs/missions.md
+uint8 REMOVE_SCHEDULE=18      # the schedule that task_id names makes no more tasks
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
 uint8 operation               # one of the above

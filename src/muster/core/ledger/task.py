@@ -9,7 +9,16 @@ import zlib
 
 import msgspec
 
-from muster.core.types import CARGO_MARK, Cargo, RequestId, RobotId, TaskId, TaskSpec, TaskState
+from muster.core.types import (
+    CARGO_MARK,
+    Cargo,
+    Progress,
+    RequestId,
+    RobotId,
+    TaskId,
+    TaskSpec,
+    TaskState,
+)
 
 ATTEMPTS_PER_ORDER = 1000
 """A group gives a task back before it has used up so many. Three levels of groups fit into the
@@ -103,6 +112,10 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """Robots that did it as well, while they had no leader."""
     cargo: Cargo | None = None
     """The parcel that its newest attempt with one has taken up."""
+    progress: Progress | None = None
+    """Of a mission that a robot has begun."""
+    is_interrupted: bool = False
+    """An operator has stopped it: it is not awarded until it is resumed."""
 
     @property
     def newest_auction(self) -> bytes:

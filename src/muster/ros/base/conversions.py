@@ -32,23 +32,29 @@ from muster.core.types import (
     LEVEL_MARK,
     Amend,
     Cancel,
+    Confirm,
+    Interrupt,
     Leave,
     Pause,
     Pin,
     Pose2D,
+    RemoveSchedule,
     Request,
     Response,
     RobotId,
     Role,
+    Schedule,
     SetHome,
     SetLane,
     SetPause,
+    SetSchedule,
     Stop,
     Submit,
     TakeBack,
     TaskSpec,
     TaskState,
 )
+from muster.ros.base.spec_extras import Extras, Recurrence, extras_of, split_extras, with_extras
 
 _U8, _U32, _U64 = 0xFF, 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
 _PAUSES = {
@@ -78,7 +84,22 @@ def text_to_msg(value: str) -> str:
 def request_from_msg(message: ros.TaskRequest) -> Request | str:
     """The request, or why it is none. Its contents are for the core to judge."""
     request_id = message.request_id
+    try:
+        extras = split_extras(message.spec.parameters)[1]
+    except ValueError as error:
+        return str(error)
     match message.operation:
+        case ros.TaskRequest.CONFIRM:
+            return Confirm(request_id, message.task_id)
+        case ros.TaskRequest.INTERRUPT | ros.TaskRequest.RESUME_TASK:
+            is_interrupted = message.operation == ros.TaskRequest.INTERRUPT
+            return Interrupt(request_id, message.task_id, is_interrupted)
+        case ros.TaskRequest.SET_SCHEDULE:
+            when = msgspec.structs.asdict(extras.schedule or Recurrence())
+            spec = spec_from_msg(message.spec)
+            return SetSchedule(request_id, Schedule(name=message.task_id, spec=spec, **when))
+        case ros.TaskRequest.REMOVE_SCHEDULE:
+            return RemoveSchedule(request_id, message.task_id)
         case ros.TaskRequest.SUBMIT:
             return Submit(request_id, spec_from_msg(message.spec))
         case ros.TaskRequest.CANCEL:
@@ -103,7 +124,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 13'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 18'
 
 
 def request_to_msg(request: Request) -> ros.TaskRequest:
@@ -138,6 +159,20 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
         case Pin(name=name, squad=squad, is_pinned=is_pinned):
             message.operation = ros.TaskRequest.PIN if is_pinned else ros.TaskRequest.UNPIN
             message.robot, message.squad = text_to_msg(name), text_to_msg(squad)
+        case Confirm(task_id=task_id):
+            message.operation, message.task_id = ros.TaskRequest.CONFIRM, text_to_msg(task_id)
+        case Interrupt(task_id=task_id, is_interrupted=is_interrupted):
+            message.operation = (
+                ros.TaskRequest.INTERRUPT if is_interrupted else ros.TaskRequest.RESUME_TASK
+            )
+            message.task_id = text_to_msg(task_id)
+        case SetSchedule(schedule=one):
+            message.operation = ros.TaskRequest.SET_SCHEDULE
+            when = Recurrence(one.every_s, one.cron, one.time_zone, one.skips_missed)
+            message.task_id = text_to_msg(one.name)
+            message.spec = spec_to_msg(one.spec, Extras(schedule=when))
+        case RemoveSchedule(name=name):
+            message.operation, message.task_id = ros.TaskRequest.REMOVE_SCHEDULE, text_to_msg(name)
     return message
 
 
@@ -173,6 +208,10 @@ def _stop_to_msg(stop: Stop) -> ros.Stop:
 
 
 def spec_from_msg(message: ros.TaskSpec) -> TaskSpec:
+    try:
+        parameters, extras = split_extras(message.parameters)
+    except ValueError:
+        parameters, extras = message.parameters, Extras()
     return TaskSpec(
         kind=message.kind,
         stops=tuple(map(_stop_from_msg, message.stops)),
@@ -186,7 +225,7 @@ def spec_from_msg(message: ros.TaskSpec) -> TaskSpec:
         predecessors=tuple(message.predecessors),
         exclusive=message.exclusive,
         retries=message.retries,
-        parameters=message.parameters,
+        parameters=parameters,
         requester=message.requester,
         quantities=amounts_from_msg(message.quantities),
         duration_spread_s=message.duration_spread_s,
@@ -202,10 +241,18 @@ def spec_from_msg(message: ros.TaskSpec) -> TaskSpec:
             for one in message.roles
         ),
         is_critical=message.is_critical,
+        robot=extras.robot,
+        labels=extras.labels,
+        is_interruptible=extras.is_interruptible,
+        steps=extras.steps,
+        on_cancel=extras.on_cancel,
+        on_failure=extras.on_failure,
+        first_step=extras.first_step,
     )
 
 
-def spec_to_msg(spec: TaskSpec) -> ros.TaskSpec:
+def spec_to_msg(spec: TaskSpec, more: Extras | None = None) -> ros.TaskSpec:
+    """`more` is sent along with what the message has no fields for."""
     return ros.TaskSpec(
         kind=text_to_msg(spec.kind),
         stops=[_stop_to_msg(stop) for stop in spec.stops],
@@ -219,7 +266,7 @@ def spec_to_msg(spec: TaskSpec) -> ros.TaskSpec:
         predecessors=_texts(spec.predecessors),
         exclusive=spec.exclusive,
         retries=_whole(spec.retries, _U8),
-        parameters=text_to_msg(spec.parameters),
+        parameters=with_extras(text_to_msg(spec.parameters), extras_of(spec, more)),
         requester=text_to_msg(spec.requester),
         quantities=amounts_to_msg(spec.quantities),
         duration_spread_s=float(spec.duration_spread_s),
@@ -258,10 +305,13 @@ def amounts_to_msg(amounts: Mapping[str, float]) -> list[ros.Quantity]:
 
 
 def task_to_msg(task: Task) -> ros.Task:
+    state = None
+    if task.progress is not None or task.is_interrupted:
+        state = Extras(progress=task.progress, is_interrupted=task.is_interrupted)
     return ros.Task(
         id=text_to_msg(task.id),
         request_id=text_to_msg(task.request_id),
-        spec=spec_to_msg(task.spec),
+        spec=spec_to_msg(task.spec, state),
         amended=[] if task.amended is None else [spec_to_msg(task.amended)],
         state=int(task.state),
         attempt=_whole(task.attempt, _U32),

@@ -25,7 +25,7 @@ from std_msgs.msg import Header, String
 from muster.core.coordinator.base.views import Board, DiskView
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
-from muster.core.types import GroupId, Instant
+from muster.core.types import GroupId, Instant, ScheduleStatus
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import (
     robot_view_to_msg,
@@ -91,6 +91,7 @@ class Bulletin:
             DiagnosticArray, names.of_team(node, names.DIAGNOSTICS), qos.DIAGNOSTICS
         )
         self._level = ''
+        self._schedules: tuple[int, tuple[ScheduleStatus, ...]] | None = None
         self._status_due = -math.inf
         self._diagnostics_due = -math.inf
         self._team_due = -math.inf
@@ -169,6 +170,11 @@ class Bulletin:
         status, whole_list, changes = names.board_topics(board.group)
         stamp = time_to_msg(now.node)
         self._tell(status, team_view_to_msg(board.view, stamp))
+        if not board.group and (board.view.term, board.schedules) != self._schedules:
+            self._schedules = board.view.term, board.schedules
+            told = {'term': board.view.term, 'log_index': board.log_index}
+            text = msgspec.json.encode(told | {'schedules': board.schedules}).decode()
+            self._tell(names.TEAM_SCHEDULES, String(data=text))
         if whole_list in self._drafts:
             return
         news = self._news[board.group].take(board.tasks, board.view.term, now.steady)

@@ -22,11 +22,15 @@ from muster.core.types import (
     Amend,
     Cancel,
     ConfigurationError,
+    Confirm,
+    Interrupt,
+    RemoveSchedule,
     Request,
     RequestId,
     SetHome,
     SetLane,
     SetPause,
+    SetSchedule,
     Submit,
     TakeBack,
 )
@@ -42,7 +46,7 @@ class Role(str, enum.Enum):
     """Each role includes those before it."""
 
     DISPATCHER = 'dispatcher'
-    """Submits, amends, takes back and cancels tasks."""
+    """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
     OPERATOR = 'operator'
     """Pauses, resumes, closes lanes, sends robots home and releases emergency stops."""
     ADMIN = 'admin'
@@ -52,6 +56,7 @@ class Role(str, enum.Enum):
 _RANK = {role: rank for rank, role in enumerate(Role)}
 _ROLES: dict[type, Role] = {
     **dict.fromkeys((Submit, Amend, TakeBack, Cancel), Role.DISPATCHER),
+    **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
     **dict.fromkeys((SetPause, SetLane, SetHome), Role.OPERATOR),
 }
 """Any other request needs an admin."""

@@ -11,7 +11,7 @@ import math
 import msgspec
 
 from muster.core.ledger.task import Task
-from muster.core.types import GroupId, Pause, Pose2D, RobotId, TaskId
+from muster.core.types import GroupId, Pause, Pose2D, RobotId, ScheduleStatus, TaskId
 
 
 class Role(enum.IntEnum):
@@ -199,3 +199,4 @@ class Board(msgspec.Struct, frozen=True, kw_only=True):
     tasks: tuple[Task, ...]
     log_index: int
     """Of the ledger that `tasks` are from."""
+    schedules: tuple[ScheduleStatus, ...] = ()
