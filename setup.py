@@ -91,6 +91,8 @@ setup(
             'hold = muster.skills.hold:Hold',
             'open_door = muster.skills.open_door:OpenDoor',
             'carry_parcel = muster.skills.carry_parcel:CarryParcel',
+            'pick = muster.skills.pick_drop:Pick',
+            'drop = muster.skills.pick_drop:Drop',
             'carry_together = muster.skills.carry_together:CarryTogether',
             'charge = muster.skills.charge:Charge',
             'sit_down = muster.skills.sit_down:SitDown',

@@ -13,6 +13,8 @@ skills:
   hold: {requires: [walk], duration_s: 10.0}
   carry_parcel: {requires: [walk, arms], stops: [2, 2], duration_s: 4.0, power_w: 40.0}
   # what robots do at docks, by themselves
+  pick: {requires: [walk, arms], stops: [1, 1], duration_s: 2.0, power_w: 40.0}
+  drop: {requires: [walk, arms], stops: [0, 1], duration_s: 2.0, power_w: 40.0}
   charge: {requires: [walk]}
 motion:
   {speed: 0.5, battery_j: 1.5e+6, idle_w: 145.0, walking_w: 265.0, battery_reserve: 0.1,

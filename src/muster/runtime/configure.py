@@ -18,6 +18,7 @@ from muster.core.raft.config import RaftConfig
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
 from muster.runtime.costs import load_costs, with_granted
+from muster.runtime.cron import next_cron
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.team_file import Allocation, Coordination, Motion, SkillEntry, Team
 from muster.runtime.files.world_file import PARKING, World
@@ -72,6 +73,7 @@ def coordinator_config(
         auction=_auction(times, team.allocation),
         docks=world.docks(),
         tools=team.tools,
+        next_cron=next_cron,
         zones=world.one_at_a_time(),
         levels=len(groups_above(robot, upper_groups(team))),
         costs=costs,

@@ -113,7 +113,7 @@ class Body:
         self._failure_rate = 0.0 if is_lifelike else FAILURE_RATE
         self._is_lifelike = is_lifelike
         self._work: _Work | None = None
-        self._newest: dict[TaskId, int] = {}
+        self._newest: dict[TaskId, tuple[int, int]] = {}
         self._silent_since: float | None = None
 
     @property
@@ -164,10 +164,11 @@ class Body:
     def start(self, effect: StartTask) -> None:
         """Begin an attempt; refused if a newer one of the task was seen, or another is under
         way."""
-        if effect.attempt <= self._newest.get(effect.task_id, 0) or self._work is not None:
+        goal = effect.attempt, effect.spec.first_step
+        if goal <= self._newest.get(effect.task_id, (0, 0)) or self._work is not None:
             self.tell(SkillEnded(effect.task_id, effect.attempt, Outcome.ROBOT_FAILED, 'refused'))
             return
-        self._newest[effect.task_id] = effect.attempt
+        self._newest[effect.task_id] = goal
         if self.has_fallen:
             self.tell(SkillEnded(effect.task_id, effect.attempt, Outcome.ROBOT_FAILED, 'fallen'))
             return

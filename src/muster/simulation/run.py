@@ -62,11 +62,13 @@ from muster.simulation.faults import (
     draw_schedule,
 )
 from muster.simulation.foreman import Foreman
+from muster.simulation.jobs import EVERY_S, JobSystem
 from muster.simulation.locksmith import Locksmith
 from muster.simulation.maintenance import Maintenance
 from muster.simulation.mistakes import Mistakes
 from muster.simulation.network import Network
 from muster.simulation.referees.energy import EnergyReferee
+from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.referees.progress import ProgressReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
 from muster.simulation.referees.team_progress import AdoptionProgress, SquadProgress, TeamProgress
@@ -113,6 +115,8 @@ ZONED = 0.4
 """Share of the runs in which parts of the roadmap have room for one robot."""
 LEVELLED = 0.35
 """Share of those in which that part is a lift, on a site with one-way lanes and a speed limit."""
+WITH_JOBS = 0.3
+"""Share of the runs with missions and a schedule."""
 COUNTED_REPORTS = {
     'robot_adopted': 'robots adopted',
     'robot_moved': 'robots that changed squads',
@@ -176,6 +180,7 @@ class TeamRun:
         has_operators: bool = True,
         has_zones: bool | None = None,
         has_levels: bool = False,
+        has_jobs: bool | None = None,
     ) -> None:
         self.seed, self.seconds, self.squads = seed, seconds, squads
         self._founders = self._choose_founders(robots)
@@ -222,6 +227,13 @@ class TeamRun:
         self.operators = Operators(self.agenda, asking, self._hosts(), quiet_from, starts)
         if has_operators:
             self.operators.begin()
+        if has_jobs is None:
+            has_jobs = has_operators and self._stream('with jobs').random() < WITH_JOBS
+        self._jobs = JobReferee(self.agenda, self._newest, self.bites) if has_jobs else None
+        if self._jobs is not None:
+            self.referee.on_began = self._jobs.began
+            rng = self._stream('jobs')
+            JobSystem(self.agenda, rng, names, quiet_from, self.operators.ask, self._newest)
 
     def run(self) -> RunResult:
         """Run to the end, or to the first violation."""
@@ -278,6 +290,8 @@ class TeamRun:
                 self._give_up_the_hopeless()
         self.referee.check_at_end(self._newest())
         self._maintenance.check_at_end()
+        if self._jobs is not None:
+            self._jobs.check_at_end(EVERY_S)
 
     def _give_up_the_hopeless(self) -> None:
         """Guests have left since it was taken up, and nobody will come in their place; or all

@@ -105,12 +105,15 @@ class CarryParcel:
             if gap(at, body.pose) < LIES_AT_M:
                 return self._enter(self._bring, body)
             return self._doing('putting down something else', grip=False)
-        if gap(at, self._place) < LIES_AT_M:
+        if self._is_delivered(at):
             return self._done(f'{self._parcel} lies at {self._place_name} already')
         self._target = at
         self._navigator = Navigator(self._router, self._standing_place(body, at))
         self._way.set_out(0.0, FETCHED)
         return self._enter(self._approach, body)
+
+    def _is_delivered(self, at: Pose2D) -> bool:
+        return gap(at, self._place) < LIES_AT_M
 
     def _approach(self, body: BodyView) -> SkillStep:
         at = body.objects.get(self._parcel)

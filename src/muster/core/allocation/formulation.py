@@ -21,6 +21,7 @@ import numpy as np
 from muster.core.allocation.capabilities import in_words, shortfall
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.messages import RobotModel
+from muster.core.allocation.mission_profile import kinds_of, missing_skill, skill_of
 from muster.core.allocation.outline import Outlines
 from muster.core.allocation.problem import Ints, Problem, make_problem
 from muster.core.allocation.search import Plan, plan_of
@@ -186,9 +187,11 @@ class Formulation:
 
 def shortcoming(team: TeamProfile, model: RobotModel, spec: TaskSpec, role: int) -> str:
     """Why a robot cannot take a role in a task in its present mode; empty when it can."""
-    skill = team.skills.get(spec.kind)
+    if spec.robot not in ('', model.robot):
+        return f'is not {spec.robot}, whom the task names'
+    skill = skill_of(spec, team.skills)
     if skill is None:
-        return f'knows no skill {spec.kind!r}'
+        return f'knows no skill {missing_skill(spec, team.skills)!r}'
     has = team.robots[model.robot]
     lacks = shortfall(
         spec,
@@ -450,4 +453,4 @@ def _of_pairs(
 def _what_it_asks(spec: TaskSpec, role: int) -> object:
     part = spec.roles[role] if role < len(spec.roles) else None
     own = (part.capabilities, tuple(part.quantities.items())) if part is not None else ()
-    return spec.kind, spec.capabilities, tuple(spec.quantities.items()), own
+    return kinds_of(spec), spec.robot, spec.capabilities, tuple(spec.quantities.items()), own

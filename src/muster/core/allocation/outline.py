@@ -15,6 +15,7 @@ from typing import NamedTuple
 import scipy
 
 from muster.core.allocation.config import SkillProfile
+from muster.core.allocation.mission_profile import kinds_of, missing_skill, skill_of
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, TaskSpec
 
@@ -67,14 +68,15 @@ class Outlines:
         if self._version != self._roadmap.version or len(self._known) >= REMEMBERED:
             self._version = self._roadmap.version
             self._known.clear()
-        key = (spec.kind, spec.stops, spec.duration_s, spec.duration_spread_s, spec.energy_j)
+        work = (spec.steps, spec.first_step, kinds_of(spec)) if spec.steps else spec.kind
+        key = (work, spec.stops, spec.duration_s, spec.duration_spread_s, spec.energy_j)
         known = self._known.get(key)
         if known is None:
             known = self._known[key] = self._work_out(spec)
         return known
 
     def _work_out(self, spec: TaskSpec) -> Outline:
-        skill = self._skills.get(spec.kind, UNKNOWN_SKILL)
+        skill = skill_of(spec, self._skills) or UNKNOWN_SKILL
         poses = [pose for pose in map(self._roadmap.pose_of, spec.stops) if pose is not None]
         work_s = planned_s(spec, skill, self._spread)
         return Outline(
@@ -90,9 +92,9 @@ class Outlines:
 
 def unknown_in(spec: TaskSpec, skills: Mapping[str, SkillProfile], roadmap: Roadmap) -> str:
     """The skill, place or level of a task that the files lack; empty if they have all."""
-    skill = skills.get(spec.kind)
+    skill = skill_of(spec, skills)
     if skill is None:
-        return f'skill {spec.kind!r}'
+        return f'skill {missing_skill(spec, skills)!r}'
     if spec.stops and not skill.min_stops <= len(spec.stops) <= skill.max_stops:
         return f'skill {spec.kind!r} with {len(spec.stops)} stops'
     for stop in spec.stops:

@@ -28,7 +28,8 @@ def may_interrupt(skills: Mapping[str, SkillProfile], running: TaskSpec, priorit
     """Whether a running task stops for one of this priority. Robots that work together go on."""
     skill = skills.get(running.kind)
     is_alone = running.robots_needed <= 1 and not running.starts_with
-    return skill is not None and skill.interruptible and is_alone and running.priority < priority
+    is_marked = running.is_interruptible or (skill is not None and skill.interruptible)
+    return is_marked and is_alone and running.priority < priority
 
 
 def interrupted(model: RobotModel) -> RobotModel:

@@ -44,6 +44,7 @@ from muster.core.coordinator.base.views import (
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.status.explanation import Explanation
+from muster.core.coordinator.status.occurrences import schedule_statuses
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, origin_of, squads_in
@@ -290,12 +291,12 @@ class Host:
         view = self.coordinator.team_view(now)
         if view is not None and self.coordinator.replica.is_settled:
             name = self.squad if self._floors else ''
-            boards.append(_board(name, view, self.coordinator.replica))
+            boards.append(_board(name, view, self.coordinator.replica, self.config))
         for name, station in self.stations.items():
             view = station.team_view(now)
             if view is not None and station.replica.is_settled:
                 is_top = name == self._floors[-1].group.name
-                boards.append(_board('' if is_top else name, view, station.replica))
+                boards.append(_board('' if is_top else name, view, station.replica, self.config))
         return tuple(boards)
 
     def resource_views(self) -> tuple[ResourceView, ...] | None:
@@ -468,6 +469,12 @@ class Host:
             floor.agent = Agent(unit, floor.group, floor.outbox)
 
 
-def _board(group: GroupId, view: TeamView, replica: Replica) -> Board:
+def _board(group: GroupId, view: TeamView, replica: Replica, config: CoordinatorConfig) -> Board:
     tasks = tuple(replica.ledger.tasks.values())
-    return Board(group=group, view=view, tasks=tasks, log_index=replica.applied_index)
+    return Board(
+        group=group,
+        view=view,
+        tasks=tasks,
+        log_index=replica.applied_index,
+        schedules=schedule_statuses(replica.ledger, config),
+    )

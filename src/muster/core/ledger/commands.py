@@ -18,10 +18,12 @@ from muster.core.types import (
     GroupId,
     Outcome,
     Pause,
+    Progress,
     ProtocolError,
     RequestId,
     RobotId,
     RobotProfile,
+    Schedule,
     Standing,
     TaskId,
     TaskSpec,
@@ -105,6 +107,35 @@ class SetHome(msgspec.Struct, frozen=True, tag='home'):
     at: float
 
 
+class ConfirmTask(msgspec.Struct, frozen=True, tag='confirm'):
+    """A mission that waits for a confirmation goes on."""
+
+    request_id: RequestId
+    task_id: TaskId
+    at: float
+
+
+class InterruptTask(msgspec.Struct, frozen=True, tag='interrupt'):
+    """The task stops and is not awarded, or may be awarded again."""
+
+    request_id: RequestId
+    task_id: TaskId
+    is_interrupted: bool
+    at: float
+
+
+class SetSchedule(msgspec.Struct, frozen=True, tag='set_schedule'):
+    request_id: RequestId
+    schedule: Schedule
+    at: float
+
+
+class RemoveSchedule(msgspec.Struct, frozen=True, tag='remove_schedule'):
+    request_id: RequestId
+    name: str
+    at: float
+
+
 class RefuseRequest(msgspec.Struct, frozen=True, tag='refuse'):
     """Recorded so that no later leader can honour what was refused: a refusal is definite."""
 
@@ -144,6 +175,13 @@ class ReturnTask(msgspec.Struct, frozen=True, tag='return'):
     at: float
     is_unwanted: bool = False
     """Should it come back, others are to do it than those who have it."""
+
+
+class ClearStep(msgspec.Struct, frozen=True, tag='clear_step'):
+    """The group above has cleared this step of a mission."""
+
+    task_id: TaskId
+    progress: Progress
 
 
 class FollowLanes(msgspec.Struct, frozen=True, tag='follow_lanes'):
@@ -298,6 +336,16 @@ class NoteCargo(msgspec.Struct, frozen=True, tag='cargo'):
     at: float = 0.0
 
 
+class NoteStep(msgspec.Struct, frozen=True, tag='step'):
+    """The holder of a mission's attempt, a robot or a unit, has reached a step."""
+
+    task_id: TaskId
+    attempt: int
+    robot: RobotId
+    progress: Progress
+    at: float = 0.0
+
+
 class CreditTask(msgspec.Struct, frozen=True, tag='credit'):
     """A robot has done a task that no leader had given to it, while there was none to ask. Taken
     for tasks that are not exclusive, whoever holds them."""
@@ -369,6 +417,18 @@ class FailTask(msgspec.Struct, frozen=True, tag='fail'):
     task_id: TaskId
     attempt: int
     reason: str
+    at: float
+
+
+class FireSchedule(msgspec.Struct, frozen=True, tag='fire_schedule'):
+    """An occurrence of a schedule has come."""
+
+    name: str
+    after: float
+    """`ScheduleEntry.after` as the leader saw it."""
+    due: float
+    missed_until: float
+    """Occurrences up to this time count as missed, and are dealt with together."""
     at: float
 
 
@@ -501,6 +561,7 @@ Claim: TypeAlias = (
     | EndTask
     | CreditTask
     | NoteCargo
+    | NoteStep
     | ReserveResources
     | FreeResources
     | DescribeRobot
@@ -518,6 +579,12 @@ Command: TypeAlias = (
     | PinMembership
     | SetPause
     | SetHome
+    | ConfirmTask
+    | InterruptTask
+    | SetSchedule
+    | RemoveSchedule
+    | FireSchedule
+    | ClearStep
     | RefuseRequest
     | TakeOrders
     | ReturnTask

@@ -29,6 +29,8 @@ class Feature(enum.IntFlag):
     """`ForgetTasks.remember_s`."""
     AISLES = enum.auto()
     """Reservations of the kind `AISLE`."""
+    MISSIONS = enum.auto()
+    """Tasks with steps, labels or a named robot; interruptions; schedules."""
 
 
 SUPPORTED = sum(Feature)

@@ -24,10 +24,12 @@ from muster.core.ledger import (
     commands,
     forgetting,
     homes,
+    missions,
     orders,
     requests,
     resources,
     robots,
+    schedules,
     work,
 )
 from muster.core.ledger.receipts import work_digest
@@ -49,6 +51,13 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.PinMembership: requests.pin,
     commands.SetPause: requests.set_pause,
     commands.SetHome: requests.set_home,
+    commands.ConfirmTask: requests.confirm,
+    commands.InterruptTask: requests.interrupt,
+    commands.SetSchedule: schedules.set_schedule,
+    commands.RemoveSchedule: schedules.remove_schedule,
+    commands.FireSchedule: schedules.fire,
+    commands.NoteStep: missions.note_step,
+    commands.ClearStep: missions.clear_step,
     commands.RefuseRequest: requests.refuse,
     commands.TakeOrders: orders.take,
     commands.ReturnTask: work.send_back,
@@ -95,7 +104,7 @@ class Ledger(LedgerState):
         result = _EFFECTS[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
             self.work_digests[result.response.request_id] = work_digest(command)
-        return result
+        return missions.with_cleanups(self, result)
 
     def encode(self) -> bytes:
         """All that the ledger holds, as a snapshot."""

@@ -48,8 +48,13 @@ def work_digest(command: Command) -> int:
     del fields['request_id'], fields['at']
     if spec := fields.get('spec'):
         spec.pop('requester', None)
+        if spec.get('steps'):  # the ledger derives these
+            spec.pop('stops', None)
+            spec.pop('first_step', None)
         for name in ('deadline_s', 'earliest_start_s'):
             spec[name] = bool(spec.get(name))
+    if schedule := fields.get('schedule'):
+        schedule['spec'].pop('requester', None)
     return zlib.crc32(_ENCODER.encode(fields)) or 1
 
 

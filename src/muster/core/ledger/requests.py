@@ -13,7 +13,9 @@ import msgspec
 from muster.core.ledger.commands import (
     AmendTask,
     CancelTask,
+    ConfirmTask,
     DismissRobot,
+    InterruptTask,
     PinMembership,
     RefuseRequest,
     SetHome,
@@ -22,9 +24,9 @@ from muster.core.ledger.commands import (
     SubmitTask,
     TakeBackTask,
 )
-from muster.core.ledger.receipts import task_name
+from muster.core.ledger.missions import awaits_confirmation, cleared, next_attempt
 from muster.core.ledger.state import Applied, Change, LedgerState, lane
-from muster.core.ledger.task import Task
+from muster.core.missions import step_in_words
 from muster.core.types import (
     Pause,
     RequestId,
@@ -57,19 +59,13 @@ def submit(state: LedgerState, command: SubmitTask) -> Applied:
     if known is not None:
         return Applied(response=known)
     if lost := _forgotten(state, command.spec):
-        return _refuse(state, command.request_id, lost)
-    task = Task(
-        id=task_name(state.tasks_made + 1),
-        request_id=command.request_id,
-        spec=_without_dropped(state, command.spec),
-        submitted_at=command.at,
-    )
-    state.enter(task)
+        return reject(state, command.request_id, lost)
+    task = state.make_task(command.request_id, _without_dropped(state, command.spec), command.at)
     mates = tuple(mate for mate in command.spec.starts_with if mate in state.tasks)
     if mates:
         state.regroup((*mates, task.id), min(state.tasks[mate].group or mate for mate in mates))
     change = Change('task_submitted', task.id, data={'kind': command.spec.kind})
-    accepted = _accept(state, command.request_id, task.id, change)
+    accepted = accept(state, command.request_id, task.id, change)
     return Applied((*accepted.changes, *_part(state, mates)), accepted.response)
 
 
@@ -92,7 +88,7 @@ def cancel(state: LedgerState, command: CancelTask) -> Applied:
     task = state.tasks[command.task_id]
     state.move(task, TaskState.CANCELLED, detail='cancelled', ended_at=command.at)
     change = Change('task_cancelled', task.id, task.attempt, task.robot)
-    return _accept(state, command.request_id, task.id, change)
+    return accept(state, command.request_id, task.id, change)
 
 
 def amend(state: LedgerState, command: AmendTask) -> Applied:
@@ -102,7 +98,7 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
         return refusal
     task = state.tasks[command.task_id]
     if lost := _forgotten(state, command.spec):
-        return _refuse(state, command.request_id, lost, task.id)
+        return reject(state, command.request_id, lost, task.id)
     spec = _without_dropped(state, command.spec)
     if task.is_held:
         trouble = task.trouble or 'an operator has changed the task'
@@ -110,9 +106,10 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
     else:
         # An award that is on its way is one of the task as it was: it must not count any more.
         attempt = task.attempt + 1
-        state.move(task, task.state, spec=spec, attempt=attempt, backup='')
+        spec, progress = next_attempt(task, spec)
+        state.move(task, task.state, spec=spec, progress=progress, attempt=attempt, backup='')
     change = Change('task_amended', task.id, task.attempt, task.robot)
-    return _accept(state, command.request_id, task.id, change)
+    return accept(state, command.request_id, task.id, change)
 
 
 def take_back(state: LedgerState, command: TakeBackTask) -> Applied:
@@ -123,12 +120,55 @@ def take_back(state: LedgerState, command: TakeBackTask) -> Applied:
     task = state.tasks[command.task_id]
     if not task.is_held:
         reason = f'{task.id} is {task.state.name}: no robot has it'
-        return _refuse(state, command.request_id, reason, task.id)
+        return reject(state, command.request_id, reason, task.id)
     trouble = task.trouble or 'an operator has taken it back'
     avoid = tuple(dict.fromkeys((*task.avoid, *task.crew)))
     state.move(task, task.state, trouble=trouble, avoid=avoid)
     change = Change('task_taken_back', task.id, task.attempt, task.robot)
-    return _accept(state, command.request_id, task.id, change)
+    return accept(state, command.request_id, task.id, change)
+
+
+def confirm(state: LedgerState, command: ConfirmTask) -> Applied:
+    """Let a mission go on that waits for a confirmation."""
+    refusal = _refusal(state, command)
+    if refusal is not None:
+        return refusal
+    task = state.tasks[command.task_id]
+    if task.progress is None or not awaits_confirmation(task):
+        reason = (
+            f'{task.id} does not wait for a confirmation now; ask again, under a new request id, '
+            'after its event confirmation_needed'
+        )
+        return reject(state, command.request_id, reason, task.id)
+    index = task.progress.step
+    state.move(task, task.state, progress=cleared(task.progress))
+    detail, data = step_in_words(task.spec.steps, index), {'step': index + 1}
+    change = Change('task_confirmed', task.id, task.attempt, task.robot, detail, data)
+    return accept(state, command.request_id, task.id, change)
+
+
+def interrupt(state: LedgerState, command: InterruptTask) -> Applied:
+    """Stop a task and keep it from being awarded, or let it be awarded again."""
+    refusal = _refusal(state, command)
+    if refusal is not None:
+        return refusal
+    task = state.tasks[command.task_id]
+    if task.is_interrupted == command.is_interrupted:
+        reason = 'is interrupted already' if task.is_interrupted else 'is not interrupted'
+        return reject(state, command.request_id, f'{task.id} {reason}', task.id)
+    if task.group:
+        reason = f'{task.id} sets out with other tasks, which would wait for it; cancel it instead'
+        return reject(state, command.request_id, reason, task.id)
+    if not command.is_interrupted:
+        state.move(task, task.state, is_interrupted=False)
+    elif task.is_held:
+        trouble = task.trouble or 'an operator has interrupted it'
+        state.move(task, task.state, is_interrupted=True, trouble=trouble, backup='')
+    else:
+        state.move(task, task.state, is_interrupted=True, backup='')
+    kind = 'task_interrupted' if command.is_interrupted else 'task_resumed'
+    change = Change(kind, task.id, task.attempt, task.robot)
+    return accept(state, command.request_id, task.id, change)
 
 
 def set_lane(state: LedgerState, command: SetLane) -> Applied:
@@ -145,7 +185,7 @@ def set_lane(state: LedgerState, command: SetLane) -> Applied:
         'lane_closed' if command.is_closed else 'lane_opened',
         detail=f'{between[0]} to {between[1]}',
     )
-    return _accept(state, command.request_id, '', change)
+    return accept(state, command.request_id, '', change)
 
 
 def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
@@ -156,12 +196,12 @@ def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
     robot = command.robot
     others = state.members.keys() - state.leaving - {robot}
     if robot not in state.members:
-        return _refuse(state, command.request_id, no_such_robot(robot))
+        return reject(state, command.request_id, no_such_robot(robot))
     if not others:
         reason = f'{robot} is the last robot of the team: stop it instead'
-        return _refuse(state, command.request_id, reason)
+        return reject(state, command.request_id, reason)
     state.leaving |= {robot}
-    return _accept(state, command.request_id, '', Change('robot_leaving', robot=robot))
+    return accept(state, command.request_id, '', Change('robot_leaving', robot=robot))
 
 
 def pin(state: LedgerState, command: PinMembership) -> Applied:
@@ -175,7 +215,7 @@ def pin(state: LedgerState, command: PinMembership) -> Applied:
         pinned[name] = command.squad
     elif name not in state.homes.pinned:
         reason = f'{name!r} is not pinned; `muster squads` shows what is'
-        return _refuse(state, command.request_id, reason)
+        return reject(state, command.request_id, reason)
     homes = {**state.homes.robots, name: command.squad} if command.squad else state.homes.robots
     state.homes = msgspec.structs.replace(state.homes, pinned=pinned, robots=homes)
     change = Change(
@@ -183,7 +223,7 @@ def pin(state: LedgerState, command: PinMembership) -> Applied:
         robot=name,
         detail=command.squad,
     )
-    return _accept(state, command.request_id, '', change)
+    return accept(state, command.request_id, '', change)
 
 
 def set_pause(state: LedgerState, command: SetPause) -> Applied:
@@ -192,7 +232,7 @@ def set_pause(state: LedgerState, command: SetPause) -> Applied:
     if known is not None:
         return Applied(response=known)
     state.change_duty(pause=command.pause)
-    return _accept(state, command.request_id, '', _TOLD_OF[command.pause])
+    return accept(state, command.request_id, '', _TOLD_OF[command.pause])
 
 
 def set_home(state: LedgerState, command: SetHome) -> Applied:
@@ -203,15 +243,15 @@ def set_home(state: LedgerState, command: SetHome) -> Applied:
     robot, at_home = command.robot, {*state.duty.at_home}
     if command.is_home:
         if not state.is_of_units and robot not in state.members:
-            return _refuse(state, command.request_id, no_such_robot(robot))
+            return reject(state, command.request_id, no_such_robot(robot))
         at_home.add(robot)
     elif robot not in at_home:
-        return _refuse(state, command.request_id, f'{robot} was not sent home')
+        return reject(state, command.request_id, f'{robot} was not sent home')
     else:
         at_home.remove(robot)
     state.change_duty(at_home=tuple(sorted(at_home)))
     change = Change('robot_sent_home' if command.is_home else 'robot_called_back', robot=robot)
-    return _accept(state, command.request_id, '', change)
+    return accept(state, command.request_id, '', change)
 
 
 def no_such_robot(robot: RobotId) -> str:
@@ -255,22 +295,24 @@ def _refusal(state: LedgerState, command: _AboutTask) -> Applied | None:
     task = state.tasks.get(command.task_id)
     if task is None:
         reason = f'there is no task {command.task_id!r}; `muster tasks` lists them'
-        return _refuse(state, command.request_id, reason)
+        return reject(state, command.request_id, reason)
     if task.state.is_final:
         reason = f'{task.id} is {task.state.name} already'
-        return _refuse(state, command.request_id, reason, task.id)
+        return reject(state, command.request_id, reason, task.id)
     return None
 
 
-def _refuse(
+def reject(
     state: LedgerState, request_id: RequestId, reason: str, task_id: TaskId = ''
 ) -> Applied:
+    """Record the refusal of a request that does not fit the ledger."""
     response = Response(request_id, False, task_id, reason)
     state.requests[request_id] = response
     return Applied(response=response)
 
 
-def _accept(state: LedgerState, request_id: RequestId, task_id: TaskId, change: Change) -> Applied:
+def accept(state: LedgerState, request_id: RequestId, task_id: TaskId, change: Change) -> Applied:
+    """Record that a request was granted, with the change that it made."""
     response = Response(request_id, True, task_id)
     state.requests[request_id] = response
     data = {'request_id': request_id, **change.data}

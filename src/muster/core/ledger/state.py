@@ -20,8 +20,9 @@ import msgspec
 from muster.core.formats import SNAPSHOT
 from muster.core.ledger.commands import Command, RecoverTeam
 from muster.core.ledger.features import Feature
-from muster.core.ledger.receipts import Receipts, task_number
+from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.task import LIFE, Task, with_cargo
+from muster.core.missions import from_step
 from muster.core.types import (
     Blocker,
     Duty,
@@ -30,8 +31,10 @@ from muster.core.types import (
     Response,
     RobotId,
     RobotProfile,
+    Schedule,
     Standing,
     TaskId,
+    TaskSpec,
     TaskState,
 )
 
@@ -166,6 +169,18 @@ class Outcomes(msgspec.Struct, frozen=True):
     """Failed and cancelled tasks; all others were done."""
 
 
+class ScheduleEntry(msgspec.Struct, frozen=True):
+    """A schedule, and how far it has come. Times are team time [s]."""
+
+    schedule: Schedule
+    since: float
+    """From which its intervals count."""
+    after: float
+    """All occurrences up to this time are dealt with."""
+    last_task: TaskId = ''
+    tasks_made: int = 0
+
+
 class LedgerContents(msgspec.Struct, frozen=True):
     """A ledger as its snapshot holds it."""
 
@@ -201,6 +216,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     outcomes: Outcomes | msgspec.UnsetType = msgspec.UNSET
     crowding: float | msgspec.UnsetType = msgspec.UNSET
     format_version: int = SNAPSHOT.version
+    schedules: tuple[ScheduleEntry, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -257,6 +273,7 @@ class LedgerState:
         self.blockers: tuple[Blocker, ...] = ()
         self.crowding = 0.0
         """[robots/m] in the aisles."""
+        self.schedules: dict[str, ScheduleEntry] = {}
         self.duty = Duty()
         """Who is to work at present."""
         self.awards_made = 0
@@ -304,6 +321,7 @@ class LedgerState:
             receipts=self.receipts.pack() or msgspec.UNSET,
             outcomes=self.outcomes or msgspec.UNSET,
             crowding=self.crowding or msgspec.UNSET,
+            schedules=tuple(self.schedules.values()) or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -323,6 +341,7 @@ class LedgerState:
         self.closed_lanes = frozenset(contents.closed_lanes)
         self.blockers = contents.blockers or ()
         self.crowding = contents.crowding or 0.0
+        self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
         self.awards_made = contents.awards_made
         self.turns_taken = contents.turns_taken
         self.members = dict(contents.members)
@@ -394,7 +413,7 @@ class LedgerState:
         return tuple(self.tasks[task_id] for task_id in self._open)
 
     def waiting_tasks(self) -> tuple[Task, ...]:
-        """Tasks that nobody has, oldest first."""
+        """Tasks that nobody has and that are not interrupted, oldest first."""
         return tuple(self.tasks[task_id] for task_id in sorted(self._waiting, key=_age))
 
     def held_by(self, robot: RobotId) -> tuple[Task, ...]:
@@ -502,6 +521,13 @@ class LedgerState:
         number = self.duty.number + 1
         self.duty = msgspec.structs.replace(self.duty, number=number, **fields)
 
+    def make_task(self, request_id: RequestId, spec: TaskSpec, at: float) -> Task:
+        """Enter a new task under the next number."""
+        task_id = task_name(self.tasks_made + 1)
+        task = Task(id=task_id, request_id=request_id, spec=from_step(spec, 0), submitted_at=at)
+        self.enter(task)
+        return task
+
     def enter(self, task: Task) -> None:
         """A task that is not known yet."""
         self.tasks[task.id] = task
@@ -546,6 +572,8 @@ class LedgerState:
             raise AssertionError(f'{task.id} cannot go from {task.state.name} to {state.name}')
         if 'detail' in fields and state is not TaskState.DONE:
             fields['detail'] = with_cargo(fields['detail'], fields.get('cargo', task.cargo))
+        if state.is_final and task.is_interrupted:
+            fields['is_interrupted'] = False
         moved = msgspec.structs.replace(task, state=state, **fields)
         for robot in task.crew:
             self._held.get(robot, {}).pop(task.id, None)
@@ -582,7 +610,7 @@ class LedgerState:
         if task.state.is_final:
             return
         self._open[task.id] = None
-        if task.state is TaskState.PENDING:
+        if task.state is TaskState.PENDING and not task.is_interrupted:
             self._waiting[task.id] = None
         for robot in task.crew:
             if task.is_at_work(robot):

@@ -24,6 +24,7 @@ from muster.core.ledger.commands import (
     ReturnTask,
     TradeTasks,
 )
+from muster.core.ledger.missions import next_attempt
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task, wants_credit
 from muster.core.types import Outcome, RobotId, TaskState
@@ -37,6 +38,7 @@ def award(state: LedgerState, command: AwardTasks) -> Applied:
         if (
             task is not None
             and task.state is TaskState.PENDING
+            and not task.is_interrupted
             and one.attempt == task.attempt + 1
             and all(map(state.is_present, _crew(one)))
             and not state.busy_with_mates(task).intersection(_crew(one))
@@ -270,7 +272,8 @@ def _leave(
         return Applied((_release(state, task, task.trouble),))
     failures = task.failures + max(failures, 1)
     if task.is_impossible:
-        reason = task.trouble if state.is_of_units else f'no robot can do it: {task.trouble}'
+        is_worded = state.is_of_units or task.spec.steps
+        reason = task.trouble if is_worded else f'no robot can do it: {task.trouble}'
         state.move(task, TaskState.FAILED, failures=failures, detail=reason, ended_at=at)
         return Applied((_of(task, 'task_failed', reason, outcome=Outcome.TASK_FAILED.name),))
     if failures <= task.spec.retries:
@@ -298,6 +301,7 @@ def _give_back(state: LedgerState, task: Task, reason: str, at: float) -> Change
 def _release(state: LedgerState, task: Task, reason: str, failures: int | None = None) -> Change:
     """The attempt is over, and the task waits for another."""
     failed_on = task.failed_on if failures is None else (*task.failed_on, task.failed_by)
+    spec, progress = next_attempt(task, task.amended)
     state.move(
         task,
         TaskState.PENDING,
@@ -308,7 +312,8 @@ def _release(state: LedgerState, task: Task, reason: str, failures: int | None =
         failed_by='',
         is_impossible=False,
         backup='' if task.amended is not None else task.backup,
-        spec=task.amended or task.spec,
+        spec=spec,
+        progress=progress,
         amended=None,
         failures=task.failures if failures is None else failures,
         failed_on=failed_on,

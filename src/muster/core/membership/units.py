@@ -24,6 +24,7 @@ from muster.core.types import (
     Moment,
     Outcome,
     Pose2D,
+    Progress,
     RobotId,
     RobotProfile,
     Standing,
@@ -153,6 +154,8 @@ class UnitReport(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """Parcels of its open tasks, and of those that were interrupted a short while ago."""
     features: int = 0
     """The ledger features that all its robots have, as bits."""
+    steps: tuple[tuple[TaskId, int, Progress], ...] = ()
+    """Steps of missions that are not cleared yet, each with the number of its order."""
 
 
 class OrderGiven(msgspec.Struct, frozen=True, array_like=True):
@@ -214,6 +217,8 @@ class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """The ledger features that the team has enabled, as bits."""
     crowding: float = 0.0
     """With `blockers`."""
+    cleared: tuple[tuple[TaskId, Progress], ...] = ()
+    """Those of `UnitReport.steps` that the robots may go ahead with."""
 
 
 class AskThere(msgspec.Struct, frozen=True, array_like=True):

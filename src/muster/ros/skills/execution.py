@@ -92,7 +92,7 @@ class Execution:
     def _follow_cargo(self, step: SkillStep, body: BodyView) -> None:
         if step.carries and self.cargo is None:
             source = self.spec.stops[0] if self.spec.stops else Stop()
-            self.cargo = Cargo(step.carries, '', self.attempt, source)
+            self.cargo = Cargo(step.carries, '', self.attempt, source, step=self.spec.first_step)
         if self.cargo is not None and step.outcome not in (None, Outcome.SUCCEEDED):
             at = body.objects.get(self.cargo.name, body.pose)
             self.cargo = msgspec.structs.replace(self.cargo, left_at=_where(at, self._places))

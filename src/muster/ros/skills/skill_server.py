@@ -20,6 +20,7 @@ from rclpy.timer import Timer
 
 from muster.core.types import ConfigurationError, MusterError, Outcome
 from muster.ros.base import names
+from muster.ros.base.conversions import spec_from_msg
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
@@ -101,7 +102,7 @@ class SkillServer:
     def _judge(self, goal: ExecuteTask.Goal) -> GoalResponse:
         if not self.is_open or self._is_taken:
             return GoalResponse.REJECT
-        if not self._fence.admit(goal.task_id, goal.attempt):
+        if not self._fence.admit(goal.task_id, goal.attempt, spec_from_msg(goal.spec).first_step):
             return GoalResponse.REJECT
         self._is_taken = True
         return GoalResponse.ACCEPT

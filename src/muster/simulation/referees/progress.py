@@ -12,6 +12,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 
 from muster.core.allocation.capabilities import shortfall, slots, unfilled
+from muster.core.allocation.mission_profile import skill_of
+from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskState
@@ -137,6 +139,8 @@ class ProgressReferee:
             return False
         if task.is_held:
             return any(robot not in fit for robot in task.crew if task.is_at_work(robot))
+        if task.is_interrupted:
+            return False
         if any(mate.state is not TaskState.PENDING or mate.spec.deadline_s for mate in mates):
             return False
         return self._could_be_taken(mates, ledger, group, fit)
@@ -165,9 +169,10 @@ class ProgressReferee:
         ]
         able = [
             [
-                not shortfall(
+                mate.spec.robot in ('', robot)
+                and not shortfall(
                     mate.spec,
-                    config.skills[mate.spec.kind],
+                    skill_of(mate.spec, config.skills) or UNKNOWN_SKILL,
                     role,
                     self._capabilities(robot, ledger),
                     ledger.members[robot].quantities,

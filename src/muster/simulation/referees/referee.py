@@ -76,6 +76,7 @@ class Referee:
         """Executions that began while another robot was at the same attempt."""
         self.on_committed: Callable[[GroupId, Command | None, Ledger], None] = lambda *_: None
         """Called with everything that a group agrees on, and its ledger with it."""
+        self.on_began: Callable[[RobotId, StartTask], None] = lambda *_: None
         self.reused: set[RequestId] = set()
         """Ids that were sent with other work too, which is to be refused."""
         self._answers: dict[RequestId, Response] = {}
@@ -97,6 +98,7 @@ class Referee:
     def execution_began(self, robot: RobotId, start: StartTask) -> None:
         """I1: nobody else is at it, but for the rest of the same attempt's crew."""
         self.executions += 1
+        self.on_began(robot, start)
         if self._executed_by.get(start.task_id, robot) != robot:
             self.handovers += 1
         self._executed_by[start.task_id] = robot
@@ -249,5 +251,6 @@ def ledger_digest(ledger: Ledger) -> bytes:
         list(ledger.members.items()),
         list(ledger.reservations.items()),
         list(ledger.overtaken.items()),
+        list(ledger.schedules.items()),
     )
     return hashlib.sha256(msgspec.msgpack.encode(state)).digest()

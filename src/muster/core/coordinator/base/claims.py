@@ -14,6 +14,7 @@ from typing import TypeAlias
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.together import is_complete
 from muster.core.coordinator.base.wire import ClaimMade
+from muster.core.ledger import missions
 from muster.core.ledger.cargo import is_news
 from muster.core.ledger.commands import (
     BeginTask,
@@ -23,6 +24,7 @@ from muster.core.ledger.commands import (
     EndTask,
     FreeResources,
     NoteCargo,
+    NoteStep,
     ReadyForTask,
     ReserveResources,
 )
@@ -112,6 +114,8 @@ class Claims:
                 return task is not None and wants_credit(task, claim.robot, claim.spec)
             case NoteCargo():
                 return is_news(ledger.tasks.get(claim.task_id), claim.cargo)
+            case NoteStep():
+                return missions.is_news(ledger, claim)
             case EndTask():
                 return ledger.holds(self._me, claim.task_id, claim.attempt)
             case BeginTask():
@@ -140,7 +144,9 @@ def _key(claim: Claim) -> _Key:
         case CreditTask(task_id=task_id):
             return type(claim), task_id, 0
         case NoteCargo(cargo=cargo):
-            return type(claim), f'{claim.task_id} {cargo.left_at}', cargo.attempt
+            return type(claim), f'{claim.task_id} {cargo.step} {cargo.left_at}', cargo.attempt
+        case NoteStep(progress=progress):
+            return type(claim), f'{claim.task_id} {progress.step}', claim.attempt
         case DescribeRobot(robot=robot):
             return type(claim), robot, 0
         case _:

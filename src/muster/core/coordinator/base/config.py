@@ -39,6 +39,10 @@ def _nothing(pose: Pose2D) -> str:
     return ''
 
 
+def _no_cron(expression: str, time_zone: str, after: float) -> float:
+    raise ValueError('cron: this team has no calendar; give every_s')
+
+
 @dataclass(frozen=True)
 class CoordinatorConfig:
     """Frozen for the life of the process; robots that found a group together must have the same
@@ -89,6 +93,8 @@ class CoordinatorConfig:
     """Where robots stand without blocking anybody."""
     parking: tuple[str, ...] = ()
     """Places of the roadmap for idle robots."""
+    next_cron: Callable[[str, str, float], float] = _no_cron
+    """See `muster.runtime.cron.next_cron`."""
 
     def __post_init__(self) -> None:
         if self.home is not None and (zone := self.zones.at(self.home)):

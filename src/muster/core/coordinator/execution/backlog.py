@@ -120,6 +120,7 @@ class Backlog:
             and task.state is not TaskState.EXECUTING
             and spec.earliest_start_s <= now.node
             and spec.robots_needed <= 1
+            and not task.is_interrupted
             and not task.group
             and me not in (*task.crew, *task.avoid, *task.failed_on)
             and all(tasks[one].state is TaskState.DONE for one in spec.predecessors)

@@ -29,6 +29,7 @@ from muster.core.coordinator.execution.bidding import Bidding
 from muster.core.coordinator.execution.charging import Prospect
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
+from muster.core.coordinator.execution.mission import MissionRun, let_go
 from muster.core.coordinator.execution.right_of_way import RightOfWay
 from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.way_ahead import WayAhead
@@ -92,6 +93,7 @@ class Performer:
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._leader: RobotId = ''
         self._cargo: tuple[TaskId, Cargo] | None = None
+        self._mission: MissionRun | None = None
 
     # What comes in
 
@@ -121,7 +123,9 @@ class Performer:
 
     def progressed(self, event: SkillProgressed) -> None:
         running = self.state.matching(event.task_id, event.attempt)
-        if running is not None:
+        if running is not None and self._mission is not None:
+            self._mission.progressed(event)
+        elif running is not None:
             running.progress = event.progress
             running.activity = event.activity
             if not running.has_begun and not (running.is_alone or running.errand):
@@ -133,6 +137,25 @@ class Performer:
         running = self.state.matching(event.task_id, event.attempt)
         if running is None:
             return
+        if self._mission is None:
+            self._end(running, event, now)
+        elif (end := self._mission.step_ended(event)) is not None:
+            self._end_mission(self._mission, end, now)
+
+    def _end_mission(self, mission: MissionRun, end: SkillEnded, now: float) -> None:
+        """One that ends early sets its parcel down, so that the next attempt can take it."""
+        self._mission = None
+        task_id, cargo = self._cargo or ('', None)
+        is_early = task_id == end.task_id and end.outcome is not Outcome.SUCCEEDED
+        errand = None
+        if is_early and cargo is not None and mission.holds(cargo):
+            left, errand = let_go(task_id, cargo, self.state.report.pose)
+            me = self._config.me
+            self.state.claims.make(NoteCargo(task_id, me, msgspec.structs.replace(left, robot=me)))
+        self._end(mission.running, end, now)
+        self._set_out(errand)
+
+    def _end(self, running: Running, event: SkillEnded, now: float) -> None:
         self.state.running = None
         outcome, detail = event.outcome, event.detail
         if outcome is Outcome.STOPPED and running.stopping_because:
@@ -144,7 +167,7 @@ class Performer:
             case Errand.WAY_OUT:
                 self._way.stepped_out(outcome, now)
                 return
-            case Errand.MAKE_ROOM:
+            case Errand.MAKE_ROOM | Errand.LET_GO:
                 return
             case Errand.WAY_HOME:
                 self.state.way_home.ended(now)
@@ -187,6 +210,8 @@ class Performer:
         is_willing = not (is_paused or self._way.is_stuck or self.state.unwilling(now))
         self.alone.tick(now, is_willing=is_willing)
         self._see_to_the_body(now)
+        if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
+            self._end_mission(self._mission, end, now.steady)
         self._way.tick(
             self.state.running, self.state.is_present(), self.state.has_lease, now.steady
         )
@@ -309,6 +334,8 @@ class Performer:
 
     def _reason_to_stop(self, running: Running, prospect: Prospect, now: Instant) -> str:
         ledger = self._replica.ledger
+        if running.errand is Errand.LET_GO:
+            return ''
         if self.state.is_holding() and not (
             running.is_charging and self.state.charging.is_docked(self.state.report)
         ):
@@ -369,6 +396,10 @@ class Performer:
         self.state.returns.began(task.id)
         self.state.running = Running(task.id, task.attempt, task.spec)
         self.state.schedule = tuple(one for one in self.state.schedule if one is not task)
+        if task.spec.steps:
+            parts = (self._config.me, self._replica.ledger, self.state.claims, self._outbox)
+            self._mission = MissionRun(self.state.running, *parts)
+            return
         spec = spec_for_attempt(self._replica.ledger, task)
         self._outbox.start(StartTask(task.id, task.attempt, spec))
 

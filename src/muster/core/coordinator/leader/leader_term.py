@@ -24,6 +24,7 @@ from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.planning.hopeless import hopeless
 from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
+from muster.core.coordinator.status.occurrences import due_occurrences
 from muster.core.ledger.commands import EnableFeatures, SetBlockers
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
@@ -36,6 +37,7 @@ SEVERITIES = {
     'task_released': Severity.WARNING,
     'parcel_left': Severity.WARNING,
     'task_troubled': Severity.WARNING,
+    'schedule_missed': Severity.WARNING,
     'trade_void': Severity.DEBUG,
     'resources_assigned': Severity.DEBUG,
     'circle_broken': Severity.WARNING,
@@ -125,6 +127,8 @@ class LeaderTerm(abc.ABC):
         is_news = (blockers, crowding) != (self._ledger.blockers, self._ledger.crowding)
         if is_news and self._ledger.all_have(Feature.BLOCKERS):
             self._replica.propose('blockers', SetBlockers(blockers, now.node, crowding=crowding))
+        for one in due_occurrences(self._ledger, self._config, now.node):
+            self._replica.propose(f'schedule {one.name} {one.after}', one)
         if old := self._oblivion.due(now):
             self._replica.propose('forget tasks', old)
 

@@ -17,6 +17,7 @@ from muster.core import types
 from muster.core.allocation.account import Account
 from muster.core.allocation.bidder import missing_capabilities
 from muster.core.allocation.messages import Bids, TradeReply
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import SearchEnded
@@ -35,7 +36,7 @@ from muster.core.coordinator.planning.file_check import skill_to_learn
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.coordinator.requests.amendment import reason_to_refuse_change
-from muster.core.coordinator.requests.intake import reason_to_refuse
+from muster.core.coordinator.requests.intake import reason_to_refuse, reason_to_refuse_schedule
 from muster.core.coordinator.requests.lanes import reason_to_refuse_lane
 from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.ledger.commands import (
@@ -46,6 +47,7 @@ from muster.core.ledger.commands import (
     EndTask,
     FreeResources,
     NoteCargo,
+    NoteStep,
     ReserveResources,
 )
 from muster.core.ledger.ledger import Applied, Change
@@ -202,7 +204,9 @@ class Leadership(LeaderTerm):
             case CreditTask(task_id=task_id):
                 subject = task_id
             case NoteCargo(cargo=cargo):
-                subject = f'{claim.task_id} {cargo.attempt} {cargo.left_at}'
+                subject = f'{claim.task_id} {cargo.attempt} {cargo.step} {cargo.left_at}'
+            case NoteStep(progress=progress):
+                subject = f'{claim.task_id} {claim.attempt} {progress.step}'
             case DescribeRobot():
                 subject = robot
             case _:
@@ -365,6 +369,8 @@ class Leadership(LeaderTerm):
                         request, self._ledger, self._config.skills, [self._roster.staying()]
                     )
                 return reason
+            case types.SetSchedule():
+                return reason_to_refuse_schedule(request, self._config, self._ledger, now.node)
             case types.SetLane(a=a, b=b):
                 return reason_to_refuse_lane(a, b, self._config)
             case Pin():
@@ -373,7 +379,7 @@ class Leadership(LeaderTerm):
 
     def _where_capable_robots_are(self, spec: TaskSpec) -> tuple[Pose2D, ...]:
         """Empty unless it is known of all of them: a refusal is for ever."""
-        skill = self._config.skills.get(spec.kind)
+        skill = skill_of(spec, self._config.skills)
         poses = []
         for robot, has in self._roster.staying().items():
             if skill is None or missing_capabilities(spec, skill, has.capabilities):

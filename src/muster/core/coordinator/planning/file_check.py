@@ -19,6 +19,7 @@ from collections.abc import Iterable, Mapping, Sequence
 import msgspec
 
 from muster.core.allocation.config import SkillProfile
+from muster.core.allocation.mission_profile import kinds_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
@@ -61,7 +62,8 @@ def skill_to_learn(ledger: Ledger, robot: RobotId) -> str:
     others = [files for files in ledger.files.values() if files != own]
     if own is None or not others:
         return ''
-    needed = map(skill_entry, sorted({task.spec.kind for task in ledger.waiting_tasks()}))
+    kinds = {kind for task in ledger.waiting_tasks() for kind in kinds_of(task.spec)}
+    needed = map(skill_entry, sorted(kinds))
     return next((one for one in needed if one not in own and any(one in f for f in others)), '')
 
 
@@ -112,7 +114,7 @@ class FileCheck:
             kinds = {}
             for task in reversed(self._ledger.waiting_tasks()):
                 roles = tuple(role.capabilities for role in task.spec.roles)
-                kinds[task.spec.kind, task.spec.capabilities, roles] = task
+                kinds[kinds_of(task.spec), task.spec.capabilities, roles] = task
             for task in sorted(kinds.values(), key=lambda task: task.id):
                 if missing := missing_capability(task.spec, self._config, self._ledger):
                     first.setdefault(f'{missing}, which no robot has', task.id)

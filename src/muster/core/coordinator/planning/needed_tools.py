@@ -11,6 +11,7 @@ from collections.abc import Mapping
 import msgspec
 
 from muster.core.allocation.config import SkillProfile
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.types import TaskSpec
 
 
@@ -28,9 +29,10 @@ def tools_for(spec: TaskSpec, skills: Mapping[str, SkillProfile]) -> tuple[str, 
     msgspec.MsgspecError
         its parameters name no tools where they should.
     """
-    skill = skills.get(spec.kind)
+    skill = skill_of(spec, skills)
     own = skill.tools if skill is not None else ()
-    return tuple(sorted({*own, *_named(spec.parameters)}))
+    of_steps = (name for step in spec.steps for name in _named(step.parameters))
+    return tuple(sorted({*own, *_named(spec.parameters), *of_steps}))
 
 
 @functools.lru_cache(maxsize=1024)

@@ -19,6 +19,7 @@ from muster.core.allocation.formulation import (
     shortcoming,
 )
 from muster.core.allocation.messages import Bid, RobotModel
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.allocation.priority import interrupted, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -90,7 +91,11 @@ class Planner:
     ) -> tuple[Bid, ...]:
         """This robot's bids; a lot that its ledger does not show as waiting is refused."""
         tasks = [self._ledger.tasks.get(task_id) for task_id in dict.fromkeys(lots)]
-        known = [task for task in tasks if task is not None and task.state is TaskState.PENDING]
+        known = [
+            task
+            for task in tasks
+            if task is not None and task.state is TaskState.PENDING and not task.is_interrupted
+        ]
         declined = {one.id: Bid(refusal=why) for one in known if (why := self.declines(one))}
         known = [task for task in known if task.id not in declined]
         held = [self.work_of(task) for task in schedule]
@@ -207,7 +212,7 @@ class Planner:
     def _remaining(self, running: Running, report: RobotReport) -> tuple[float, float, Pose2D]:
         """[s], [J] and final pose of what is under way, from its progress."""
         spec, motion = running.spec, self._motion
-        skill = self.team.skills.get(spec.kind, UNKNOWN_SKILL)
+        skill = skill_of(spec, self.team.skills) or UNKNOWN_SKILL
         roadmap = self.team.roadmap
         poses = [pose for pose in map(roadmap.pose_of, spec.stops) if pose is not None]
         way = sum(map(roadmap.distance, [report.pose, *poses], poses))

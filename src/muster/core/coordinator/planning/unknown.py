@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import msgspec
 
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import unknown_in
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.needed_tools import tools_for
@@ -53,7 +54,7 @@ class UnknownWork:
 
 def missing_capability(spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> str:
     """A capability that the task needs and no member has any more; empty if there is none."""
-    skill = config.skills.get(spec.kind)
+    skill = skill_of(spec, config.skills)
     needed = {*spec.capabilities, *(skill.requires if skill is not None else ())}
     needed.update(*(role.capabilities for role in spec.roles))
     for member in (ledger.members or config.founders).values():

@@ -23,9 +23,11 @@ from muster.core.allocation.capabilities import (
     unfilled,
 )
 from muster.core.allocation.config import SkillProfile
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.requests import no_such_robot
 from muster.core.types import RobotId, RobotProfile, Role, TaskId, TaskSpec, TaskState
 
 Robots: TypeAlias = Mapping[RobotId, RobotProfile]
@@ -37,7 +39,10 @@ def objections_to_company(
     """Why a task cannot be filled or synchronised, field by field."""
     robots = Roster(config, ledger).staying()
     yield from _form(spec, len(robots))
-    yield from _gaps(spec, config.skills[spec.kind], robots)
+    if spec.robot and spec.robot not in robots:
+        yield f'robot: {no_such_robot(spec.robot)}'
+    elif skill := skill_of(spec, config.skills):
+        yield from _gaps(spec, skill, {spec.robot: robots[spec.robot]} if spec.robot else robots)
     if spec.starts_with:
         yield from _partners(spec, ledger)
         yield from _whole_company(spec, config.skills, robots, ledger)
@@ -49,6 +54,8 @@ def _form(spec: TaskSpec, most: int) -> Iterator[str]:
             f'robots_needed: {spec.robots_needed}, but the team has {most} robots; '
             f'ask for 1 to {most}'
         )
+    if spec.robot and spec.robots_needed > 1:
+        yield f'robot: {spec.robot} alone is named, but the task takes {spec.robots_needed}'
     if spec.roles and len(spec.roles) != spec.robots_needed:
         yield (
             f'roles: {len(spec.roles)} of them for {spec.robots_needed} robots; '
@@ -70,10 +77,8 @@ def _gaps(spec: TaskSpec, skill: SkillProfile, robots: Robots) -> Iterator[str]:
         able.append([not one for one in lacks.values()])
         if all(lacks.values()):
             nearest = min(lacks.values(), key=len, default=())
-            yield (
-                f'{_field(index, role, nearest)}: no robot of the team has all; '
-                f'the nearest lacks {in_words(nearest)}'
-            )
+            who = spec.robot or 'no robot of the team has all; the nearest'
+            yield f'{_field(index, role, nearest)}: {who} lacks {in_words(nearest)}'
     for index in unfilled(able) if len(wanted) > 1 else ():
         names = [name for name, is_able in zip(robots, able[index], strict=True) if is_able]
         if not spec.roles:
@@ -119,6 +124,8 @@ def _partners(spec: TaskSpec, ledger: Ledger) -> Iterator[str]:
                 f'starts_with: {task_id} is {task.state.name}, so nothing can set out with it any '
                 'more; leave it out'
             )
+        elif task.is_interrupted or task.spec.steps:
+            yield f'starts_with: {task_id} is interrupted or a mission; leave it out'
         elif task.spec.exclusive != spec.exclusive:
             yield (
                 f'starts_with: {task_id} is {"" if task.spec.exclusive else "not "}exclusive, '
@@ -150,9 +157,12 @@ def count_missing(
     """How many robots tasks take that are done at one moment, and how many of these there are not
     among some robots."""
     able = [
-        [not lacks for lacks in lacks_by_robot(one, role, skills[one.kind], robots).values()]
+        [
+            not lacks and one.robot in ('', robot)
+            for robot, lacks in lacks_by_robot(one, role, skill, robots).items()
+        ]
         for one in specs
-        if one.kind in skills
+        if (skill := skill_of(one, skills))
         for role in slots(one)
     ]
     return len(able), len(unfilled(able))

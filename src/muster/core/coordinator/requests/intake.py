@@ -19,16 +19,33 @@ from collections.abc import Collection, Iterator
 import msgspec
 import scipy
 
-from muster.core.allocation.outline import planned_s
+from muster.core.allocation.mission_profile import skill_of
+from muster.core.allocation.outline import UNKNOWN_SKILL, planned_s
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.execution.tools import tools_for
 from muster.core.coordinator.planning.planner import CHARGE
 from muster.core.coordinator.requests.company import objections_to_company
+from muster.core.coordinator.requests.job_checks import (
+    label_flaws,
+    mission_flaws,
+    schedule_flaws,
+    step_lists,
+)
 from muster.core.coordinator.requests.rescue import STAND_BY
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
-from muster.core.types import Pose2D, Request, Submit, TaskSpec, TaskState
+from muster.core.missions import from_step, step_spec
+from muster.core.types import (
+    CONFIRM,
+    MISSION,
+    Pose2D,
+    Request,
+    SetSchedule,
+    Submit,
+    TaskSpec,
+    TaskState,
+)
 
 MAX_REQUEST_BYTES = 16 * 1024
 MAX_ID_LENGTH = 128
@@ -86,6 +103,14 @@ def reason_to_refuse(
     return ''
 
 
+def reason_to_refuse_schedule(
+    request: SetSchedule, config: CoordinatorConfig, ledger: Ledger, now: float
+) -> str:
+    """Likewise of a schedule, whose task's times count from each occurrence."""
+    flaw = next(schedule_flaws(request.schedule, config, now), '')
+    return flaw or next(_objections(request.schedule.spec, config, ledger, (), 0.0), '')
+
+
 def _objections(
     spec: TaskSpec,
     config: CoordinatorConfig,
@@ -93,9 +118,19 @@ def _objections(
     robots_at: Collection[Pose2D],
     now: float,
 ) -> Iterator[str]:
-    skill = config.skills.get(spec.kind)
+    yield from label_flaws(spec)
+    yield from mission_flaws(spec)
+    for field, steps in step_lists(spec).items():
+        for index, step in enumerate(steps):
+            if step.kind != CONFIRM:
+                reasons = _objections(step_spec(spec, step, 0), config, ledger, (), now)
+                yield from (f'{field}[{index}].{reason}' for reason in reasons)
+    spec = from_step(spec, 0)
+    skill = skill_of(spec, config.skills)
     if skill is None:
         known = ', '.join(sorted(config.skills)) or 'none'
+        if spec.kind == MISSION:
+            yield 'steps: a mission needs at least one'
         yield f'kind: no robot has a skill {spec.kind!r}; known: {known}'
         return
     if spec.kind == CHARGE and config.docks:
@@ -160,7 +195,7 @@ def _energy(spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> Iterat
     usable_j = max(motion.usable_j for motion in motions)
     if spec.energy_j > usable_j:
         yield f'energy_j: {spec.energy_j:.3g}, but a full battery yields {usable_j:.3g}'
-    skill = config.skills[spec.kind]
+    skill = skill_of(spec, config.skills) or UNKNOWN_SKILL
     work_s = planned_s(spec, skill, float(scipy.special.ndtri(config.auction.duration_quantile)))
     if all(
         spec.energy_j + work_s * (motion.idle_w + skill.power_w) > motion.usable_j

@@ -18,6 +18,8 @@ from itertools import islice
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.wire import RequestForwarded
 from muster.core.coordinator.requests.intake import flaw_in_form
+from muster.core.coordinator.requests.job_checks import needs_missions
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Request, RequestId, RobotId
 
@@ -56,6 +58,8 @@ class Mailroom:
         is_known = request.request_id in self._letters or ledger.answer_to(request.request_id)
         if is_known or flaw_in_form(request):
             return
+        if needs_missions(request) and not ledger.all_have(Feature.MISSIONS):
+            return  # a leader of an earlier release would misread it; the operator repeats it
         while len(self._letters) >= CAPACITY:
             del self._letters[next(iter(self._letters))]
         letter = self._letters[request.request_id] = _Letter(request, now, now + FIRST_FORWARD_S)

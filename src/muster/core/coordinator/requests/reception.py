@@ -13,21 +13,27 @@ from muster.core import types
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.requests.intake import flaw_in_form
+from muster.core.coordinator.requests.job_checks import NOT_UPGRADED, needs_missions
 from muster.core.ledger.commands import (
     AmendTask,
     CancelTask,
     Command,
+    ConfirmTask,
     DismissRobot,
+    InterruptTask,
     PinMembership,
     RefuseRequest,
+    RemoveSchedule,
     SetHome,
     SetLane,
     SetPause,
+    SetSchedule,
     SubmitTask,
     TakeBackTask,
     decode_command,
     encode_command,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.receipts import refusal_of_reuse, work_digest
 from muster.core.types import (
     Amend,
@@ -48,6 +54,9 @@ AT_ONCE = 64
 a thousand is not heard meanwhile; somebody else is elected, and finds the same thousand."""
 TURN_S = 0.02
 """[s] from one turn to the next, at least."""
+STARTING_S = 20.0
+"""[s] after its election for which a leader waits for the other robots' features, before it
+refuses requests that need them."""
 
 
 class Reception:
@@ -103,6 +112,11 @@ class Reception:
                 self._refuse_unrecorded(request.request_id, refusal_of_reuse(answer).reason)
             else:
                 self._outbox.reply(answer)
+        elif (
+            self._lacks_feature(request)
+            and now.steady < self._replica.raft.elected_at + STARTING_S
+        ):
+            return  # the operator repeats it
         elif _ties_tasks(request) and self._replica.is_under_way(self._joining):
             self._waiting.setdefault(request.request_id, request)
         else:
@@ -112,7 +126,8 @@ class Reception:
         key = f'request {request.request_id}'
         if self._replica.is_under_way(key):
             return
-        reason = self._reason_to_refuse(request, now)
+        reason = NOT_UPGRADED if self._lacks_feature(request) else ''
+        reason = reason or self._reason_to_refuse(request, now)
         command: Command
         if reason:
             command = RefuseRequest(request.request_id, reason, now.node, _work_of(request, now))
@@ -121,6 +136,9 @@ class Reception:
         if _ties_tasks(request):
             self._joining = key
         self._replica.propose(key, command)
+
+    def _lacks_feature(self, request: Request) -> bool:
+        return needs_missions(request) and not self._replica.ledger.all_have(Feature.MISSIONS)
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
         """Any leader would refuse this for its form or its id, so the ledger need not know."""
@@ -167,3 +185,11 @@ def _command_for(request: Request, now: Instant) -> Command:
             return PinMembership(request_id, name, squad, is_pinned, now.node)
         case types.SetLane(request_id=request_id, a=a, b=b, is_closed=is_closed):
             return SetLane(request_id, a, b, is_closed, now.node)
+        case types.Confirm(request_id=request_id, task_id=task_id):
+            return ConfirmTask(request_id, task_id, now.node)
+        case types.Interrupt(request_id=request_id, task_id=task_id, is_interrupted=stops):
+            return InterruptTask(request_id, task_id, stops, now.node)
+        case types.SetSchedule(request_id=request_id, schedule=schedule):
+            return SetSchedule(request_id, schedule, now.node)
+        case types.RemoveSchedule(request_id=request_id, name=name):
+            return RemoveSchedule(request_id, name, now.node)

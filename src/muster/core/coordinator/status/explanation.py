@@ -141,6 +141,8 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
     if task.trouble:
         yield f'{_all_of(_without(task.crew, task.ended))} to stop: {task.trouble}'
         return
+    if task.is_interrupted:
+        yield 'an operator to resume it: it is interrupted'
     if ledger.duty.pause:
         yield 'the team to go on: it is paused'
     for one in dict.fromkeys(task.spec.predecessors):

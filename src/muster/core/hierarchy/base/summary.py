@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.membership.units import Summary
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, TaskSpec
@@ -57,7 +58,7 @@ def guess(
 ) -> float:
     """[s] from now until a unit would have done a task, as far as its summary tells; ``inf`` when
     it cannot do it, or has not enough robots of the kind."""
-    skill = skills.get(spec.kind)
+    skill = skill_of(spec, skills)
     if skill is None or summary.robots < spec.robots_needed or not summary.capacity:
         return math.inf
     for name in (*skill.requires, *spec.capabilities):

@@ -26,6 +26,7 @@ from muster.core.hierarchy.base.unit import Unit
 from muster.core.hierarchy.child.wishes import Wishes
 from muster.core.ledger.cargo import recent_notes
 from muster.core.ledger.commands import (
+    ClearStep,
     EnableFeatures,
     FollowDuty,
     FollowHomes,
@@ -51,7 +52,7 @@ from muster.core.membership.units import (
     fingerprint_of_blockers,
     fingerprint_of_crews,
 )
-from muster.core.types import Instant, Outcome, RobotId, TaskId, TaskState
+from muster.core.types import Instant, Outcome, Progress, RobotId, TaskId, TaskState
 
 PATIENCE_S = 3.0
 """A task that finds no robot here for so long is given back: another squad may have one."""
@@ -169,6 +170,11 @@ class Agent:
         if grant.pins is not None:
             pins = FollowPins(grant.pins, now.node)
             self.unit.replica.propose(f'pins {fingerprint(tuple(grant.pins.items()))}', pins)
+        for task_id, progress in grant.cleared:
+            key = f'clear {task_id} {progress.attempt} {progress.step}'
+            task = ledger.tasks.get(task_id)
+            if task is not None and task.progress != progress:
+                self.unit.replica.propose(key, ClearStep(task_id, progress))
         self._look_due = -math.inf
 
     def sent_elsewhere(self, hint: AskThere, now: Instant) -> None:
@@ -231,10 +237,19 @@ class Agent:
         """Do not wait with a report when there is something new to say that others wait for."""
         self._news = tuple(self._what_became_of_orders())
         ends = [one for one in self._news if one.stage is not Stage.BEGUN]
-        told = (ends, self._wishes.unheard(), self._wishes.through())
+        told = (ends, self._wishes.unheard(), self._wishes.through(), self._uncleared())
         if told != self._told:
             self._told = told
             self._report_due = -math.inf
+
+    def _uncleared(self) -> tuple[tuple[TaskId, int, Progress], ...]:
+        """Steps of missions that wait for the group above."""
+        tasks = map(self.unit.replica.ledger.tasks.get, (*self._orders, *self._stopped))
+        return tuple(
+            (task.id, task.order, task.progress)
+            for task in tasks
+            if task is not None and task.progress is not None and not task.progress.is_cleared
+        )
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed."""
@@ -280,6 +295,7 @@ class Agent:
             blockers_known=fingerprint_of_blockers(ledger.blockers, ledger.crowding),
             cargo=recent_notes(ledger, now.node)[:MOST_NEWS],
             features=self.unit.common_features(),
+            steps=self._uncleared(),
         )
         self._outbox.send(self.contact, report)
 

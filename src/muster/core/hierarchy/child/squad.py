@@ -12,6 +12,7 @@ from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import Circumstances, Work
 from muster.core.allocation.messages import Bid, Lot, RobotModel
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
@@ -189,7 +190,7 @@ class Squad:
         skills = self._config.skills
         ahead_s = sum(
             NOMINAL_WAY_S
-            + (task.spec.duration_s or skills.get(task.spec.kind, UNKNOWN_SKILL).duration_s)
+            + (task.spec.duration_s or (skill_of(task.spec, skills) or UNKNOWN_SKILL).duration_s)
             for task in self._to_come(model)
         )
         stops = [stop for task in self._to_come(model) for stop in task.spec.stops]

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from itertools import groupby
 
@@ -31,7 +31,7 @@ from muster.core.hierarchy.parent.batch_plan import plan_batch
 from muster.core.hierarchy.parent.order_book import as_ordered
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.task import Task
-from muster.core.types import GroupId, Instant, TaskId, TaskState
+from muster.core.types import GroupId, Instant, RobotId, TaskId, TaskState
 
 ASKED = 3
 """Units that are asked about a task."""
@@ -70,7 +70,9 @@ class Dealer:
         replica: Replica,
         attendance: Attendance,
         outbox: Outbox,
+        has_robot: Callable[[GroupId, RobotId], bool] = lambda unit, robot: True,
     ) -> None:
+        self._has_robot = has_robot
         self._config = config
         self._replica = replica
         self._ledger = replica.ledger
@@ -195,6 +197,7 @@ class Dealer:
                 config.roadmap,
             )
             for unit in units
+            if not task.spec.robot or self._has_robot(unit, task.spec.robot)
         }
 
     def _ask(
@@ -307,7 +310,7 @@ class Dealer:
         able = {
             task.id: self._totals((task,), costs)
             for task in tasks
-            if not (task.avoid or task.failed_on)
+            if not (task.avoid or task.failed_on or task.spec.robot)
         }
         return plan_batch(self._team, summaries, [one for one in tasks if one.id in able], able)
 

@@ -32,8 +32,9 @@ from muster.core.hierarchy.parent.order_book import OrderBook
 from muster.core.hierarchy.parent.seating import Seating
 from muster.core.hierarchy.parent.sizing import Sizing
 from muster.core.hierarchy.parent.turns import Turns
+from muster.core.ledger import missions
 from muster.core.ledger.cargo import is_news
-from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo
+from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo, NoteStep
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.ledger.state import Homes
@@ -47,16 +48,19 @@ from muster.core.membership.units import (
     fingerprint_of_blockers,
     fingerprint_of_crews,
 )
+from muster.core.missions import is_same_step
 from muster.core.types import (
     Blocker,
     GroupId,
     Instant,
     Outcome,
     Pose2D,
+    Progress,
     Request,
     RobotId,
     RobotProfile,
     Severity,
+    TaskId,
 )
 
 TOLD = {
@@ -75,6 +79,8 @@ TOLD_AT_THE_TOP = frozenset(
         *('request_refused', 'lane_closed', 'lane_opened', 'lane_blocked', 'lane_cleared'),
         *('membership_pinned', 'membership_unpinned', 'robot_sent_home', 'robot_called_back'),
         *('team_paused', 'team_resumed', 'team_recovered', 'features_enabled'),
+        *('step_started', 'confirmation_needed', 'task_confirmed', 'task_interrupted'),
+        *('task_resumed', 'schedule_set', 'schedule_removed', 'schedule_missed'),
     }
 )
 """What concerns operators. That a task is done, its squad has told."""
@@ -111,7 +117,7 @@ class Directorate(LeaderTerm):
         self.attendance = Attendance(group, replica, time.now)
         self._group = group
         self._has_authority = has_authority
-        self._dealer = Dealer(config, replica, self.attendance, outbox)
+        self._dealer = Dealer(config, replica, self.attendance, outbox, self._has_robot)
         self._seating = Seating(group, replica, outbox)
         self._turns = Turns(replica, lambda: self.attendance.units, self._is_top)
         self._sizing = Sizing(group, replica, self.attendance, self._crews_now, config.skills)
@@ -228,6 +234,10 @@ class Directorate(LeaderTerm):
         for task_id, cargo in report.cargo if self._ledger.all_have(Feature.CARGO) else ():
             if is_news(self._ledger.tasks.get(task_id), cargo):
                 self._replica.propose(f'cargo {task_id}', NoteCargo(task_id, cargo.robot, cargo))
+        for task_id, order, progress in report.steps:
+            note = NoteStep(task_id, order, unit, progress, now.node)
+            if missions.is_news(self._ledger, note):
+                self._replica.propose(f'step {task_id} {progress.attempt} {progress.step}', note)
         for news in report.news:
             self._note(unit, news, now)
         self._reports[unit] = report
@@ -319,7 +329,8 @@ class Directorate(LeaderTerm):
         turns_at, turns = self._turns.news_for(report)
         duty = self._ledger.duty
         knows_duty = report.duty >= duty.number
-        if not (orders or turns or is_answer or not knows_duty):
+        cleared = self._cleared(report)
+        if not (orders or turns or cleared or is_answer or not knows_duty):
             return
         lanes, seats = self._ledger.closed_lanes, self._replica.raft.membership.voters
         knows_lanes = report.lanes == fingerprint(lanes)
@@ -350,8 +361,23 @@ class Directorate(LeaderTerm):
             blockers=None if knows_blockers else blockers,
             crowding=self._ledger.crowding,
             features=self._ledger.enabled,
+            cleared=cleared,
         )
         self._outbox.send(self.attendance.contacts[unit], grant)
+
+    def _cleared(self, report: UnitReport) -> tuple[tuple[TaskId, Progress], ...]:
+        """Of the steps that a unit waits for, those that this ledger has cleared."""
+        held = (one for one in report.steps if self._ledger.holds(report.unit, *one[:2]))
+        return tuple(
+            (task_id, known)
+            for task_id, _, progress in held
+            if (known := self._ledger.tasks[task_id].progress) is not None
+            and known.is_cleared
+            and is_same_step(progress, known)
+        )
+
+    def _has_robot(self, unit: GroupId, robot: RobotId) -> bool:
+        return any(robot in crew for crew in self._crews.get(unit, {}).values())
 
     def _elsewhere(self, report: UnitReport) -> Elsewhere:
         """Who of a squad is to belong to others."""

@@ -16,6 +16,7 @@ from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.requests.amendment import reason_to_refuse_change
 from muster.core.coordinator.requests.intake import reason_to_refuse
+from muster.core.coordinator.requests.job_checks import schedule_flaws
 from muster.core.coordinator.requests.lanes import reason_to_refuse_lane
 from muster.core.hierarchy.base.together import Crews, task_that_needs
 from muster.core.ledger.ledger import Ledger
@@ -31,6 +32,7 @@ from muster.core.types import (
     RobotProfile,
     SetHome,
     SetLane,
+    SetSchedule,
     Submit,
 )
 
@@ -79,6 +81,10 @@ def reason_to_refuse_team(
                     request, ledger, squads[0].skills, crews
                 )
             return reason
+        case SetSchedule(schedule=schedule):
+            flaw = next(schedule_flaws(schedule, squads[0], now.node), '')
+            asked = Submit(request.request_id, schedule.spec)
+            return flaw or _reason_of_all(asked, squads, ledger, Instant(now.steady, 0.0))
         case SetLane(a=a, b=b):
             return reason_to_refuse_lane(a, b, squads[0])
         case Pin(is_pinned=True):
@@ -126,7 +132,7 @@ def _reason_of_all(
     """The reasons of squads differ only in what their robots lack; then the fewest words tell of
     the squad that comes nearest."""
     reasons = {}
-    for config in squads:
+    for config in [one for one in squads if request.spec.robot in one.founders] or squads:
         reason = reason_to_refuse(request, config, ledger, (), now.node)
         if not reason:
             return ''

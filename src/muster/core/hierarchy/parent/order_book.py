@@ -67,8 +67,8 @@ class OrderBook:
             for place, task in enumerate(company):
                 before = tuple(one.id for one in company[:place]) if group else ()
                 size = len(company) if group and not place else 1
-                parameters = spec_for_attempt(ledger, task).parameters
-                spec = msgspec.structs.replace(as_ordered(task, before), parameters=parameters)
+                named = msgspec.structs.replace(task, spec=spec_for_attempt(ledger, task))
+                spec = as_ordered(named, before)
                 self._steps.append(OrderGiven(task.id, task.attempt, spec, size))
                 self._told[task.id] = task.attempt
 

@@ -1,0 +1,130 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Takes a robot's body through the steps of the mission that it is at.
+
+The mission is one attempt, under one lease. The body gets each step as a goal of its own, once the
+ledger has cleared it (`muster.core.ledger.missions`), and stands still in between.
+"""
+
+from __future__ import annotations
+
+import msgspec
+
+from muster.core.coordinator.base.claims import Claims
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.running import Errand, Running
+from muster.core.ledger.cargo import spec_for_attempt
+from muster.core.ledger.commands import BeginTask, NoteStep
+from muster.core.ledger.ledger import Ledger
+from muster.core.missions import DROP, is_same_step, open_pick, step_in_words, step_spec
+from muster.core.types import (
+    CONFIRM,
+    LEVEL_MARK,
+    Cargo,
+    Outcome,
+    Pose2D,
+    Progress,
+    RobotId,
+    TaskId,
+    TaskSpec,
+)
+
+
+class MissionRun:
+    """One attempt at one mission. Its methods return the attempt's end when that has come."""
+
+    def __init__(
+        self, running: Running, me: RobotId, ledger: Ledger, claims: Claims, outbox: Outbox
+    ) -> None:
+        self.running = running
+        self._me = me
+        self._ledger = ledger
+        self._claims = claims
+        self._outbox = outbox
+        self._steps = running.spec.steps
+        self._index = running.spec.first_step
+        self._is_body_busy = False
+        self._waits_since: float | None = None
+        running.has_begun = True
+        claims.make(BeginTask(running.task_id, running.attempt, me))
+        self._note()
+
+    def tick(self, now: float) -> SkillEnded | None:
+        """Start the next step if it is cleared. Call it after any reason to stop is set."""
+        running = self.running
+        if self._is_body_busy:
+            return None
+        if running.stopping_because:
+            return self._end(Outcome.STOPPED, running.stopping_because)
+        task, step = self._ledger.tasks[running.task_id], self._steps[self._index]
+        known = task.progress
+        if known is not None and known.is_cleared and is_same_step(self._progress(), known):
+            if step.kind == CONFIRM:
+                return self._advance('confirmed')
+            step = spec_for_attempt(self._ledger, task).steps[self._index]
+            self._is_body_busy = True
+            spec = step_spec(running.spec, step, self._index)
+            self._outbox.start(StartTask(running.task_id, running.attempt, spec))
+        elif step.kind == CONFIRM and step.timeout_s:
+            self._waits_since = now if self._waits_since is None else self._waits_since
+            if now - self._waits_since > step.timeout_s:
+                detail = f'{self._words()}: not confirmed within {step.timeout_s:g} s'
+                return self._end(Outcome.TASK_FAILED, detail, is_impossible=True)
+        return None
+
+    def progressed(self, event: SkillProgressed) -> None:
+        """Show a step's progress as that of the whole."""
+        self._show(min(max(event.progress, 0.0), 1.0), event.activity)
+
+    def step_ended(self, event: SkillEnded) -> SkillEnded | None:
+        """The body has ended a step."""
+        self._is_body_busy = False
+        if event.outcome is Outcome.SUCCEEDED:
+            return self._advance(event.detail)
+        return msgspec.structs.replace(event, detail=f'{self._words()}: {event.detail}')
+
+    def holds(self, cargo: Cargo) -> bool:
+        """Whether a parcel was taken up by an earlier step, and no step has dropped it."""
+        is_ours = cargo.attempt == self.running.attempt and not cargo.left_at
+        return is_ours and open_pick(self._steps, self._index) == cargo.step
+
+    def _advance(self, detail: str) -> SkillEnded | None:
+        if self._index + 1 == len(self._steps):
+            return self._end(Outcome.SUCCEEDED, detail)
+        self._index += 1
+        self._waits_since = None
+        self._note()
+        return None
+
+    def _note(self) -> None:
+        running, progress = self.running, self._progress()
+        self._claims.make(NoteStep(running.task_id, running.attempt, self._me, progress))
+        is_confirm = self._steps[self._index].kind == CONFIRM
+        self._show(0.0, 'waiting for a confirmation' if is_confirm else 'starting')
+
+    def _show(self, share: float, activity: str) -> None:
+        first = self.running.spec.first_step
+        self.running.progress = (self._index - first + share) / (len(self._steps) - first)
+        if not self.running.stopping_because:
+            self.running.activity = f'{self._words()}: {activity}'
+
+    def _progress(self) -> Progress:
+        return Progress(step=self._index, attempt=self.running.attempt, robot=self._me)
+
+    def _words(self) -> str:
+        return step_in_words(self._steps, self._index)
+
+    def _end(self, outcome: Outcome, detail: str, is_impossible: bool = False) -> SkillEnded:
+        running = self.running
+        return SkillEnded(running.task_id, running.attempt, outcome, detail, is_impossible)
+
+
+def let_go(task_id: TaskId, cargo: Cargo, at: Pose2D) -> tuple[Cargo, Running]:
+    """The record of a parcel that is set down where the robot stands, and the errand to do it."""
+    where = f'{at.x:.1f},{at.y:.1f}' + (f'{LEVEL_MARK}{at.level}' if at.level else '')
+    spec = TaskSpec(kind=DROP, exclusive=False)
+    errand = Running(f'let_go_{task_id}_{cargo.attempt}', 1, spec, errand=Errand.LET_GO)
+    return msgspec.structs.replace(cargo, left_at=where), errand

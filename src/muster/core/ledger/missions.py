@@ -1,0 +1,125 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What the ledger keeps of missions: the step reached, confirmations, and clean-up tasks.
+
+A robot records each step before it begins it, and waits until the top group has cleared it. So the
+team always knows where to go on, even when a whole squad is lost.
+"""
+
+from __future__ import annotations
+
+import msgspec
+
+from muster.core.ledger.cargo import is_handed_over
+from muster.core.ledger.commands import ClearStep, NoteStep
+from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.ledger.task import Task
+from muster.core.missions import (
+    CLEANUP_OF,
+    PICK,
+    from_step,
+    is_later,
+    is_same_step,
+    restart_point,
+    step_in_words,
+)
+from muster.core.types import CONFIRM, MISSION, Progress, TaskSpec, TaskState
+
+CLEANUP_PRIORITY = 255
+_ENDS = ('task_cancelled', 'task_failed')
+
+
+def is_news(state: LedgerState, note: NoteStep) -> bool:
+    """Whether the ledger would record this."""
+    if not state.holds(note.robot, note.task_id, note.attempt):
+        return False
+    task = state.tasks[note.task_id]
+    return 0 <= note.progress.step < len(task.spec.steps) and is_later(
+        note.progress, task.progress
+    )
+
+
+def note_step(state: LedgerState, command: NoteStep) -> Applied:
+    """A robot has done all steps before this one."""
+    if not is_news(state, command):
+        return Applied()
+    task, index = state.tasks[command.task_id], command.progress.step
+    steps, is_top = task.spec.steps, not task.order
+    needs_confirmation = steps[index].kind == CONFIRM
+    progress = msgspec.structs.replace(
+        command.progress, is_cleared=is_top and not needs_confirmation
+    )
+    task = state.move(task, task.state, progress=progress)
+    if task.cargo is not None and is_handed_over(task, task.cargo):
+        state.move(task, task.state, cargo=None)
+    if not is_top:
+        return Applied()
+    kind = 'confirmation_needed' if needs_confirmation else 'step_started'
+    data = {'step': index + 1, 'kind': steps[index].kind, 'robot': progress.robot}
+    detail = step_in_words(steps, index)
+    return Applied((Change(kind, task.id, task.attempt, task.robot, detail, data),))
+
+
+def clear_step(state: LedgerState, command: ClearStep) -> Applied:
+    """The group above lets the robot go ahead."""
+    task = state.tasks.get(command.task_id)
+    if task is not None and is_same_step(command.progress, task.progress):
+        state.move(task, task.state, progress=cleared(command.progress))
+    return Applied()
+
+
+def cleared(progress: Progress) -> Progress:
+    """The same progress, with leave to go ahead."""
+    return msgspec.structs.replace(progress, is_cleared=True)
+
+
+def awaits_confirmation(task: Task) -> bool:
+    """A robot stands at a `CONFIRM` step. To be asked of the top group's task."""
+    is_at_work = task.state is TaskState.EXECUTING and not task.trouble
+    return is_at_work and task.progress is not None and not task.progress.is_cleared
+
+
+def next_attempt(task: Task, amended: TaskSpec | None) -> tuple[TaskSpec, Progress | None]:
+    """The specification and progress with which a task waits for its next attempt. An amended
+    mission keeps its progress if the steps that are done stay as they were."""
+    spec, progress = amended or task.spec, task.progress
+    if progress is None:
+        return spec if amended is None else from_step(spec, 0), None
+    done = progress.step
+    if done >= len(spec.steps) or spec.steps[:done] != task.spec.steps[:done]:
+        return from_step(spec, 0), None
+    # No robot stands at the step any more, so there is nothing to confirm. A squad still has to
+    # report it.
+    kept = progress if task.order else cleared(progress)
+    return from_step(spec, restart_point(spec.steps, done)), kept
+
+
+def with_cleanups(state: LedgerState, result: Applied) -> Applied:
+    """Make a clean-up task for each begun mission that a command has cancelled or failed."""
+    ended = [state.tasks[one.task_id] for one in result.changes if one.kind in _ENDS]
+    made = tuple(change for task in ended if (change := _clean_up(state, task)) is not None)
+    return msgspec.structs.replace(result, changes=(*result.changes, *made)) if made else result
+
+
+def _clean_up(state: LedgerState, task: Task) -> Change | None:
+    mission = task.spec
+    steps = mission.on_cancel if task.state is TaskState.CANCELLED else mission.on_failure
+    if task.order or task.progress is None or not steps:
+        return None
+    spec = TaskSpec(
+        kind=MISSION,
+        steps=steps,
+        robot=task.progress.robot,
+        priority=CLEANUP_PRIORITY,
+        requester=mission.requester,
+        labels={**mission.labels, CLEANUP_OF: task.id},
+    )
+    cleanup = state.make_task(f'cleanup:{task.id}', spec, task.ended_at)
+    picks = [index for index, step in enumerate(steps) if step.kind == PICK]
+    if task.cargo is not None and picks:
+        source = steps[picks[0]].stops[0] if steps[picks[0]].stops else task.cargo.source
+        cargo = msgspec.structs.replace(task.cargo, attempt=0, step=picks[0], source=source)
+        state.move(cleanup, cleanup.state, cargo=cargo)
+    data = {'kind': MISSION, 'request_id': cleanup.request_id, CLEANUP_OF: task.id}
+    return Change('task_submitted', cleanup.id, data=data)

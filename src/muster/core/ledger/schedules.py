@@ -1,0 +1,80 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Recurring tasks in the ledger.
+
+The leader works out when a schedule is due. The ledger takes an occurrence only if it follows the
+last one that it has, so each makes one task, whichever leaders propose it.
+"""
+
+from __future__ import annotations
+
+import msgspec
+
+from muster.core.ledger.commands import FireSchedule, RemoveSchedule, SetSchedule
+from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
+
+MOST_SCHEDULES = 1000
+SCHEDULE, OCCURRENCE = 'schedule', 'occurrence'
+"""Labels of the tasks that a schedule makes: its name, and the team time [s] it was due."""
+
+
+def set_schedule(state: LedgerState, command: SetSchedule) -> Applied:
+    """Add or replace a schedule. One whose times stay the same keeps its rhythm."""
+    if (known := state.answer_to(command.request_id)) is not None:
+        return Applied(response=known)
+    new = command.schedule
+    entry = state.schedules.get(new.name)
+    if entry is None:
+        if len(state.schedules) >= MOST_SCHEDULES:
+            reason = f'the team has {MOST_SCHEDULES:,} schedules, which is the most; remove one'
+            return reject(state, command.request_id, reason)
+        entry = ScheduleEntry(new, command.at, command.at)
+    old = entry.schedule
+    if (old.every_s, old.cron, old.time_zone) != (new.every_s, new.cron, new.time_zone):
+        since = max(command.at, entry.after)
+        entry = msgspec.structs.replace(entry, since=since, after=since)
+    state.schedules[new.name] = msgspec.structs.replace(entry, schedule=new)
+    change = Change('schedule_set', detail=new.name, data={SCHEDULE: new.name})
+    return accept(state, command.request_id, '', change)
+
+
+def remove_schedule(state: LedgerState, command: RemoveSchedule) -> Applied:
+    """Make no more tasks for a schedule."""
+    if (known := state.answer_to(command.request_id)) is not None:
+        return Applied(response=known)
+    if state.schedules.pop(command.name, None) is None:
+        reason = f'there is no schedule {command.name!r}; `muster schedule list` lists them'
+        return reject(state, command.request_id, reason)
+    change = Change('schedule_removed', detail=command.name, data={SCHEDULE: command.name})
+    return accept(state, command.request_id, '', change)
+
+
+def fire(state: LedgerState, command: FireSchedule) -> Applied:
+    """Make the task of one occurrence, or deal with several that were missed."""
+    name, due = command.name, command.due
+    entry = state.schedules.get(name)
+    if entry is None or entry.after != command.after or due <= entry.after:
+        return Applied()
+    schedule, changes = entry.schedule, []
+    is_missed = command.missed_until >= due
+    entry = msgspec.structs.replace(entry, after=max(due, command.missed_until))
+    if is_missed:
+        result = 'no task is made' if schedule.skips_missed else 'one task is made for them'
+        detail = f'{name} missed its occurrences of the last {command.at - due:.0f} s: {result}'
+        changes.append(Change('schedule_missed', detail=detail, data={SCHEDULE: name}))
+    if not (is_missed and schedule.skips_missed):
+        spec, begins = schedule.spec, command.at if is_missed else due
+        spec = msgspec.structs.replace(
+            spec,
+            earliest_start_s=spec.earliest_start_s and begins + spec.earliest_start_s,
+            deadline_s=spec.deadline_s and begins + spec.deadline_s,
+            labels={**spec.labels, SCHEDULE: name, OCCURRENCE: f'{due:.3f}'},
+        )
+        task = state.make_task(f'schedule:{name}:{due:.3f}', spec, command.at)
+        entry = msgspec.structs.replace(entry, last_task=task.id, tasks_made=entry.tasks_made + 1)
+        data = {'kind': spec.kind, 'request_id': task.request_id, SCHEDULE: name}
+        changes.append(Change('task_submitted', task.id, data=data))
+    state.schedules[name] = entry
+    return Applied(tuple(changes))

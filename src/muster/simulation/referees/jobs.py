@@ -1,0 +1,90 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks missions and schedules: I11, steps in order; I12, one task for each occurrence."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Sequence
+from itertools import pairwise
+
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.coordinator.status.occurrences import MISSED_AFTER_S
+from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.schedules import OCCURRENCE
+from muster.core.missions import restart_point
+from muster.core.types import CONFIRM, RobotId, Step, TaskId, TaskState
+from muster.simulation.agenda import Agenda
+from muster.simulation.referees.referee import InvariantViolationError
+
+
+class JobReferee:
+    """Judges by what bodies begin, not by what the ledger says of it.
+
+    Parameters
+    ----------
+    newest : the team's ledger.
+    """
+
+    def __init__(self, agenda: Agenda, newest: Callable[[], Ledger], bites: Counter[str]) -> None:
+        self._agenda = agenda
+        self._newest = newest
+        self._bites = bites
+        self._begun: dict[TaskId, tuple[int, int]] = {}
+        """By mission: the attempt and the step that a body began last."""
+
+    def began(self, robot: RobotId, start: StartTask) -> None:
+        """A body begins a task, or a step."""
+        task = self._newest().tasks.get(start.task_id)
+        if task is None:
+            return
+        if task.spec.robot not in ('', robot):
+            self._fail('I11', f'{robot} begins {task.id}, which names {task.spec.robot}')
+        steps, index = task.spec.steps, start.spec.first_step
+        if not steps:
+            return
+        attempt, last = self._begun.get(task.id, (start.attempt, -1))
+        following = _next_on_body(steps, last + 1)
+        allowed = {following}
+        if attempt != start.attempt:
+            # The earlier attempt may have got as far as the next step without beginning it.
+            reached = range(last, min(following + 1, len(steps)))
+            allowed = {_next_on_body(steps, one) for one in _restarts(steps, reached)}
+            self._bites['missions taken over after their first step'] += index > 0
+        if index not in allowed:
+            self._fail('I11', f'{robot} begins step {index} of {task.id} after step {last}')
+        self._begun[task.id] = start.attempt, index
+
+    def check_at_end(self, every_s: float) -> None:
+        """Judge the missions that are done, and the tasks of a schedule with this interval."""
+        tasks = self._newest().tasks.values()
+        for task in tasks:
+            steps, last = task.spec.steps, self._begun.get(task.id, (0, -1))[1]
+            if steps and task.state is TaskState.DONE:
+                self._bites['missions done'] += 1
+                if _next_on_body(steps, last + 1) < len(steps):
+                    self._fail('I11', f'{task.id} is done after step {last} of {len(steps)}')
+        made = [task for task in tasks if OCCURRENCE in task.spec.labels]
+        self._bites['occurrences'] += len(made)
+        for one, other in pairwise(made):
+            due, next_due = (float(task.spec.labels[OCCURRENCE]) for task in (one, other))
+            was_missed = one.submitted_at - due >= MISSED_AFTER_S
+            if next_due <= due or (abs(next_due - due - every_s) > 0.01 and not was_missed):
+                self._fail('I12', f'{one.id} was due at {due:.3f}, {other.id} at {next_due:.3f}')
+
+    def _fail(self, invariant: str, text: str) -> None:
+        raise InvariantViolationError(invariant, self._agenda.now, text)
+
+
+def _next_on_body(steps: Sequence[Step], index: int) -> int:
+    """The first step from this one on that a body performs; their number if there is none."""
+    return next((n for n in range(index, len(steps)) if steps[n].kind != CONFIRM), len(steps))
+
+
+def _restarts(steps: Sequence[Step], reached: Sequence[int]) -> set[int]:
+    """Where a later attempt may begin, also after attempts that began nothing."""
+    found = {restart_point(steps, index) for index in reached}
+    while more := {restart_point(steps, index) for index in found} - found:
+        found |= more
+    return found
