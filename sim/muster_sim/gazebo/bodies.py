@@ -19,10 +19,10 @@ from typing import Any
 import numpy as np
 from geometry_msgs.msg import Pose, PoseArray, Twist, Vector3
 from nav_msgs.msg import Odometry
-from rclpy.node import Node
 from rclpy.qos import qos_profile_sensor_data
 
 from muster.core.types import Pose2D, RobotId
+from muster.ros.base.nodes import BaseNode
 from muster_sim.gazebo.bridge import GAZEBO_COMMAND
 from muster_sim.gazebo.crowd import Crowd
 from muster_sim.snapshot import Whereabouts
@@ -32,7 +32,7 @@ SENSING_RANGE_M = 5.0
 RATE_HZ = 20
 
 
-class GazeboBodies(Node):
+class GazeboBodies(BaseNode):
     """One node for all bodies.
 
     Parameters

@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 from rcl_interfaces.msg import FloatingPointRange, ParameterDescriptor, SetParametersResult
-from rclpy.node import Node
 from rclpy.parameter import Parameter
 from rclpy.qos import QoSProfile, ReliabilityPolicy
 from rosgraph_msgs.msg import Clock
 
+from muster.ros.base.nodes import BaseNode
 from muster.ros.base.parameters import Switch, declare, switch
 from muster.ros.inference.model_news import ModelNews
 from muster_sim.models import MODELS
@@ -32,7 +32,7 @@ ROBOTS_DETECT = Switch(
 )
 
 
-class SimulatorNode(Node):
+class SimulatorNode(BaseNode):
     """Publishes what `frame` is given, which happens on one thread; passes velocities on to the
     physics."""
 
