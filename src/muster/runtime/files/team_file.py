@@ -160,6 +160,11 @@ class Coordination(Strict):
             return given  # reported by the fields themselves
         return {**asdict(TIMINGS[timing]), **given}
 
+    @property
+    def command_timeout_s(self) -> float:
+        """How long muster's own bodies, real or simulated, obey a velocity command."""
+        return min(self.lease_grace_s / 2, 0.5)
+
 
 MOST_WEIGHT = 1e6
 """Of a cost: sums with larger ones are no longer exact."""
