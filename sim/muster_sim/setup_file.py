@@ -68,4 +68,5 @@ def read_setup(
         hoist_after_s=hoist_after_s,
         hoist_needs_company=hoist_needs_company,
         with_window=with_window,
+        command_timeout_s=described.coordination.command_timeout_s,
     )

@@ -14,6 +14,8 @@ from muster_sim.scene.levels import LevelLayout
 
 FLEET = 32
 """Robots beyond which the team is told of in arrays, instead of in topics of each."""
+COMMAND_TIMEOUT_S = 0.5
+"""[s] the longest that a robot obeys a velocity command."""
 
 
 @dataclass(frozen=True)
@@ -54,6 +56,8 @@ class Setup:
     """The world as it was given, if it has levels or maps. `world` and the robots' starts are
     then laid out on one floor: see levels.py."""
     layout: LevelLayout = field(default_factory=LevelLayout)
+    command_timeout_s: float = COMMAND_TIMEOUT_S
+    """[s] without a velocity command after which a robot brakes."""
 
     def __post_init__(self) -> None:
         if not (self.world.levels or self.world.maps):

@@ -59,8 +59,8 @@ from muster_sim.walking.locomotion import Locomotion
 Array = NDArray[np.float64]
 
 GRAVITY = 9.81
-COMMAND_TIMEOUT_S = 0.5
-"""[s] without a velocity command after which a robot stands."""
+COMMAND_TIMEOUT_S = Setup.command_timeout_s
+"""[s] the default."""
 UNATTENDED_S = 3.0
 """[s] without a command after which the body itself sets down what it holds: its software is gone,
 or has no use for it, and others must be able to take it."""
@@ -86,9 +86,9 @@ class World:
     """A floor with what stands and lies on it, and the robots of a team, by their numbers in the
     setup.
 
-    The caller's duties: `command` robots as often as it likes, at least every 0.5 s while they
-    should walk; `submit` requests under numbers of its own; `step`; collect the `verdicts` and
-    `events` that have come up.
+    The caller's duties: `command` robots as often as it likes, at least every `command_timeout_s`
+    while they should walk; `submit` requests under numbers of its own; `step`; collect the
+    `verdicts` and `events` that have come up.
     """
 
     ticks_per_second = round(1.0 / TICK_S)
@@ -140,6 +140,7 @@ class World:
         )
         self._still = Motion.of_nobody(*self.robots.angles.shape)
         self.hoist_after_s = setup.hoist_after_s
+        self.command_timeout_s = setup.command_timeout_s
         self._guides = Guides(client, self.robots, self._constraints)
         self._hoist = Hoist(self.robots, self._guides)
         self._seats = Seats(setup.world, self.robots, self._guides)
@@ -200,7 +201,7 @@ class World:
         self.failures.refit()
 
     def command(self, robot: int, vx: float, vy: float, wz: float) -> None:
-        """Have a robot walk by this velocity, in its base link frame, until `COMMAND_TIMEOUT_S`
+        """Have a robot walk by this velocity, in its base link frame, until `command_timeout_s`
         from now."""
         if math.isfinite(vx + vy + wz):
             self._commands[robot] = (vx, vy, wz)
@@ -315,7 +316,7 @@ class World:
         for robot in self.hands.holders + self.beams.holders:
             if now_s - self._attended_s[robot] > UNATTENDED_S:
                 self._happen(robot, 'sets_down', self._set_down(robot))
-        is_told = now_s - self._commanded_s <= COMMAND_TIMEOUT_S
+        is_told = now_s - self._commanded_s <= self.command_timeout_s
         most = POLICY_LIMIT * self.locomotion.speed_factor()[:, np.newaxis]
         asked = np.minimum(self._commands / self._gains, most)
         asked = np.maximum(asked, -most, out=asked)

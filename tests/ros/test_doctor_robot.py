@@ -58,6 +58,7 @@ def driver(name, kind, timeout_s, period_s=0.04, frame='map', profile=qos.SENSOR
 rclpy.init()
 node = rclpy.create_node('driver')
 driver('r1', TwistStamped, 0.3)
+driver('late', Twist, 0.9)
 driver('runaway', Twist, math.inf)
 driver('bad', Twist, 0.3, period_s=0.5, frame='odom', profile=qos.STATE, charge=math.nan)
 node.create_publisher(Float32, '/bad/is_fallen', 1)
@@ -143,6 +144,8 @@ def test_the_stop_test_tells_a_body_that_stops_from_one_that_does_not(
     assert not failed
     assert 'stop' in passed
     assert drivers.odometry('r1').pose.pose.position.x > 0.25
+    failed, _ = doctor('late', '--stop-test')
+    assert set(failed) == {'stop'}
     failed, _ = doctor('runaway', '--stop-test')
     assert set(failed) == {'stop'}
     after = drivers.odometry('runaway')

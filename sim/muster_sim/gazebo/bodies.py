@@ -25,9 +25,9 @@ from muster.core.types import Pose2D, RobotId
 from muster.ros.base.nodes import BaseNode
 from muster_sim.gazebo.bridge import GAZEBO_COMMAND
 from muster_sim.gazebo.crowd import Crowd
+from muster_sim.simulation_setup import COMMAND_TIMEOUT_S
 from muster_sim.snapshot import Whereabouts
 
-COMMAND_TIMEOUT_S = 0.5
 SENSING_RANGE_M = 5.0
 RATE_HZ = 20
 
@@ -38,15 +38,21 @@ class GazeboBodies(BaseNode):
     Parameters
     ----------
     on_look : told `RATE_HZ` times a simulated second where the robots are, once that is known.
+    command_timeout_s : [s] without a command after which a body is stopped.
     """
 
     def __init__(
-        self, robots: tuple[RobotId, ...], crowd: Crowd, on_look: Callable[[Whereabouts], None]
+        self,
+        robots: tuple[RobotId, ...],
+        crowd: Crowd,
+        on_look: Callable[[Whereabouts], None],
+        command_timeout_s: float = COMMAND_TIMEOUT_S,
     ) -> None:
         super().__init__('gazebo_bodies')
         self._robots = robots
         self._crowd = crowd
         self._on_look = on_look
+        self._command_timeout_s = command_timeout_s
         self._commanded_at = dict.fromkeys(robots, -math.inf)
         self._poses: dict[str, Pose] = {}
         self._commands: dict[str, Any] = {}
@@ -74,7 +80,7 @@ class GazeboBodies(BaseNode):
         now = self._now()
         for name, commanded_at in self._commanded_at.items():
             # Again and again: Gazebo keeps the last velocity that has reached it.
-            if not 0.0 <= now - commanded_at <= COMMAND_TIMEOUT_S:
+            if not 0.0 <= now - commanded_at <= self._command_timeout_s:
                 self._commands[name].publish(Twist())
         for name, publisher in self._neighbours.items():
             if name in self._poses:

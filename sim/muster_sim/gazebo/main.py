@@ -49,12 +49,15 @@ def main() -> int:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
     rclpy.init(signal_handler_options=SignalHandlerOptions.NO)
-    _run(tuple(robot.name for robot in team.robots), world, crowd)
+    robots = tuple(robot.name for robot in team.robots)
+    _run(robots, world, crowd, team.coordination.command_timeout_s)
     rclpy.shutdown()
     return os.EX_OK
 
 
-def _run(robots: tuple[RobotId, ...], world: World, crowd: Crowd) -> None:
+def _run(
+    robots: tuple[RobotId, ...], world: World, crowd: Crowd, command_timeout_s: float
+) -> None:
     stop = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: stop.set())
@@ -63,7 +66,8 @@ def _run(robots: tuple[RobotId, ...], world: World, crowd: Crowd) -> None:
     services = rclpy.create_node('services', namespace='sim', parameter_overrides=no_clock)
     failures = FailurePort(services, robots, world, ReentrantCallbackGroup(), _unbreakable)
     waiters = threading.Thread(target=serve, args=(services, stop))
-    with closing(failures), executor_for(GazeboBodies(robots, crowd, failures.tick)) as executor:
+    bodies = GazeboBodies(robots, crowd, failures.tick, command_timeout_s)
+    with closing(failures), executor_for(bodies) as executor:
         waiters.start()
         try:
             while not stop.is_set():

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 
 from muster_sim.bodies.robot_model import TICK_S
@@ -46,6 +47,10 @@ class Pace:
     def stands_still(self) -> bool:
         """Whether nobody may tick at present."""
         return self._is_paused and not self._single
+
+    def simulated_s(self, wall_s: float) -> float:
+        """The simulated time that is to pass in some wall time; inf without a rate."""
+        return wall_s * TICK_S / self._period_s if self._period_s else math.inf
 
     def _begin(self) -> None:
         self._due_s = self._since_s = self._clock()

@@ -32,7 +32,7 @@ from muster_sim.process.physics_messages import (
     Step,
     UseBuilding,
 )
-from muster_sim.simulation_setup import FLEET
+from muster_sim.simulation_setup import COMMAND_TIMEOUT_S, FLEET
 from muster_sim.timeline import Timeline
 from muster_sim.world import World
 
@@ -56,6 +56,10 @@ def serve(connection: Connection) -> None:
             answers = timeline.answers()
             if answers:
                 connection.send(Answers(answers))
+        # Robots send commands by the wall clock, so a faster simulation gets fewer per second.
+        timeout_s = start.setup.command_timeout_s
+        stretched_s = min(pace.simulated_s(timeout_s), COMMAND_TIMEOUT_S)
+        world.command_timeout_s = max(timeout_s, stretched_s)
         world.step()
         number += 1
         frame = Frame(

@@ -4,6 +4,11 @@
 """Walks a body a short way, stops commanding it, and measures by odometry when it stands.
 
 A killed robot process sends no zero velocity, so neither does this check until it has measured.
+
+Invariant I1 needs the last command to expire within the grace time. A body that stands by then
+proves it. A biped needs another step or two to stand, and odometry does not show when it began to
+brake. So it walks again, and is told to stop when the grace time is over: if it went less far the
+first time, the command had expired earlier.
 """
 
 from __future__ import annotations
@@ -11,7 +16,8 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Sequence
-from itertools import pairwise
+from dataclasses import dataclass
+from itertools import accumulate, pairwise
 
 from muster.cli.checkup.findings import Finding
 from muster.cli.checkup.robot_topics import LONGEST_GAP_S, RobotTopics
@@ -31,6 +37,8 @@ OVERTIME_S = 1.0
 """[s] for which the body is watched after the grace time."""
 STANDING_M = 0.03
 """[m] of sway and noise along the heading that count as standing."""
+RECOIL_M = 0.1
+"""[m] by which a body may lean back after its last step."""
 PERIOD_S = 0.05
 ZEROS = 10
 """Sent at the end; a best-effort driver may lose some."""
@@ -38,6 +46,15 @@ REQUIRED = ('odometry', 'rate', 'commands')
 
 Track = list[tuple[float, float]]
 """Times [s], and the distance along the initial heading [m]."""
+
+
+@dataclass(frozen=True)
+class _Walk:
+    commanded_s: float
+    """[s] from the first command to the last."""
+    stop_s: float
+    """[s] from the last command until the body stood; inf if it did not."""
+    distance_m: float
 
 
 class _UnmeasuredError(MusterError):
@@ -50,20 +67,31 @@ def check_stop(robot: RobotTopics, findings: Sequence[Finding], grace_s: float) 
         if failed := [one.name for one in findings if one.name in REQUIRED and not one.is_well]:
             raise _UnmeasuredError(f'it needs {" and ".join(failed)}', 'fix those findings first')
         _require_control(robot)
-        stop_s = _measure(robot, grace_s)
+        return _judge(robot, grace_s)
     except _UnmeasuredError as error:
         cause, remedy = error.args
         return Finding(NAME, False, f'not measured: {cause}', remedy)
-    is_moving = math.isinf(stop_s)
-    what = f'still moved {grace_s + OVERTIME_S:g}' if is_moving else f'stood {stop_s:.2f}'
-    detail = f'the body {what} s after the last command; lease_grace_s is {grace_s:g} s'
-    if stop_s <= grace_s:
+
+
+def _judge(robot: RobotTopics, grace_s: float) -> Finding:
+    silent = _walk(robot, grace_s)
+    limit = f'lease_grace_s is {grace_s:g} s'
+    if math.isinf(silent.stop_s):
+        detail = f'the body still moved {grace_s + OVERTIME_S:g} s after the last command; {limit}'
+        remedy = 'give the driver a command timeout well below lease_grace_s'
+        return Finding(NAME, False, detail, remedy)
+    stood = f'stood {silent.stop_s:.2f} s after the last command'
+    if silent.stop_s <= grace_s:
+        return Finding(NAME, True, f'the body {stood}; {limit}')
+    robot.session.spin(OVERTIME_S)  # to start from rest, with fresh odometry
+    _require_control(robot)
+    told = _walk(robot, grace_s, zero_after_s=silent.commanded_s + grace_s)
+    shorter_s = (told.distance_m - silent.distance_m) / SPEED
+    timeout_s = max(told.commanded_s - silent.commanded_s - shorter_s, 0.0)
+    detail = f'the body began to brake about {timeout_s:.1f} s, and {stood}; {limit}'
+    if timeout_s + PERIOD_S <= grace_s and math.isfinite(told.stop_s):
         return Finding(NAME, True, detail)
-    remedy = (
-        'give the driver a command timeout well below lease_grace_s'
-        if is_moving
-        else "shorten the driver's command timeout, or raise lease_grace_s in the team file"
-    )
+    remedy = "shorten the driver's command timeout, or raise lease_grace_s in the team file"
     return Finding(NAME, False, detail, remedy)
 
 
@@ -84,27 +112,33 @@ def _require_control(robot: RobotTopics) -> None:
         raise _UnmeasuredError('the odometry fell silent', 'publish it at all times, also at rest')
 
 
-def _measure(robot: RobotTopics, grace_s: float) -> float:
-    """[s] from the last command until the body stood; inf if it did not."""
+def _walk(robot: RobotTopics, grace_s: float, zero_after_s: float | None = None) -> _Walk:
+    """Walk `WALK_M` and fall silent; or walk for `zero_after_s` and command a stop."""
     first, frame = len(robot.odometry) - 1, robot.odometry[-1][1].child_frame_id or 'base_link'
     output = VelocityOutput(robot.session.node, robot.command_topic)
+    far_m, long_s = (WALK_M, WALK_S) if zero_after_s is None else (math.inf, zero_after_s)
     try:
         ended = started = time.monotonic()
-        while _track(robot, first)[-1][1] < WALK_M and ended - started < WALK_S:
+        while _track(robot, first)[-1][1] < far_m and time.monotonic() - started < long_s:
             output.send(Twist2D(SPEED, 0.0, 0.0), frame)
             ended = time.monotonic()
             robot.session.spin(PERIOD_S)
             _require_control(robot)
         if (walked := _track(robot, first)[-1][1]) < WALK_M:
             raise _UnmeasuredError(
-                f'the body advanced only {walked:.2f} m in {WALK_S:g} s at {SPEED:g} m/s',
+                f'the body advanced only {walked:.2f} m in {long_s:.1f} s at {SPEED:g} m/s',
                 'put it in walking mode, release its emergency stop, clear its way, and check '
                 'that its odometry follows it',
             )
+        if zero_after_s is not None:
+            ended = time.monotonic()
         while time.monotonic() < ended + grace_s + OVERTIME_S:
+            if zero_after_s is not None:
+                output.send(Twist2D(), frame)
             robot.session.spin(PERIOD_S)
             _require_control(robot)
-        return stop_time([(at - ended, along) for at, along in _track(robot, first)])
+        track = _without_recoil([(at - ended, along) for at, along in _track(robot, first)])
+        return _Walk(ended - started, stop_time(track), track[-1][1])
     finally:
         for _ in range(ZEROS):
             output.send(Twist2D(), frame)
@@ -121,6 +155,13 @@ def _track(robot: RobotTopics, first: int) -> Track:
     origin = poses[0][1]
     cos, sin = math.cos(origin.yaw), math.sin(origin.yaw)
     return [(at, (one.x - origin.x) * cos + (one.y - origin.y) * sin) for at, one in poses]
+
+
+def _without_recoil(track: Track) -> Track:
+    times, distances = zip(*track, strict=True)
+    if max(distances) - distances[-1] > RECOIL_M:
+        return track
+    return list(zip(times, accumulate(distances, max), strict=True))
 
 
 def stop_time(track: Track) -> float:

@@ -28,9 +28,6 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.companion import Companion
 
-HOLD_SHARE = 0.5
-"""Of `lease_grace_s`, for which a command lasts. The rest is left for the robot to brake."""
-MAX_HOLD_S = 0.5
 END_S = 3.0
 """[s] that the link has to stop the robot and end."""
 
@@ -71,8 +68,7 @@ def _node(team_name: str, robot: str) -> BodyNode:
             f'{robot!r} is not in team {team.team!r}, whose robots are {", ".join(known)}'
         )
     rclpy.init(args=sys.argv, signal_handler_options=SignalHandlerOptions.NO)
-    hold_s = min(HOLD_SHARE * team.coordination.lease_grace_s, MAX_HOLD_S)
-    return BodyNode(robot, team.start_pose(robot), hold_s)
+    return BodyNode(robot, team.start_pose(robot), team.coordination.command_timeout_s)
 
 
 def _parser() -> argparse.ArgumentParser:
