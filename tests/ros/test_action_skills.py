@@ -31,6 +31,13 @@ SKILLS = """
       progress_range: [0, 100]
       activity: activity
       cmd_vel: arm_cmd_vel
+  glance:
+    stops: [1, 1]
+    ros:
+      action: grasp
+      type: muster_msgs/action/ExecuteTask
+      goal: {task_id: endless, spec: {stops: [{place: $place}]}}
+      timeout_s: 0.5
   light:
     stops: [0, 0]
     ros: {service: lamp, type: std_srvs/SetBool, goal: {data: $parameters.lit}}
@@ -135,9 +142,14 @@ def test_a_server_performs_tasks_and_stops_whenever_they_end(site: Site) -> None
     site.cancel('f')
     site.until('cancelled', 2)
 
+    site.submit('late', 'glance', 'west')
+    state, detail = site.result('late')
+    assert (state, '0.5 s' in detail) == (Task.FAILED, True)
+    site.until('cancelled', 3)
+
     site.begin('g')
     assert site.robots.kill('r1') == -signal.SIGKILL
-    site.until('cancelled', 3)
+    site.until('cancelled', 4)
 
 
 def test_a_server_that_does_not_obey_keeps_its_task_from_others(site: Site) -> None:

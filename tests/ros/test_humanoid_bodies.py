@@ -127,3 +127,31 @@ def test_a_robot_reports_walks_and_stops_without_its_driver(
         if number == signal.SIGKILL:
             wire.until(lambda: node.poll() is not None, 'the end of the node')
             assert node.returncode == (os.EX_SOFTWARE if victim else -signal.SIGKILL)
+
+
+def test_the_transform_of_a_body_node_is_its_odometry(
+    wire: Wire, team_file: Path, tmp_path: Path
+) -> None:
+    kind = pytest.importorskip('tf2_msgs.msg').TFMessage
+    paths = [str(HERE / 'fake_makers'), *filter(None, [os.environ.get('PYTHONPATH')])]
+    added = {'STAND_IN_FOLDER': str(tmp_path), 'PYTHONPATH': os.pathsep.join(paths)}
+    poses, trees = [], []
+    wire.node.create_subscription(Odometry, '/r2/odom', poses.append, 100)
+    wire.node.create_subscription(kind, '/r2/tf', trees.append, 100)  # reliable, as tf2's listener
+    command = [sys.executable, '-m', 'muster.ros.bodies', 'booster_t1', '--team', team_file]
+    command += ['--robot', 'r2', '--interface', 'lo']
+    with subprocess.Popen(command, env=os.environ | added) as node:
+        try:
+            wire.until(lambda: poses and trees, 'odometry and transforms')
+            count = len(trees)
+            wire.until(lambda: len(trees) > count, 'a new transform')
+            (link,) = trees[-1].transforms
+            wire.until(lambda: any(one.header == link.header for one in poses), 'its odometry')
+        finally:
+            node.terminate()
+    assert node.returncode == os.EX_OK
+    pose = next(one.pose.pose for one in poses if one.header == link.header)
+    assert (link.header.frame_id, link.child_frame_id) == ('odom', 'base_link')
+    offset = link.transform.translation
+    assert (offset.x, offset.y) == (pose.position.x, pose.position.y)
+    assert link.transform.rotation == pose.orientation

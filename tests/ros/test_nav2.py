@@ -29,6 +29,7 @@ from rclpy.logging import get_logger
 from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 from rclpy.task import Future
+from std_srvs.srv import Trigger
 
 from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
@@ -41,8 +42,11 @@ from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.skill_client import SkillClient
 from muster.ros.skills import nav2_goal
+from muster.ros.skills.calls.host import CallHost
+from muster.ros.skills.calls.mapping import CallMapping
 from muster.ros.skills.nav2 import Nav2Interfaces, nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
+from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.world_file import Place, World
 from muster.runtime.skills import installed_skills
 
@@ -139,7 +143,7 @@ class Stage:
 
 
 @pytest.fixture
-def stage(domain: None, tmp_path: Path) -> Iterator[Stage]:
+def stage(domain: None, tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Stage]:
     rclpy.init(signal_handler_options=SignalHandlerOptions.NO)
     fuse = Fuse(get_logger('stage'), tmp_path / 'crash.txt')
     authority, navigator = Authority(), Navigator()
@@ -148,6 +152,9 @@ def stage(domain: None, tmp_path: Path) -> Iterator[Stage]:
     skills = SkillsNode('r1', WORLD, installed_skills(), authority, log, fuse, faults)
     docks = SimpleNamespace(Goal=SimpleNamespace)
     skills.use_nav2(Nav2Interfaces(SimpleNamespace(Goal=Goal), docks, docks), lambda *_: navigator)
+    if entry := getattr(request, 'param', None):
+        mappings = {'call': CallMapping('call', entry, 'r1')}
+        skills.teach(CallHost(skills, fuse, mappings, skills.skills, authority, 0.6).skills)
     executor = EventsExecutor()
     executor.add_node(node)
     executor.add_node(skills)
@@ -202,6 +209,33 @@ def test_nav2_gets_the_goal_and_moves_the_body_through_muster(
     handle.end(GoalStatus.STATUS_SUCCEEDED)
     assert stage.end() == SkillEnded('t', 1, Outcome.SUCCEEDED, 'reached (3.0, 1.0)')
     stage.until(lambda: stage.speed == 0.0)
+
+
+@pytest.mark.ros
+@pytest.mark.parametrize(
+    'stage', [CallEntry(service='lamp', type='std_srvs/Trigger', cmd_vel='arm')], indirect=True
+)
+def test_a_server_is_called_after_nav2s_walk_and_cannot_bypass_its_monitor(stage: Stage) -> None:
+    calls = []
+
+    def serve(request: Trigger.Request, _: object) -> Trigger.Response:
+        calls.append(request)
+        return Trigger.Response(success=True, message='lit')
+
+    stage.node.create_service(Trigger, 'lamp', serve)
+    stage.node.create_subscription(Twist, names.NAV2_INPUT, lambda _: None, qos.SENSORS)
+    arm, turn = stage.node.create_publisher(Twist, 'arm', 1), Twist()
+    turn.angular.z = 0.25
+    stage.node.create_timer(0.05, lambda: arm.publish(turn))
+    drive(stage)
+    stage.start(spec=TaskSpec(kind='call', stops=GOAL.stops))
+    stage.until(lambda: sum(one.linear.x == 0.4 for one in stage.commands) > 10)
+    assert not calls
+    stage.navigator.goals[0].end(GoalStatus.STATUS_SUCCEEDED)
+    assert stage.end() == SkillEnded('t', 1, Outcome.SUCCEEDED, 'lit')
+    stage.until(lambda: stage.speed == 0.0)
+    assert len(calls) == 1
+    assert not any(one.angular.z for one in stage.commands)
 
 
 @pytest.mark.ros

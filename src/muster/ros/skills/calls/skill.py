@@ -74,7 +74,8 @@ class CallSkill(BackgroundSkill):
             self._arrived, self._waiting_since = self._index + 1, steady_now()
             return self.step(body)
         self._call = self._binding.call(self._requests[self._index], self._is_exclusive)
-        return self._follow(self._call)
+        # A velocity heard so far belongs to an earlier goal, and would pass for one of Nav2's.
+        return dataclasses.replace(self._follow(self._call), command=Twist2D())
 
     def _wait_for_server(self) -> SkillStep | None:
         reason = self._binding.why_not_ready()
