@@ -11,6 +11,7 @@ import pytest
 from muster.core.types import ConfigurationError, Outcome
 from muster.runtime.files.world_file import World
 from muster.skills.carry_parcel import CarryParcel
+from muster.skills.pick_drop import Drop, Pick
 
 from .puppets import Puppet, Puppets
 from .stage import warehouse
@@ -180,3 +181,33 @@ def test_what_cannot_be_carried_is_refused(
 ) -> None:
     with pytest.raises(ConfigurationError, match=says):
         CarryParcel(task('carry_parcel', *stops, parameters=parameters), world)
+
+
+def _step(puppets, skill):
+    puppets.perform('a', skill)
+    assert puppets.run(puppets.now_s + 90.0)
+    return puppets['a'].end
+
+
+def test_pick_keeps_hold_of_the_parcel_until_drop_has_brought_it(world):
+    puppets = Puppets({'a': (5.2, -3.4, 0.0)}, {'parcel_1': (6.0, 3.4), 'parcel_3': PICK})
+    picked = _step(puppets, Pick(task('pick', 'pick_middle'), world))
+    assert (picked.outcome, picked.carries) == (Outcome.SUCCEEDED, 'parcel_3')
+    assert puppets['a'].holds == 'parcel_3'
+    assert _step(puppets, Drop(task('drop', 'shelf_a_south'), world)).outcome is Outcome.SUCCEEDED
+    assert _lies_at_place(puppets)
+
+
+def test_drop_without_a_stop_sets_the_parcel_down_at_once(world):
+    puppets = Puppets({'a': (5.2, -3.4, 0.0)}, {'parcel_3': PICK})
+    _step(puppets, Pick(task('pick', 'pick_middle'), world))
+    assert _step(puppets, Drop(task('drop'), world)).outcome is Outcome.SUCCEEDED
+    at = puppets.objects['parcel_3']
+    assert not puppets['a'].holds
+    assert math.dist((at.x, at.y), PICK) < 1.0
+
+
+def test_drop_fails_when_the_parcel_was_lost(world):
+    puppets = Puppets({'a': (5.2, -3.4, 0.0)}, {'parcel_3': PICK})
+    end = _step(puppets, Drop(task('drop', 'shelf_a_south'), world))
+    assert end.outcome is Outcome.TASK_FAILED
