@@ -10,6 +10,7 @@ from muster_msgs import msg as ros
 from rclpy.serialization import deserialize_message, serialize_message
 
 from muster.core.types import (
+    Check,
     Confirm,
     Interrupt,
     Pose2D,
@@ -33,6 +34,7 @@ PARAMETERS = ('', '{}', '{"a": 1}', '{ "a":1.50 }', '[1]', 'no JSON', '{"_muster
     [
         Submit('q', MISSION),
         *(Submit('q', TaskSpec(kind='k', robot='r1', parameters=text)) for text in PARAMETERS),
+        Check('q', MISSION, 'other'),
         Confirm('q', 'task_0001'),
         Interrupt('q', 'task_0001'),
         Interrupt('q', 'task_0001', is_interrupted=False),

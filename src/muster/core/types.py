@@ -372,6 +372,18 @@ class SetHome(msgspec.Struct, frozen=True, tag='set_home'):
     is_home: bool
 
 
+class Check(msgspec.Struct, frozen=True, tag='check'):
+    """Asks how a `Submit` would be answered. Nothing is changed or recorded.
+
+    The answer has a task id only if `submit_id` has made that task already.
+    """
+
+    request_id: RequestId
+    spec: TaskSpec
+    submit_id: RequestId = ''
+    """Without the operator's name, where requests are signed; empty: a new one."""
+
+
 class Confirm(msgspec.Struct, frozen=True, tag='confirm'):
     """A mission that waits at a `CONFIRM` step is to go on."""
 
@@ -411,6 +423,7 @@ Request: TypeAlias = (
     | SetPause
     | SetHome
     | Pin
+    | Check
     | Confirm
     | Interrupt
     | SetSchedule

@@ -18,9 +18,11 @@ from muster.core.types import (
     Amend,
     Cancel,
     Cargo,
+    Check,
     Confirm,
     Interrupt,
     Outcome,
+    Response,
     Step,
     Stop,
     Submit,
@@ -305,3 +307,23 @@ def test_a_team_with_a_robot_of_an_earlier_release_refuses_missions():
     team.run(25.0)
     assert not ask(team, Submit('m', mission(GO))).accepted
     assert ask(team, Submit('plain', PLAIN)).accepted
+
+
+def test_a_check_answers_as_a_submit_would_and_changes_nothing():
+    team = team_at_work()
+    wrong = replace(PLAIN, kind='swim')
+    index = team[team.leader].machine.replica.applied_index
+    assert ask(team, Check('c1', PLAIN, 'q')) == Response('c1', True)
+    assert not ask(team, Check('c2', wrong, 'q')).accepted
+    assert team[team.leader].machine.replica.applied_index == index
+    assert ask(team, Submit('alice/q', PLAIN)).task_id == ID
+    assert ask(team, Check('alice/c3', PLAIN, 'q')).task_id == ID
+    assert not ask(team, Check('alice/c4', replace(PLAIN, priority=1), 'q')).accepted
+
+
+def test_names_may_be_written_in_any_letter_case():
+    team = team_at_work()
+    shouted = mission(step('GO_TO', 'Shelf'), step('Confirm'), robot='R2')
+    assert ask(team, Submit('m', shouted)).accepted
+    assert goals(team, 'r2') == [('go_to', 'shelf')]
+    assert ask(team, Submit('m', mission(GO, WAIT, robot='r2'))).task_id == ID

@@ -20,6 +20,7 @@ uint8 INTERRUPT=15            # robots that have task_id stop, and it waits for 
 uint8 RESUME_TASK=16          # after INTERRUPT: it is awarded again; a mission goes on from its step
 uint8 SET_SCHEDULE=17         # spec recurs; task_id names the schedule. See docs/missions.md
 uint8 REMOVE_SCHEDULE=18      # the schedule that task_id names makes no more tasks
+uint8 CHECK=19                # answer as to a SUBMIT of spec with the request id task_id, and change nothing
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
 uint8 operation               # one of the above

@@ -32,6 +32,7 @@ from muster.core.types import (
     LEVEL_MARK,
     Amend,
     Cancel,
+    Check,
     Confirm,
     Interrupt,
     Leave,
@@ -89,6 +90,8 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     except ValueError as error:
         return str(error)
     match message.operation:
+        case ros.TaskRequest.CHECK:
+            return Check(request_id, spec_from_msg(message.spec), message.task_id)
         case ros.TaskRequest.CONFIRM:
             return Confirm(request_id, message.task_id)
         case ros.TaskRequest.INTERRUPT | ros.TaskRequest.RESUME_TASK:
@@ -124,7 +127,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 18'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 19'
 
 
 def request_to_msg(request: Request) -> ros.TaskRequest:
@@ -159,6 +162,9 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
         case Pin(name=name, squad=squad, is_pinned=is_pinned):
             message.operation = ros.TaskRequest.PIN if is_pinned else ros.TaskRequest.UNPIN
             message.robot, message.squad = text_to_msg(name), text_to_msg(squad)
+        case Check(spec=spec, submit_id=submit_id):
+            message.operation, message.task_id = ros.TaskRequest.CHECK, text_to_msg(submit_id)
+            message.spec = spec_to_msg(spec)
         case Confirm(task_id=task_id):
             message.operation, message.task_id = ros.TaskRequest.CONFIRM, text_to_msg(task_id)
         case Interrupt(task_id=task_id, is_interrupted=is_interrupted):

@@ -21,6 +21,7 @@ from muster.core.formats import SIGNING
 from muster.core.types import (
     Amend,
     Cancel,
+    Check,
     ConfigurationError,
     Confirm,
     Interrupt,
@@ -55,7 +56,7 @@ class Role(str, enum.Enum):
 
 _RANK = {role: rank for rank, role in enumerate(Role)}
 _ROLES: dict[type, Role] = {
-    **dict.fromkeys((Submit, Amend, TakeBack, Cancel), Role.DISPATCHER),
+    **dict.fromkeys((Submit, Check, Amend, TakeBack, Cancel), Role.DISPATCHER),
     **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
     **dict.fromkeys((SetPause, SetLane, SetHome), Role.OPERATOR),
 }

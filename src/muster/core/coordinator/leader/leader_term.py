@@ -24,6 +24,7 @@ from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.planning.hopeless import hopeless
 from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
+from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.status.occurrences import due_occurrences
 from muster.core.ledger.commands import EnableFeatures, SetBlockers
 from muster.core.ledger.features import Feature
@@ -79,7 +80,9 @@ class LeaderTerm(abc.ABC):
         self._time = time
         self._is_top = is_top
         self._knows_time = False
-        self._reception = Reception(replica, outbox, self._reason_to_refuse)
+        self._reception = Reception(
+            replica, outbox, self._reason_to_refuse, Spelling(config).corrected
+        )
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
         self._house_kept_at = -math.inf

@@ -14,6 +14,7 @@ from muster.core.types import (
     CONFIRM,
     MISSION,
     Amend,
+    Check,
     Confirm,
     Interrupt,
     RemoveSchedule,
@@ -37,7 +38,7 @@ NOT_UPGRADED = (
 
 def needs_missions(request: Request) -> bool:
     """Whether a robot without `Feature.MISSIONS` would misread a request."""
-    if isinstance(request, Submit | Amend):
+    if isinstance(request, Submit | Amend | Check):
         spec = request.spec
         return bool(spec.steps or spec.robot or spec.labels or spec.is_interruptible)
     return isinstance(request, Confirm | Interrupt | SetSchedule | RemoveSchedule)

@@ -38,6 +38,7 @@ from muster.core.ledger.receipts import refusal_of_reuse, work_digest
 from muster.core.types import (
     Amend,
     Cancel,
+    Check,
     Instant,
     Leave,
     Pin,
@@ -47,6 +48,7 @@ from muster.core.types import (
     Severity,
     Submit,
     TakeBack,
+    asked_by,
 )
 
 AT_ONCE = 64
@@ -65,6 +67,7 @@ class Reception:
     Parameters
     ----------
     reason_to_refuse : why those who would have to do it cannot; empty when they can.
+    corrected : gives a request the team's spelling of names.
     """
 
     def __init__(
@@ -72,7 +75,9 @@ class Reception:
         replica: Replica,
         outbox: Outbox,
         reason_to_refuse: Callable[[Request, Instant], str],
+        corrected: Callable[[Request], Request] = lambda request: request,
     ) -> None:
+        self._corrected = corrected
         self._replica = replica
         self._outbox = outbox
         self._reason_to_refuse = reason_to_refuse
@@ -106,17 +111,18 @@ class Reception:
                 self._take_up(self._backlog.pop(request_id), now)
 
     def _take_up(self, request: Request, now: Instant) -> None:
-        if (known := self._replica.ledger.recall_request(request.request_id)) is not None:
+        request = self._corrected(request)
+        is_early = now.steady < self._replica.raft.elected_at + STARTING_S
+        if is_early and self._lacks_feature(request):
+            return  # the operator repeats it
+        if isinstance(request, Check):
+            self._outbox.reply(self._checked(request, now))
+        elif (known := self._replica.ledger.recall_request(request.request_id)) is not None:
             answer, work = known
             if work and work != _work_of(request, now):
                 self._refuse_unrecorded(request.request_id, refusal_of_reuse(answer).reason)
             else:
                 self._outbox.reply(answer)
-        elif (
-            self._lacks_feature(request)
-            and now.steady < self._replica.raft.elected_at + STARTING_S
-        ):
-            return  # the operator repeats it
         elif _ties_tasks(request) and self._replica.is_under_way(self._joining):
             self._waiting.setdefault(request.request_id, request)
         else:
@@ -126,8 +132,7 @@ class Reception:
         key = f'request {request.request_id}'
         if self._replica.is_under_way(key):
             return
-        reason = NOT_UPGRADED if self._lacks_feature(request) else ''
-        reason = reason or self._reason_to_refuse(request, now)
+        reason = self._reason(request, now)
         command: Command
         if reason:
             command = RefuseRequest(request.request_id, reason, now.node, _work_of(request, now))
@@ -136,6 +141,24 @@ class Reception:
         if _ties_tasks(request):
             self._joining = key
         self._replica.propose(key, command)
+
+    def _checked(self, check: Check, now: Instant) -> Response:
+        ledger, operator = self._replica.ledger, asked_by(check.request_id)
+        ids = (f'{operator}/{check.submit_id}', check.submit_id) if check.submit_id else ()
+        known = next(filter(None, map(ledger.recall_request, ids)), None)
+        if known is None:
+            submit = Submit(check.submit_id or check.request_id, check.spec)
+            reason = flaw_in_form(submit) or self._reason(submit, now)
+            return Response(check.request_id, not reason, reason=reason)
+        answer, work = known
+        if work and work != _work_of(Submit(answer.request_id, check.spec), now):
+            answer = refusal_of_reuse(answer)
+        return Response(check.request_id, answer.accepted, answer.task_id, answer.reason)
+
+    def _reason(self, request: Request, now: Instant) -> str:
+        return (
+            NOT_UPGRADED if self._lacks_feature(request) else self._reason_to_refuse(request, now)
+        )
 
     def _lacks_feature(self, request: Request) -> bool:
         return needs_missions(request) and not self._replica.ledger.all_have(Feature.MISSIONS)
@@ -167,6 +190,8 @@ def _work_of(request: Request, now: Instant) -> int:
 
 def _command_for(request: Request, now: Instant) -> Command:
     match request:
+        case Check():
+            raise AssertionError('a check is never recorded')
         case Submit(request_id=request_id, spec=spec):
             return SubmitTask(request_id, spec, now.node)
         case Cancel(request_id=request_id, task_id=task_id):

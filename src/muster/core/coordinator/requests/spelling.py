@@ -1,0 +1,74 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Corrects the letter case of the skills, places and robot that a request names."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TypeVar
+
+from msgspec.structs import replace
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.types import (
+    CONFIRM,
+    MISSION,
+    Amend,
+    Check,
+    Request,
+    SetSchedule,
+    Step,
+    Submit,
+    TaskSpec,
+)
+
+_Work = TypeVar('_Work', TaskSpec, Step)
+
+
+class Spelling:
+    """A name that the team's files lack stands for the only one that differs from it in case."""
+
+    def __init__(self, config: CoordinatorConfig) -> None:
+        self._kinds = _Names({*config.skills, MISSION, CONFIRM})
+        self._places = _Names(config.roadmap.places)
+
+    def corrected(self, request: Request) -> Request:
+        """The request in the team's own spelling."""
+        if isinstance(request, Submit | Amend | Check):
+            return replace(request, spec=self._spec(request.spec))
+        if isinstance(request, SetSchedule):
+            schedule = request.schedule
+            return replace(request, schedule=replace(schedule, spec=self._spec(schedule.spec)))
+        return request
+
+    def _spec(self, spec: TaskSpec) -> TaskSpec:
+        return replace(
+            self._work(spec),
+            robot=spec.robot.lower(),
+            steps=tuple(map(self._work, spec.steps)),
+            on_cancel=tuple(map(self._work, spec.on_cancel)),
+            on_failure=tuple(map(self._work, spec.on_failure)),
+        )
+
+    def _work(self, work: _Work) -> _Work:
+        stops = tuple(
+            replace(stop, place=self._places.of(stop.place)) if stop.place else stop
+            for stop in work.stops
+        )
+        return replace(work, kind=self._kinds.of(work.kind), stops=stops)
+
+
+class _Names:
+    def __init__(self, names: Collection[str]) -> None:
+        self._names = names
+        self._folded: dict[str, list[str]] = {}
+
+    def of(self, name: str) -> str:
+        if name in self._names:
+            return name
+        if not self._folded:
+            for one in self._names:
+                self._folded.setdefault(one.casefold(), []).append(one)
+        alike = self._folded.get(name.casefold(), ())
+        return alike[0] if len(alike) == 1 else name
