@@ -21,7 +21,7 @@ from typing import Any
 from geometry_msgs.msg import Twist
 from harness import percentile
 
-from muster.dashboard.ros_session import RosSession
+from muster.client.ros.ros_session import RosSession
 from muster.ros.base import qos
 from muster.runtime.processes.isolation import simulation_environment
 

@@ -23,9 +23,9 @@ from harness import percentile
 from muster_msgs import msg as ros
 from tests.dashboard.invented_team import InventedTeam
 
-from muster.cli.client.live_runs import LiveRuns
+from muster.client.ros.live_runs import LiveRuns
+from muster.client.ros.ros_session import RosSession
 from muster.core.coordinator.base.effects import Report
-from muster.dashboard.ros_session import RosSession
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import report_to_msg, robot_view_to_msg, team_view_to_msg
 from muster.sites.derivation import derive_roadmap

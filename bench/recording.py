@@ -15,7 +15,7 @@ from pathlib import Path
 
 import psutil
 
-from muster.cli.client.live_runs import LiveRuns
+from muster.client.ros.live_runs import LiveRuns
 from muster.dashboard.recording.folder import files_in, said_in
 
 TEAM = Path(__file__).parents[1] / 'tests' / 'cli' / 'fake_team.py'

@@ -87,7 +87,7 @@ def domain_id():
     The reservation is a socket on the domain's last UDP port. Other test processes cannot bind it,
     muster counts the domain as in use, and it is released however the test ends.
     """
-    from muster.cli.client.live_runs import domains_in_use
+    from muster.client.ros.live_runs import domains_in_use
 
     in_use = domains_in_use()
     for candidate in (one for one in TEST_DOMAINS if one not in in_use):

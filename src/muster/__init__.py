@@ -4,12 +4,27 @@
 """muster: coordination for teams of humanoid robots, with no server and no single point of
 failure.
 
-Imports point one way: cli > dashboard > ros > skills | sites > runtime | simulation >
-invariants | open_rmf > core. Nothing here imports `muster_sim`.
+Imports point one way: cli > dashboard > api > client > ros > skills | sites >
+runtime | simulation > invariants | open_rmf > core. Nothing here imports `muster_sim`.
 """
 
+from typing import TYPE_CHECKING, Any
+
 from muster import _moved
+
+if TYPE_CHECKING:
+    from muster.client import AsyncClient as AsyncClient
+    from muster.client import Client as Client
 
 __version__ = '0.2.0'
 
 _moved.install()
+
+
+def __getattr__(name: str) -> Any:
+    """Import the clients on first use."""
+    if name not in ('AsyncClient', 'Client'):
+        raise AttributeError(f'module {__name__!r} has no attribute {name!r}')
+    from muster import client
+
+    return getattr(client, name)

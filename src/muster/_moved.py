@@ -79,10 +79,11 @@ MOVES = {
         'switch workplace'
     ),
     ('muster.cli', 'muster.cli.arguments'): ('demands options seeds stops task_options'),
-    ('muster.cli', 'muster.cli.client'): (
-        'brakes inquiry live_runs order request_desk requester self_report squad_census '
-        'team_clock team_link'
+    ('muster.cli', 'muster.cli.client'): 'order self_report squad_census team_clock',
+    ('muster.cli', 'muster.client.ros'): (
+        'brakes inquiry live_runs request_desk requester team_link'
     ),
+    ('muster.dashboard', 'muster.client.ros'): 'observer readings ros_session squads told_tasks',
     ('muster.cli', 'muster.cli.commands'): (
         'amend cancel completion dashboard demo doctor estop explain home inject keys lane leave '
         'open_rmf operators pause record recover rehearse replay report resources resume '

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from muster.cli.client.live_runs import LiveRuns
+from muster.client.ros.live_runs import LiveRuns
 
 MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
 FAKE = Path(__file__).with_name('fake_team.py')

@@ -21,6 +21,7 @@ from muster_msgs.srv import ExplainTask
 from rclpy.node import Node
 from std_srvs.srv import SetBool
 
+from muster.client.ros.ros_session import RosSession
 from muster.core.allocation.account import Account, Offer, encode_account
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.coordinator.base.views import (
@@ -53,7 +54,6 @@ from muster.core.types import (
     TakeBack,
     TaskState,
 )
-from muster.dashboard.ros_session import RosSession
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import (
     explanation_to_msg,

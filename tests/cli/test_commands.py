@@ -206,7 +206,7 @@ def test_what_nobody_foresaw_is_one_line(run, monkeypatch):
     def explode() -> list:
         raise RuntimeError('boom')
 
-    monkeypatch.setattr('muster.cli.client.live_runs.LiveRuns.all', lambda self: explode())
+    monkeypatch.setattr('muster.client.ros.live_runs.LiveRuns.all', lambda self: explode())
     result = run('status')
     assert result.exit_code == ExitCode.FAILED
     assert result.stderr.startswith('muster: internal error: RuntimeError: boom')
@@ -217,7 +217,7 @@ def test_ctrl_c_is_130(run, monkeypatch):
     def interrupted(self) -> list:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr('muster.cli.client.live_runs.LiveRuns.all', interrupted)
+    monkeypatch.setattr('muster.client.ros.live_runs.LiveRuns.all', interrupted)
     assert run('status').exit_code == ExitCode.INTERRUPTED
 
 

@@ -13,7 +13,7 @@ import uuid
 import psutil
 import pytest
 
-from muster.cli.client.live_runs import LiveRuns
+from muster.client.ros.live_runs import LiveRuns
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow, pytest.mark.timeout(400)]
 

@@ -8,7 +8,8 @@ import msgspec
 import psutil
 import pytest
 
-from muster.cli.client.live_runs import (
+from muster.cli.terminal.exits import NoTeamError
+from muster.client.ros.live_runs import (
     LiveRun,
     LiveRuns,
     choose_run,
@@ -16,7 +17,6 @@ from muster.cli.client.live_runs import (
     given_domain,
     run_folder,
 )
-from muster.cli.terminal.exits import NoTeamError
 from muster.core.types import ConfigurationError
 
 

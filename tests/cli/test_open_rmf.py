@@ -25,13 +25,13 @@ import pytest
 from aiohttp import web
 from click.testing import CliRunner
 
-from muster.cli.client.live_runs import LiveRuns
-from muster.cli.client.team_link import TeamLink
 from muster.cli.fleet import interfaces, server_link
 from muster.cli.fleet.adapter import FleetAdapter, Terms
 from muster.cli.fleet.server_link import ServerLink
 from muster.cli.fleet.topics import QUALITY, RmfTopics
 from muster.cli.main import cli
+from muster.client.ros.live_runs import LiveRuns
+from muster.client.ros.team_link import TeamLink
 from muster.open_rmf.desk import ApiDesk
 
 FAKE = Path(__file__).with_name('fake_team.py')

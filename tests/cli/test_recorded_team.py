@@ -9,7 +9,7 @@ import time
 import pytest
 from rosbags.highlevel import AnyReader
 
-from muster.cli.client.live_runs import LiveRuns
+from muster.client.ros.live_runs import LiveRuns
 from muster.dashboard.recording.folder import files_in, said_in
 
 pytestmark = pytest.mark.ros

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-from muster.cli.client.request_desk import RESEND_S, RequestDesk
+from muster.client.ros.request_desk import RESEND_S, RequestDesk
 from muster.core.types import Response, Submit, TaskSpec
 
 REQUEST = Submit('r1', TaskSpec(kind='go_to'))

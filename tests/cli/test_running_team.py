@@ -21,10 +21,10 @@ from dashboard.certificates import certificate_for
 from muster_msgs.msg import Event
 
 from muster.cli.arguments.options import account
-from muster.cli.client.live_runs import team_environment
 from muster.cli.terminal.exits import ExitCode
+from muster.client.ros.live_runs import team_environment
+from muster.client.ros.ros_session import RosSession
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
-from muster.dashboard.ros_session import RosSession
 from muster.ros.base import qos
 from muster.ros.base.names import TEAM_EVENTS
 from muster.runtime.access.key_file import write_keys

@@ -9,10 +9,10 @@ from typing import Any
 
 import msgspec
 
+from muster.client.ros.squads import squads_in, with_crews, with_robots
 from muster.core.coordinator.base.views import RobotSummary, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec, TaskState
-from muster.dashboard.squads import squads_in, with_crews, with_robots
 
 
 def row(robot: str, squad: str, **fields: Any) -> RobotSummary:

@@ -11,11 +11,11 @@ import time
 from multiprocessing.connection import Connection
 from typing import Any
 
-from muster.cli.client.request_desk import RequestDesk
-from muster.cli.client.requester import Requester
+from muster.client.ros.observer import TeamObserver
+from muster.client.ros.request_desk import RequestDesk
+from muster.client.ros.requester import Requester
+from muster.client.ros.ros_session import RosSession
 from muster.core.types import Request, Response, RobotId
-from muster.dashboard.observer import TeamObserver
-from muster.dashboard.ros_session import RosSession
 from muster.invariants.record import REQUEST_ANSWERED, REQUEST_SENT, Record
 
 SLICE_S = 0.02

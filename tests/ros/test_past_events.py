@@ -8,8 +8,8 @@ from __future__ import annotations
 import pytest
 from wire import Wire
 
+from muster.client.ros.observer import TeamObserver
 from muster.core.coordinator.base.effects import Report
-from muster.dashboard.observer import TeamObserver
 from muster.dashboard.recording.listener import Listener
 from muster.ros.base import names
 from muster.ros.base.event_log import EventLog

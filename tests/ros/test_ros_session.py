@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from std_msgs.msg import String
 
-from muster.dashboard.ros_session import RosSession
+from muster.client.ros.ros_session import RosSession
 from muster.ros.base import qos
 from muster.runtime.processes.stop_signals import StopSignals
 

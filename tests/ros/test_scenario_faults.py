@@ -13,7 +13,7 @@ from playing import play
 from rosgraph_msgs.msg import Clock
 from wire import RobotProcesses, Wire
 
-from muster.dashboard.readings import seconds
+from muster.client.ros.readings import seconds
 from muster.ros.base import qos
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.physics, pytest.mark.slow]

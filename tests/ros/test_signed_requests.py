@@ -15,10 +15,10 @@ from test_trust import has_keys
 from wire import PATIENCE_S, Body, RobotProcesses, Wire
 
 from muster.cli.arguments.options import account
-from muster.cli.client.archive_reader import archived_actions
-from muster.cli.client.brakes import Brakes, Pull
-from muster.cli.client.team_link import TeamLink
 from muster.cli.terminal.exits import RefusedError
+from muster.client.ros.archive_reader import read_actions
+from muster.client.ros.brakes import Brakes, Pull
+from muster.client.ros.team_link import TeamLink
 from muster.core.types import Leave, Pause, Pose2D, SetPause
 from muster.ros.base import names, qos
 from muster.runtime.access.signers import UNSIGNED, Role, Signer, write_signers
@@ -129,7 +129,8 @@ def test_anybody_stops_but_a_release_needs_a_fresh_signature(
 
     with TeamLink({}) as link:
         link.find_team(PATIENCE_S)
-        archived = [(one.operation, one.by) for one in archived_actions(link, (), 10)]
+        actions = link.finish(read_actions(link, (), 10))
+        archived = [(one.operation, one.by) for one in actions]
     assert archived == [('estop', 'visitor'), ('release', 'alice'), ('estop', '')]
 
     release = next(one for one in sent if one.signature)

@@ -11,9 +11,9 @@ import msgspec
 import pytest
 from muster_msgs.msg import TaskArray
 
+from muster.client.ros.told_tasks import ToldTasks
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec
-from muster.dashboard.told_tasks import ToldTasks
 from muster.ros.base.conversions import task_to_msg
 from muster.ros.coordinator.task_news import PER_TASK_S, SHORT, TaskNews
 

@@ -10,8 +10,8 @@ from muster_msgs.msg import TaskArray, TaskRequest
 from test_team import ALL, agreed_leader, request, start_all, submit
 from wire import Body, RobotProcesses, Wire
 
+from muster.client.ros.observer import TeamObserver
 from muster.core.types import TaskState
-from muster.dashboard.observer import TeamObserver
 from muster.ros.base import names, qos
 
 pytestmark = [pytest.mark.ros, pytest.mark.team]

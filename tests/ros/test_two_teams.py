@@ -13,10 +13,10 @@ import pytest
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
 from wire import PATIENCE_S, Body, RobotProcesses, Wire
 
-from muster.cli.client.brakes import Brakes, Pull
-from muster.cli.client.inquiry import Inquiry
-from muster.cli.client.team_link import TeamLink
 from muster.cli.terminal.exits import NoTeamError
+from muster.client.ros.brakes import Brakes, Pull
+from muster.client.ros.inquiry import Inquiry
+from muster.client.ros.team_link import TeamLink
 from muster.core.types import Pose2D
 from muster.dashboard.recording.listener import TOLD, Listener
 

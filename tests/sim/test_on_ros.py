@@ -33,7 +33,7 @@ from sensor_msgs.msg import BatteryState, Imu, JointState
 from std_msgs.msg import Bool, Float32MultiArray, UInt8MultiArray
 from std_srvs.srv import SetBool, Trigger
 
-from muster.dashboard.readings import seconds
+from muster.client.ros.readings import seconds
 from muster.ros.base import names
 
 PROGRAM = str(Path(sys.executable).with_name('muster_sim'))

@@ -20,7 +20,8 @@ import msgspec
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 from muster_msgs.msg import Event
 
-from muster.cli.client.live_runs import LiveRuns
+from muster.client.ros.live_runs import LiveRuns
+from muster.client.ros.readings import record_of_event
 from muster.core.allocation.account import Account, decode_account
 from muster.core.coordinator.base.replica import (
     Admitted,
@@ -48,7 +49,6 @@ from muster.core.raft.sessions import (
 )
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import MusterError, Request, StorageError
-from muster.dashboard.readings import record_of_event
 from muster.dashboard.recording.channel import Channel
 from muster.dashboard.recording.folder import said_in
 from muster.dashboard.recording.mcap_file import McapFile, Said

@@ -30,7 +30,7 @@ from muster.invariants.record import LEDGER_TASK, REQUEST_ANSWERED, REQUEST_SENT
 from muster.invariants.retelling import Retelling
 
 if TYPE_CHECKING:
-    from muster.dashboard.observer import TeamObserver
+    from muster.client.ros.observer import TeamObserver
 
 QUIET_KINDS = {ROBOT_POSE, LEDGER_TASK, REQUEST_SENT, REQUEST_ANSWERED, 'auction_closed'}
 """Records that say nothing new to somebody who watches."""

@@ -5,17 +5,16 @@
 
 from __future__ import annotations
 
-import getpass
-import os
 import shlex
 import sys
-import uuid
 from collections.abc import Callable
 from typing import Any
 
 import click
 
 from muster.cli.arguments.quantities import Duration
+from muster.client.identity import account as account
+from muster.client.identity import new_request_id as new_request_id
 
 ANSWER_S = 15.0
 """[s] in which a team that lost its leader has a new one and answers."""
@@ -39,19 +38,6 @@ def asked_again(request_id: str) -> str:
     if '--request-id' not in arguments:
         arguments = [*arguments, '--request-id', request_id]
     return shlex.join(['muster', *arguments])
-
-
-def new_request_id() -> str:
-    """One that nobody else uses, and that tells who asked."""
-    return f'{account()}/{uuid.uuid4().hex}'
-
-
-def account() -> str:
-    """The name of whoever runs this; their number, where the system has no name for it."""
-    try:
-        return getpass.getuser()
-    except (KeyError, OSError):
-        return f'user_{os.getuid()}'
 
 
 request_id_option = click.option(

@@ -11,7 +11,7 @@ import sys
 import time
 
 from muster.cli.checkup.findings import Finding
-from muster.cli.client.live_runs import DOMAINS, domains_in_use
+from muster.client.ros.live_runs import DOMAINS, domains_in_use
 
 NAME = 'discovery'
 FIND_S = 30.0
@@ -58,7 +58,7 @@ def _call(environment: dict[str, str], process: subprocess.Popen[str]) -> float 
     from std_msgs.msg import String
 
     from muster.cli.checkup.echo import CALL, ECHO
-    from muster.dashboard.ros_session import RosSession
+    from muster.client.ros.ros_session import RosSession
 
     heard: list[str] = []
     started = time.monotonic()

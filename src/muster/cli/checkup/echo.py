@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from std_msgs.msg import String
 
-from muster.dashboard.ros_session import RosSession
+from muster.client.ros.ros_session import RosSession
 
 CALL = '/muster_doctor/call'
 ECHO = '/muster_doctor/echo'

@@ -18,7 +18,7 @@ from sensor_msgs.msg import BatteryState
 from std_msgs.msg import Bool
 
 from muster.cli.checkup.findings import Finding
-from muster.dashboard.ros_session import RosSession
+from muster.client.ros.ros_session import RosSession
 from muster.ros.base import names
 from muster.ros.skills.battery import SILENCE_S, BatteryGauge
 from muster.ros.skills.localisation import Localisation, pose_from_msg

@@ -33,7 +33,7 @@ def check_world() -> Finding:
 
 
 def _start(folder: Path) -> Finding:
-    from muster.dashboard.ros_session import RosSession
+    from muster.client.ros.ros_session import RosSession
 
     team_file = find_config('warehouse', 'teams')
     team, _ = read_team(team_file)

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Finds a running team, sends it requests and waits for the answers.
+"""Shared parts of the commands that talk to a running team through `muster.client`.
 
 May import `arguments` and `terminal`; no command.
 """

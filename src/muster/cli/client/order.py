@@ -15,10 +15,11 @@ from muster.cli.arguments.options import (
     timeout_option,
 )
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.client.errors import LeftAloneError, OutcomeUnknownError
 
 if TYPE_CHECKING:
-    from muster.cli.client.team_link import TeamLink
-    from muster.core.types import Request, RequestId
+    from muster.client import Client
+    from muster.core.types import Request, RequestId, Response
 
 
 def order_options(command: Callable[..., Any]) -> Callable[..., Any]:
@@ -34,7 +35,7 @@ def order(
     request_id: str,
     timeout: float,
     as_json: bool,
-    sequel: Callable[[TeamLink, str], str] | None = None,
+    sequel: Callable[[Client, str], str] | None = None,
 ) -> None:
     """Put a request to the team.
 
@@ -48,14 +49,26 @@ def order(
     RefusedError
         the team has refused it, and nothing was changed.
     """
-    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.client import Client
 
     request_id = request_id or new_request_id()
-    with TeamLink(team_environment()) as link:
-        link.find_team()
-        response = link.ask(make(request_id), timeout, asked_again(request_id))
-        more = sequel(link, response.task_id) if sequel and not as_json else ''
+    with Client() as team:
+        response = ask(team, make(request_id), timeout)
+        more = sequel(team, response.task_id) if sequel and not as_json else ''
     if as_json:
         print_json(response)
     else:
         echo(said.format(task=response.task_id) + more)
+
+
+def ask(team: Client, request: Request, timeout: float) -> Response:
+    """`Client.request`, with errors that name the command line that is safe to repeat."""
+    again = f'To ask again without doing it twice:\n  {asked_again(request.request_id)}'
+    try:
+        return team.request(request, timeout)
+    except OutcomeUnknownError as error:
+        raise OutcomeUnknownError(f'{error}. {again}', request.request_id) from None
+    except KeyboardInterrupt:
+        raise LeftAloneError(
+            f'interrupted: the outcome of request {request.request_id} is unknown. {again}'
+        ) from None

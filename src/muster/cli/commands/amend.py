@@ -10,14 +10,13 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.arguments.options import (
-    asked_again,
     new_request_id,
     request_id_option,
     timeout_option,
 )
 from muster.cli.arguments.stops import StopType
 from muster.cli.arguments.task_options import check_together, given_fields, task_options
-from muster.cli.terminal.exits import RefusedError
+from muster.cli.client.order import ask
 from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
@@ -73,7 +72,7 @@ def amend(
       muster amend task_0007 shelf_b_south --without deadline
       muster amend task_0007 --needs payload_kg=12 --soft-deadline 90 --late-cost 3
     """
-    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.client import Client
     from muster.core.types import Amend
 
     check_together(options)
@@ -82,21 +81,13 @@ def amend(
             'nothing to change: give STOPs, options, or --without what is asked for no more'
         )
     request_id = request_id or new_request_id()
-    with TeamLink(team_environment()) as link:
-        link.find_team()
-        spec = _changed(_find(task, link.observer.tasks), stops, dropped, options, link.now)
-        response = link.ask(Amend(request_id, task, spec), timeout, asked_again(request_id))
+    with Client() as team:
+        spec = _changed(team.task(task), stops, dropped, options, team.now())
+        response = ask(team, Amend(request_id, task, spec), timeout)
     if as_json:
         print_json(response)
     else:
         echo(f'{response.task_id} amended')
-
-
-def _find(task_id: str, tasks: tuple[Task, ...]) -> Task:
-    for task in tasks:
-        if task.id == task_id:
-            return task
-    raise RefusedError(f'there is no task {task_id!r}; `muster tasks` lists them')
 
 
 def _changed(

@@ -13,7 +13,7 @@ import click
 from muster.cli.client.order import order, order_options
 
 if TYPE_CHECKING:
-    from muster.cli.client.team_link import TeamLink
+    from muster.client import Client
 
 PARCEL_S = 4.0
 """[s] to wait for the robot to say where it has left a parcel."""
@@ -33,16 +33,16 @@ def cancel(task: str, **how: Any) -> None:
     order(lambda request_id: Cancel(request_id, task), '{task} cancelled', sequel=_parcel, **how)
 
 
-def _parcel(link: TeamLink, task_id: str) -> str:
+def _parcel(team: Client, task_id: str) -> str:
     """Where the parcel of a cancelled task is; empty if it had taken up none."""
     from muster.core.types import CARGO_MARK, CARRIED
 
     deadline, told = time.monotonic() + PARCEL_S, ''
     while time.monotonic() < deadline:
-        for task in link.observer.tasks:
-            if task.id == task_id and task.state.is_final:
-                told = ''.join(task.detail.partition(f'; {CARGO_MARK}')[1:])
-                if CARRIED not in told:
-                    return told
-        link.session.spin(0.1)
+        task = team.task(task_id)
+        if task.state.is_final:
+            told = ''.join(task.detail.partition(f'; {CARGO_MARK}')[1:])
+            if CARRIED not in told:
+                return told
+        time.sleep(0.1)
     return told

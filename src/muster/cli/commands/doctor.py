@@ -100,8 +100,8 @@ def _examine_robot(
         raise click.UsageError(f'--listen takes 1 to 600 seconds, not {listen:g}')
     from muster.cli.checkup.robot_stop import SPEED, check_stop
     from muster.cli.checkup.robot_topics import RobotTopics
-    from muster.cli.client.live_runs import LiveRuns, run_folder, team_environment
-    from muster.dashboard.ros_session import RosSession
+    from muster.client.ros.live_runs import LiveRuns, run_folder, team_environment
+    from muster.client.ros.ros_session import RosSession
     from muster.runtime.files.share import find_config
     from muster.runtime.files.team_file import Coordination, read_team
 

@@ -15,8 +15,8 @@ from muster.cli.terminal.exits import NoTeamError, OutcomeUnknownError, RefusedE
 from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
-    from muster.cli.client.brakes import Brakes, Pull
-    from muster.dashboard.ros_session import RosSession
+    from muster.client.ros.brakes import Brakes, Pull
+    from muster.client.ros.ros_session import RosSession
 
 QUIET_S = 1.5
 """[s] without a new robot after which all are taken to be found, unless the roster is known."""
@@ -60,9 +60,9 @@ def estop(
     """
     if bool(robots) == is_for_all:
         raise click.UsageError('name the robots, or give --all')
-    from muster.cli.client.brakes import Brakes, Pull
-    from muster.cli.client.live_runs import team_environment
-    from muster.dashboard.ros_session import RosSession
+    from muster.client.ros.brakes import Brakes, Pull
+    from muster.client.ros.live_runs import team_environment
+    from muster.client.ros.ros_session import RosSession
 
     with RosSession('muster_estop', team_environment()) as session:
         brakes = Brakes(session.node)

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from muster_msgs.srv import ExplainTask
 
     from muster.cli.client.squad_census import SquadCensus
-    from muster.cli.client.team_link import TeamLink
+    from muster.client.ros.team_link import TeamLink
 
 
 KINDS = 'task', 'robot', 'squad'
@@ -45,10 +45,10 @@ def explain(words: tuple[str, ...], timeout: float, as_json: bool) -> None:
     what keeps each of its robots from its best.
     """
     kinds, subject = _subject(words)
-    from muster.cli.client.inquiry import Inquiry
     from muster.cli.client.self_report import SelfReport
     from muster.cli.client.squad_census import LISTEN_S, SquadCensus
-    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.client.ros.inquiry import Inquiry
+    from muster.client.ros.team_link import TeamLink, team_environment
 
     with TeamLink(team_environment()) as link:
         inquiry = Inquiry(link.session.node, subject)

@@ -131,8 +131,8 @@ def inject(
 
 
 def _inject(wanted: Failure, timeout: float, as_json: bool) -> None:
-    from muster.cli.client.requester import Bite
-    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.client.ros.requester import Bite
+    from muster.client.ros.team_link import TeamLink, team_environment
 
     answers: list[Bite] = []
     with TeamLink(team_environment()) as link:

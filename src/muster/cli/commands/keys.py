@@ -107,8 +107,8 @@ def check(file: Path, as_json: bool) -> None:
     """
     from diagnostic_msgs.msg import DiagnosticArray
 
-    from muster.cli.client.team_link import TeamLink, team_environment
     from muster.cli.terminal.key_census import census, census_table
+    from muster.client.ros.team_link import TeamLink, team_environment
     from muster.ros.base import names, qos
     from muster.ros.base.diagnostics import keys_in
     from muster.runtime.access.key_file import read_keys

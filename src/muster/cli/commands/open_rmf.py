@@ -47,9 +47,9 @@ def open_rmf(fleet: str, level: str, server: str, beside_dispatcher: bool) -> No
 
     messages = task_messages()
 
-    from muster.cli.client.team_link import team_environment
     from muster.cli.fleet.adapter import Terms
     from muster.cli.fleet.service import serve
+    from muster.client.ros.team_link import team_environment
 
     terms = Terms(fleet=fleet, level=level, is_alone=not beside_dispatcher)
     environment = team_environment()

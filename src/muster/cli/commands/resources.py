@@ -22,7 +22,7 @@ def resources(as_json: bool) -> None:
     """
     import msgspec
 
-    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.resources import ResourceObserver, resources_table
 
     with TeamLink(team_environment()) as link:

@@ -64,7 +64,7 @@ def _show(as_json: bool) -> None:
     import msgspec
 
     from muster.cli.client.squad_census import LISTEN_S, SquadCensus
-    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.squads_table import squad_rows, squads_table
 
     with TeamLink(team_environment()) as link:

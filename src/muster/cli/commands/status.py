@@ -14,7 +14,7 @@ from muster.cli.terminal.exits import NoTeamError
 from muster.cli.terminal.output import json_option, print_json, print_rich
 
 if TYPE_CHECKING:
-    from muster.cli.client.team_link import TeamLink
+    from muster.client.ros.team_link import TeamLink
     from muster.core.types import RobotId
     from muster.dashboard.talk_table import Rates
 
@@ -39,8 +39,8 @@ def status(is_about_talk: bool, as_json: bool) -> None:
     Its leader and term, alerts that have not ended, and for each robot its battery, fitness, work
     and share in consensus.
     """
-    from muster.cli.client.team_link import TeamLink, team_environment
     from muster.cli.terminal.listing import team_fields
+    from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.alert_lines import alert_lines
     from muster.dashboard.consensus_table import consensus_table
     from muster.dashboard.tables import robots_table, team_line

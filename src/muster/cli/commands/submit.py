@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from muster.cli.arguments.options import asked_again, new_request_id, timeout_option
+from muster.cli.arguments.options import new_request_id, timeout_option
 from muster.cli.arguments.stops import StopType
 from muster.cli.arguments.task_options import (
     check_together,
@@ -17,16 +17,13 @@ from muster.cli.arguments.task_options import (
     synchronised,
     task_options,
 )
-from muster.cli.terminal.exits import FailedError, LeftAloneError, NoTeamError
+from muster.cli.client.order import ask
+from muster.cli.terminal.exits import FailedError, LeftAloneError
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 if TYPE_CHECKING:
-    from muster.cli.client.team_link import TeamLink
     from muster.core.ledger.task import Task
     from muster.core.types import Stop, TaskSpec
-
-SILENT_S = 30.0
-"""[s] without a leader's word after which waiting is given up."""
 
 
 @click.command(context_settings={'ignore_unknown_options': True})
@@ -66,17 +63,16 @@ def submit(stops: tuple[Stop, ...], request_id: str, **options: Any) -> None:
       muster submit go_to middle_mid --needs payload_kg=8 --after task_0001 --critical
       muster submit go_to pick_north --role lifter:arms,payload_kg=5 --role guide:camera
     """
-    from muster.cli.client.team_link import TeamLink, team_environment
+    from muster.client import Client
     from muster.core.types import Submit
 
     check_together(options)
     if options['late_cost'] is not None and not options['soft_deadline']:
         raise click.UsageError('--late-cost is the price of missing a --soft-deadline: give one')
     request_id = request_id or new_request_id()
-    with TeamLink(team_environment()) as link:
-        link.find_team()
-        spec = _spec(stops, options, link.now)
-        response = link.ask(Submit(request_id, spec), options['timeout'], asked_again(request_id))
+    with Client() as team:
+        spec = _spec(stops, options, team.now())
+        response = ask(team, Submit(request_id, spec), options['timeout'])
         if not options['wait']:
             if options['as_json']:
                 print_json(response)
@@ -86,13 +82,13 @@ def submit(stops: tuple[Stop, ...], request_id: str, **options: Any) -> None:
         try:
             if not options['as_json']:
                 echo(f'{response.task_id} accepted (request {request_id}), waiting ...', err=True)
-            task = _wait(link, response.task_id)
+            task = team.wait(response.task_id)
         except KeyboardInterrupt:
             raise LeftAloneError(
                 f'interrupted; the team goes on with {response.task_id}. To take it back:\n'
                 f'  muster cancel {response.task_id}'
             ) from None
-    _tell(task, link.now, options['as_json'])
+    _tell(task, task.ended_at, options['as_json'])
 
 
 def _spec(stops: tuple[Stop, ...], options: dict[str, Any], now: float) -> TaskSpec:
@@ -104,25 +100,6 @@ def _spec(stops: tuple[Stop, ...], options: dict[str, Any], now: float) -> TaskS
         starts_with=options['starts_with'],
         requester='muster submit',
         **given_fields(options, now),
-    )
-
-
-def _wait(link: TeamLink, task_id: str) -> Task:
-    """Until the task has ended, for as long as it takes and somebody leads."""
-    from muster.cli.client.archive_reader import archived_tasks, has_left_ledger
-
-    while link.silence < SILENT_S:
-        if has_left_ledger(task_id, link.observer.tasks):
-            for task in archived_tasks(link, [task_id]):
-                return task
-            raise FailedError(f'{task_id} ended long ago, and no archive tells how')
-        for task in link.observer.tasks:
-            if task.id == task_id and task.state.is_final:
-                return task
-        link.session.spin(0.2)
-    raise NoTeamError(
-        f'no leader has been heard for {SILENT_S:.0f} s; {task_id} stays in the ledger: see '
-        '`muster tasks` when the team is back'
     )
 
 

@@ -54,9 +54,9 @@ def submit_all(
       muster submit-all partition --faults
       muster submit-all my_shift.yaml --request-id monday_early --json
     """
-    from muster.cli.client.team_link import TeamLink, team_environment
     from muster.cli.play.director import Director
     from muster.cli.play.guest import Guest
+    from muster.client.ros.team_link import TeamLink, team_environment
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
 

@@ -13,7 +13,7 @@ from muster.cli.terminal.exits import RefusedError
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
 if TYPE_CHECKING:
-    from muster.cli.client.team_link import TeamLink
+    from muster.client import Client
     from muster.core.ledger.history import Action
     from muster.core.ledger.task import Task
 
@@ -53,20 +53,20 @@ def tasks(
     """
     if actions and states:
         raise click.UsageError('--state selects tasks, and --actions lists none: give one of them')
-    from muster.cli.client.archive_reader import archived_actions
-    from muster.cli.client.team_link import TeamLink, team_environment
     from muster.cli.terminal.listing import task_fields
+    from muster.client import Client
     from muster.core.coordinator.leader.oblivion import KEPT
     from muster.dashboard.tables import tasks_table
 
-    with TeamLink(team_environment()) as link:
-        team = link.find_team()
+    with Client() as client:
         if actions:
-            _show_actions(archived_actions(link, task_ids, limit), as_json)
+            _show_actions(client.actions(task_ids, limit), as_json)
             return
-        shown = _find(link, task_ids, states, limit if archived else 0)
-        listed = sum(task.state.is_final for task in link.observer.tasks)
-        now = link.now
+        in_ledger = client.tasks(limit=None, archived=False)
+        shown = _find(client, task_ids, states, limit if archived else 0)
+        listed = sum(task.state.is_final for task in in_ledger)
+        status = client.status()
+        team, now = status.team, status.now
     if as_json:
         print_json([task_fields(task) for task in shown])
         return
@@ -80,26 +80,20 @@ def tasks(
 
 
 def _find(
-    link: TeamLink, task_ids: tuple[str, ...], states: tuple[str, ...], limit: int
+    client: Client, task_ids: tuple[str, ...], states: tuple[str, ...], limit: int
 ) -> list[Task]:
     """The matching tasks, oldest first; without ids, with the newest `limit` archived ones."""
-    from muster.cli.client.archive_reader import archived_tasks, has_left_ledger
     from muster.core.ledger.receipts import task_number
-    from muster.core.types import TaskState
 
-    wanted = [TaskState[state.upper()] for state in states]
-    listed = link.observer.tasks
-    older: list[Task] = []
-    if gone := [one for one in task_ids if task_number(one) and has_left_ledger(one, listed)]:
-        older = archived_tasks(link, gone)
-    elif limit and not task_ids:
-        older = archived_tasks(link, states=wanted, limit=limit)
-    found = {task.id: task for task in (*older, *listed)}
-    if missing := [one for one in task_ids if one not in found]:
-        raise RefusedError(f'there is no task {missing[0]!r} in the ledger or in any archive')
-    chosen = (found[one] for one in dict.fromkeys(task_ids or found))
-    matching = [task for task in chosen if not wanted or task.state in wanted]
-    return sorted(matching, key=lambda task: task_number(task.id)) if older else matching
+    if task_ids:
+        found = {task.id: task for task in client.tasks(ids=task_ids, limit=None)}
+        if missing := [one for one in task_ids if one not in found]:
+            raise RefusedError(f'there is no task {missing[0]!r} in the ledger or in any archive')
+        chosen = (found[one] for one in dict.fromkeys(task_ids))
+        return [task for task in chosen if not states or task.state.name.lower() in states]
+    older = client.tasks(states, limit=limit) if limit else []
+    found = {task.id: task for task in (*older, *client.tasks(states, limit=None, archived=False))}
+    return sorted(found.values(), key=lambda task: task_number(task.id))
 
 
 def _show_actions(actions: list[Action], as_json: bool) -> None:

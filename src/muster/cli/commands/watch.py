@@ -12,7 +12,7 @@ import click
 from muster.cli.terminal.output import json_option, print_json
 
 if TYPE_CHECKING:
-    from muster.cli.client.team_link import TeamLink
+    from muster.client.ros.team_link import TeamLink
     from muster.invariants.record import Record
 
 
@@ -24,8 +24,8 @@ def watch(as_json: bool) -> None:
     Who does what, the tasks, the last events; events as lines where there is no terminal. With
     --json, events and alerts as they come, one document on each line.
     """
-    from muster.cli.client.team_link import TeamLink, team_environment
     from muster.cli.terminal.keyboard import Keyboard
+    from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.views import Board, view_of
 
     with TeamLink(team_environment()) as link:

@@ -11,8 +11,8 @@ from typing import Any, Protocol
 
 import msgspec
 
-from muster.cli.client.team_link import TeamLink
 from muster.cli.fleet.topics import FLEET_UPDATE, TASK_LOG, TASK_UPDATE, ApiRequest, RmfTopics
+from muster.client.ros.team_link import TeamLink
 from muster.core.ledger.task import Task
 from muster.core.types import Severity, TaskId
 from muster.invariants.record import Record

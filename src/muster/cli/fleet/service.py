@@ -10,11 +10,11 @@ from collections.abc import Callable, Mapping
 
 from rclpy.executors import Executor
 
-from muster.cli.client.team_link import TeamLink
 from muster.cli.fleet.adapter import Audience, FleetAdapter, Terms
 from muster.cli.fleet.interfaces import TaskMessages
 from muster.cli.fleet.server_link import ServerLink
 from muster.cli.fleet.topics import RmfTopics, open_node
+from muster.client.ros.team_link import TeamLink
 from muster.open_rmf.desk import ApiDesk
 from muster.runtime.processes.stop_signals import StopSignals
 

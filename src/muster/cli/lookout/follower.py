@@ -3,27 +3,24 @@
 
 """Follows whatever team there is to follow, and keeps the page's audience informed.
 
-Everything that touches ROS happens in one thread, turn by turn, and the event loop waits for the
-end of each turn: no lock is needed, and the page is served meanwhile.
+The document is written on the thread of the client's ROS transport, and shown on the event loop.
 """
 
 from __future__ import annotations
 
 import asyncio
-import functools
-import os
 import time
 from collections.abc import Callable, Collection, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from visualization_msgs.msg import MarkerArray
 
-from muster.cli.client.brakes import Brakes
-from muster.cli.client.requester import Injector
-from muster.cli.client.team_link import TeamLink, team_environment
-from muster.cli.lookout.errands import Ask, Errands, Explain, Inject, PullBrakes
-from muster.cli.terminal.exits import NoTeamError, OutcomeUnknownError, RefusedError
+from muster.client.asynchronous import AsyncClient
+from muster.client.errors import FailedError, OutcomeUnknownError, RefusedError
+from muster.client.ros.requester import Bite, Injector
+from muster.client.ros.team_link import Job, TeamLink, until
+from muster.client.ros.transport import RosTransport
+from muster.client.transport import ANSWER_S
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.types import Request, Response, RobotId, TaskId, TaskSpec
 from muster.dashboard.markers import markers_of
@@ -43,16 +40,10 @@ BRISK_S = 0.05
 """[s] between them at least, when a robot has told of something that happened."""
 DRAWN_S = 0.5
 """[s] between two arrays of markers."""
-LOOK_S = 1.0
-"""[s] between two looks for a team."""
-LOST_S = 10.0
-"""[s] of silence after which a team may have ended, and another one begun in its place."""
 FAILURES: Document = {
     kind.name: {'what': kind.what, 'needs_duration': kind.lasts is Lasts.AS_TOLD} for kind in KINDS
 }
 """What the page offers where there is a simulator."""
-Run = Callable[..., 'asyncio.Future[Any]']
-"""Runs a function in the thread of ROS."""
 
 
 class Follower:
@@ -66,16 +57,13 @@ class Follower:
     def __init__(self, audience: Audience, floor_of: Callable[[str], Floor | None]) -> None:
         self._audience = audience
         self._floor_of = floor_of
-        self._errands = Errands()
+        self.transport = RosTransport({}, self)
+        self.client = AsyncClient(transport=self.transport)
         self._link: TeamLink | None = None
-        self._injector: Injector | None = None
-        self._brakes: Brakes | None = None
-        self._survey: ResourceObserver | None = None
         self._knows_lanes = False
         """The leader has told which lanes are closed; events do from then on."""
         self._markers: Any = None
         self._drawn_at = 0.0
-        self._looked_at = 0.0
         self._shown_at = 0.0
         self._has_news = False
         """An event or alert is not on the page yet."""
@@ -84,85 +72,69 @@ class Follower:
 
     async def follow(self) -> None:
         """Until it is cancelled."""
-        with ThreadPoolExecutor(1, 'ros') as ros:
-            run = functools.partial(asyncio.get_running_loop().run_in_executor, ros)
-            while True:
-                try:
-                    environment = team_environment()
-                except NoTeamError as error:
-                    self._show_nobody(str(error))
-                    await asyncio.sleep(LOOK_S)
-                else:
-                    await self._follow_one(environment, run)
-
-    async def _follow_one(self, environment: dict[str, str], run: Run) -> None:
-        """Follow a team until it has been silent for long, or, while nobody has been heard, until
-        there is another place to listen at."""
-        document = TeamDocument(self._floor_of)
-        link = TeamLink(environment)
-        await run(link.__enter__)
+        self._loop = asyncio.get_running_loop()
         try:
-            link.observer.hear_records(document.hear)
-            link.observer.hear_records(self._hear)
-            node = link.session.node
-            self._link, self._injector, self._brakes = link, Injector(node), Brakes(node)
-            _ = self._brakes.notices  # listeners must discover it before it is used
-            self._errands.wake = link.session.wake
-            self._survey, self._knows_lanes = ResourceObserver(node), False
-            self._markers = node.create_publisher(
-                MarkerArray, of_team(node, TEAM_MARKERS), qos.STATE
-            )
-            while True:
-                shown = await _whole(run(self._turn, link, document))
-                sight = shown['sight']
-                if sight['state'] != 'nobody':
-                    self._last = shown
-                    self._audience.show(shown)
-                    if sight.get('silent_s', 0) > LOST_S:
-                        return
-                else:
-                    domain = os.environ.get('ROS_DOMAIN_ID', '0')
-                    self._show_nobody(
-                        f'no robot was heard in ROS domain {domain}; is the team running, and in '
-                        'this domain?'
-                    )
-                    if not _leads_here(environment):
-                        return
+            await self.transport.open()
+            await asyncio.wrap_future(self.transport.ended)
         finally:
-            self._link = self._injector = self._brakes = self._survey = None
-            self._errands.wake = lambda: None
-            self._errands.abandon(NoTeamError('the team is gone; nobody knows what became of it'))
-            await run(link.__exit__, None, None, None)
+            await self.transport.close()
+
+    # On the transport's thread
+
+    def connected(self, link: TeamLink) -> None:
+        self._link = link
+        self._document = TeamDocument(self._floor_of)
+        link.observer.hear_records(self._document.hear)
+        link.observer.hear_records(self._hear)
+        node = link.session.node
+        self._injector = Injector(node)
+        _ = link.brakes.notices  # listeners must discover it before it is used
+        self._survey, self._knows_lanes = ResourceObserver(node), False
+        self._markers = node.create_publisher(MarkerArray, of_team(node, TEAM_MARKERS), qos.STATE)
+
+    def turn(self, link: TeamLink) -> None:
+        is_watched = bool(self._audience.size)
+        if is_watched:
+            link.want_tasks()
+        pause_s = BRISK_S if self._has_news and is_watched else TURN_S
+        if time.monotonic() - self._shown_at < pause_s:
+            return
+        shown = self._write(link)
+        if shown['sight']['state'] != 'nobody':
+            self._last = shown
+            self._show(shown)
+        else:
+            self.not_found(
+                f'no robot was heard in ROS domain {link.domain}; is the team running, and in '
+                'this domain?'
+            )
+
+    def not_found(self, reason: str) -> None:
+        """A team that has ended stays on the page as it was last seen."""
+        if self._last:
+            sight = {**self._last['sight'], 'state': 'silent', 'advice': reason}
+        else:
+            sight = {'state': 'nobody', 'advice': reason}
+        self._show({**self._last, 'sight': sight})
+
+    def _show(self, document: Document) -> None:
+        self._loop.call_soon_threadsafe(self._audience.show, document)
 
     def _hear(self, record: Record) -> None:
         self._has_news = True
-
-    def _is_urgent(self) -> bool:
-        """Neither whoever wants to stop a robot, nor what has happened, waits for the end of a
-        turn."""
         is_due = time.monotonic() - self._shown_at >= BRISK_S
-        return self._errands.are_waiting or (self._has_news and is_due)
+        if is_due and self._audience.size and self._link is not None:
+            self._link.wake()
 
-    def _turn(self, link: TeamLink, document: TeamDocument) -> Document:
-        """Listen for a moment, and write down what there is to see."""
-        self._errands.begin()
-        link.send_due()
-        link.session.spin_until(self._is_urgent, TURN_S)
-        self._errands.begin()  # a stop does not wait for the document
-        self._errands.work()
-        if self._brakes is not None and time.monotonic() - self._looked_at > LOOK_S:
-            self._looked_at = time.monotonic()
-            self._brakes.look()
+    def _write(self, link: TeamLink) -> Document:
         survey = self._survey
-        assert survey is not None
         if not self._knows_lanes and survey.closed_lanes is not None:
-            document.recall_lanes(survey.closed_lanes, survey.blockers)
+            self._document.recall_lanes(survey.closed_lanes, survey.blockers)
             self._knows_lanes = True
         self._shown_at, self._has_news = time.monotonic(), False
-        is_simulated = self._injector is not None and self._injector.is_ready
-        shown = document.write(link.observer, link.now, time.monotonic(), survey.queues)
+        shown = self._document.write(link.observer, link.now, time.monotonic(), survey.queues)
         self._draw(shown)
-        return {**shown, 'failures': FAILURES if is_simulated else {}}
+        return {**shown, 'failures': FAILURES if self._injector.is_ready else {}}
 
     def _draw(self, shown: Document) -> None:
         """For RViz and Foxglove, where somebody listens."""
@@ -171,78 +143,39 @@ class Follower:
             self._drawn_at = now
             self._markers.publish(markers_of(shown))
 
-    def _show_nobody(self, advice: str) -> None:
-        """A team that has ended stays on the page as it was last seen."""
-        if self._last:
-            sight = {**self._last['sight'], 'state': 'silent', 'advice': advice}
-        else:
-            sight = {'state': 'nobody', 'advice': advice}
-        self._audience.show({**self._last, 'sight': sight})
+    def _inject(self, failure: Failure) -> Job[str]:
+        if not self._injector.is_ready:
+            raise RefusedError('no simulator was found: failures are injected in simulation only')
+        name = f'{failure.failure} of {failure.robot}'
+        answers: list[Bite] = []
+        self._injector.inject(failure, answers.append)
+        if not (yield from until(lambda: bool(answers), ANSWER_S)):
+            raise OutcomeUnknownError(f'{name}: the simulator has not answered')
+        if not answers[0].accepted:
+            raise RefusedError(answers[0].detail)
+        if not answers[0].has_bitten:
+            raise FailedError(f'{name} did not bite: {answers[0].detail}')
+        return answers[0].detail
 
-    # The page's errands
+    # The page's requests
 
     def spec_of(self, task_id: TaskId) -> TaskSpec:
-        tasks = self._reach().observer.tasks
-        for task in tasks:
+        """From the list that the page shows."""
+        for task in self._link.observer.tasks if self._link is not None else ():
             if task.id == task_id:
                 return task.amended or task.spec
         raise RefusedError(f'there is no task {task_id!r}')
 
     async def explain(self, task_id: TaskId) -> Explanation:
-        link = self._reach()
-        explanation: Explanation = await self._errands.run(lambda: Explain(link, task_id))
-        return explanation
+        return await self.client.explain(task_id)
 
     async def ask(self, request: Request) -> Response | None:
-        link = self._reach()
-        try:
-            response: Response = await self._errands.run(lambda: Ask(link, request))
-        except OutcomeUnknownError:
-            return None
-        return response
+        return (await self.client.request_all([request]))[0]
 
     async def stop(
         self, robots: Collection[RobotId], *, is_stopped: bool, by: str
     ) -> Sequence[str]:
-        link, brakes = self._reach(), self._brakes
-        assert brakes is not None
-        troubles: Sequence[str] = await self._errands.run(
-            lambda: PullBrakes(
-                link,
-                brakes,
-                robots or brakes.robots | link.observer.robots.keys(),
-                is_pulled=is_stopped,
-                by=by,
-                is_for_all=not robots,
-            )
-        )
-        return troubles
+        return (await self.transport.estop(tuple(robots), is_stopped, by)).troubles
 
     async def inject(self, failure: Failure) -> str:
-        self._reach()
-        injector = self._injector
-        assert injector is not None
-        return str(await self._errands.run(lambda: Inject(injector, failure)))
-
-    def _reach(self) -> TeamLink:
-        if self._link is None:
-            raise NoTeamError('there is no team to ask')
-        return self._link
-
-
-async def _whole(turn: asyncio.Future[Any]) -> Any:
-    """The result of a turn. One that has begun is waited for even when nobody wants it any more:
-    ROS must not be closed under it."""
-    try:
-        return await asyncio.shield(turn)
-    except asyncio.CancelledError:
-        await asyncio.wait([turn])
-        raise
-
-
-def _leads_here(environment: dict[str, str]) -> bool:
-    """Whether the same place would be listened at, were the search to begin now."""
-    try:
-        return team_environment() == environment
-    except NoTeamError:
-        return False
+        return await self.transport.run(lambda link: self._inject(failure))

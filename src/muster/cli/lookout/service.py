@@ -15,12 +15,12 @@ from pathlib import Path
 from aiohttp import web
 
 from muster.cli.arguments.options import account
-from muster.cli.client.live_runs import LiveRuns, run_folder
 from muster.cli.lookout.address import is_loopback, shown_address
 from muster.cli.lookout.certificate import Certificate
 from muster.cli.lookout.follower import Follower
 from muster.cli.lookout.own_folder import DEEDS, OPERATORS, REFUSALS, own_folder
 from muster.cli.terminal.output import echo, print_json
+from muster.client.ros.live_runs import LiveRuns, run_folder
 from muster.core.types import ConfigurationError
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience

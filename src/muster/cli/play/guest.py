@@ -13,12 +13,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from muster.cli.client.archive_reader import archived_tasks, has_left_ledger
-from muster.cli.client.requester import Bite
-from muster.cli.client.team_link import TeamLink
 from muster.cli.play.director import Ask, Break, Director, Scene
 from muster.cli.play.simulated_time import SimulatedTime
 from muster.cli.terminal.exits import FailedError, NoTeamError
+from muster.client.ros.archive_reader import archived_tasks, has_left_ledger
+from muster.client.ros.requester import Bite
+from muster.client.ros.team_link import TeamLink
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId

@@ -11,8 +11,8 @@ import time
 from rosgraph_msgs.msg import Clock
 
 from muster.cli.terminal.exits import RefusedError
-from muster.dashboard.readings import seconds
-from muster.dashboard.ros_session import RosSession
+from muster.client.ros.readings import seconds
+from muster.client.ros.ros_session import RosSession
 from muster.ros.base import qos
 
 

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from muster.cli.client.live_runs import domains_in_use, given_domain
+from muster.client.ros.live_runs import domains_in_use, given_domain
+from muster.client.ros.ros_session import RosSession
 from muster.core.types import ConfigurationError, RobotId
-from muster.dashboard.ros_session import RosSession
 from muster.ros.base import names
 from muster.runtime.processes.isolation import RANGE
 

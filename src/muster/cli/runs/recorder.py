@@ -10,15 +10,15 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from muster.cli.client.live_runs import LiveRuns, given_domain, run_folder, team_environment
 from muster.cli.runs.team_run import new_folder
 from muster.cli.terminal.exits import FailedError
 from muster.cli.terminal.output import echo, print_json
+from muster.client.ros.live_runs import LiveRuns, given_domain, run_folder, team_environment
+from muster.client.ros.ros_session import RosSession
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import keep_plan
 from muster.dashboard.recording.folder import Limits, Recording, files_in
 from muster.dashboard.recording.listener import TOLD, Listener
-from muster.dashboard.ros_session import RosSession
 from muster.runtime.files.share import find_config
 from muster.runtime.processes.stop_signals import StopSignals
 

@@ -15,15 +15,15 @@ from datetime import datetime
 from pathlib import Path
 from types import TracebackType
 
-from muster.cli.client.live_runs import LiveRun, LiveRuns, run_folder
 from muster.cli.runs.name_check import require_unused_names
 from muster.cli.terminal.exits import FailedError
+from muster.client.ros.live_runs import LiveRun, LiveRuns, run_folder
+from muster.client.ros.observer import TeamObserver
+from muster.client.ros.ros_session import RosSession
 from muster.core.allocation.capabilities import shortfall, slots
 from muster.core.types import RobotId, TaskSpec
-from muster.dashboard.observer import TeamObserver
 from muster.dashboard.recorder import Recorder
 from muster.dashboard.resources import ResourceObserver
-from muster.dashboard.ros_session import RosSession
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
 from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.team_file import Team

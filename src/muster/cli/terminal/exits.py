@@ -15,6 +15,11 @@ from __future__ import annotations
 
 import enum
 
+from muster.client.errors import FailedError as FailedError
+from muster.client.errors import LeftAloneError as LeftAloneError
+from muster.client.errors import NoTeamError as NoTeamError
+from muster.client.errors import OutcomeUnknownError as OutcomeUnknownError
+from muster.client.errors import RefusedError as RefusedError
 from muster.core.types import ConfigurationError, MusterError
 
 
@@ -32,26 +37,6 @@ class ExitCode(enum.IntEnum):
     """No answer in time: it may or may not have been done."""
     INTERRUPTED = 130
     """Ctrl-C."""
-
-
-class RefusedError(MusterError):
-    """The team, or the simulator, said no. Nothing was changed."""
-
-
-class FailedError(MusterError):
-    """What was asked for was tried and did not succeed."""
-
-
-class NoTeamError(MusterError):
-    """There is no team to talk to. Nothing was changed."""
-
-
-class OutcomeUnknownError(MusterError):
-    """No answer came. The message says how to ask again without doing it twice."""
-
-
-class LeftAloneError(MusterError):
-    """The user waits no more. The message says what goes on, and how to end that too."""
 
 
 _CODES: dict[type[MusterError], ExitCode] = {

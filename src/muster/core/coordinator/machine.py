@@ -68,7 +68,7 @@ from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
 from muster.core.ledger.features import shortfall
-from muster.core.ledger.history import history_of
+from muster.core.ledger.history import HistoryRecorder
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.ledger.task import Task
 from muster.core.membership.accrual import LinkView
@@ -147,6 +147,7 @@ class Coordinator:
         self.time.read(now)
         self._outbox = Outbox(config.me)
         self._conditions = RouteConditions()
+        self._history = HistoryRecorder()
         self._replica = Replica(
             config.raft,
             records,
@@ -500,7 +501,8 @@ class Coordinator:
         self._role.applied(result, is_news)
         self._part_if_told(result)
         if self.config.archive_s:
-            self._outbox.archive(history_of(self.ledger, result, not self.config.levels))
+            index, is_top = self._replica.applied_index, not self.config.levels
+            self._outbox.archive(self._history.record(self.ledger, result, index, is_top))
 
     def _follow_lanes(self) -> None:
         """Have bids and the body's routes honour the ledger's closed and blocked lanes."""

@@ -1,20 +1,55 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Selects what an applied command adds to a robot's archive: ended tasks and operators' actions.
+"""Selects what an applied command adds to a robot's archive: ended tasks, actions and events.
 
 A restarted robot applies its log again, so the archive must accept the same record twice.
 """
 
 from __future__ import annotations
 
-from typing import Any
+import re
+from typing import Any, TypeAlias
 
 import msgspec
 
 from muster.core.ledger.state import Applied, LedgerState
 from muster.core.ledger.task import Task
-from muster.core.types import RequestId, TaskId, TaskState, asked_by
+from muster.core.types import RequestId, RobotId, TaskId, TaskState, asked_by
+
+Position: TypeAlias = tuple[int, int]
+"""The index of a log entry, and the place of an event among those of the entry."""
+WHOLE_ENTRY = 2**31
+"""A place after all events of an entry."""
+_CURSOR = re.compile(r'([0-9]{1,18})(?:\.([0-9]{1,9}))?')
+
+
+class Event(msgspec.Struct, frozen=True, kw_only=True):
+    """One change of the team's ledger. Every replica derives the same events in the same order."""
+
+    id: str
+    """`entry.place`; also the cursor after this event."""
+    kind: str
+    at: float | None = None
+    """[s] team time; None if the command has no stamp."""
+    task_id: TaskId = ''
+    state: str = ''
+    """The name of the task's state after the log entry."""
+    labels: dict[str, str] = {}
+    """Of the task."""
+    attempt: int = 0
+    robot: RobotId = ''
+    """With several squads, it may name a squad."""
+    detail: str = ''
+    data: dict[str, Any] = {}
+
+
+def position_of(cursor: str) -> Position:
+    """Decode `entry.place`, or `entry` for the end of that entry; or raise ValueError."""
+    match = _CURSOR.fullmatch(cursor)
+    if match is None:
+        raise ValueError(f"{cursor[:40]!r} is no cursor: give an event's id, or 0 for the start")
+    return int(match[1]), int(match[2] or WHOLE_ENTRY)
 
 
 class Action(msgspec.Struct, frozen=True, kw_only=True):
@@ -40,6 +75,54 @@ class Archive(msgspec.Struct, frozen=True):
     actions: tuple[Action, ...] = ()
     is_final: bool = True
     """False for a squad's view of tasks, which must not replace that of the whole team."""
+    events: tuple[Event, ...] = ()
+    span: tuple[int, int] | None = None
+    """`events` are all those of the log entries after the first index, up to the second."""
+
+
+class HistoryRecorder:
+    """Follows one replica, and marks which entries its events cover: a snapshot leaves a gap."""
+
+    def __init__(self) -> None:
+        self._covered = 0
+
+    def record(
+        self, ledger: LedgerState, result: Applied, applied_index: int, is_top: bool
+    ) -> Archive | None:
+        """`history_of` with the events of the team's ledger.
+
+        Parameters
+        ----------
+        applied_index : of the replica; after a snapshot, that of the snapshot.
+        """
+        archive = history_of(ledger, result, is_top)
+        if not is_top:
+            return archive
+        is_snapshot = result.command is None
+        span = (applied_index, applied_index) if is_snapshot else (self._covered, result.entry)
+        events = _events_of(ledger, result)
+        self._covered = span[1]
+        return msgspec.structs.replace(archive or Archive(), events=events, span=span)
+
+
+def _events_of(ledger: LedgerState, result: Applied) -> tuple[Event, ...]:
+    events = []
+    for place, change in enumerate(result.changes):
+        task = ledger.tasks.get(change.task_id)
+        event = Event(
+            id=f'{result.entry}.{place}',
+            kind=change.kind,
+            at=getattr(result.command, 'at', None),
+            task_id=change.task_id,
+            state=task.state.name if task else '',
+            labels=task.spec.labels if task else {},
+            attempt=change.attempt,
+            robot=change.robot,
+            detail=change.detail,
+            data=change.data,
+        )
+        events.append(event)
+    return tuple(events)
 
 
 def history_of(ledger: LedgerState, result: Applied, is_top: bool) -> Archive | None:

@@ -13,17 +13,17 @@ import msgspec
 from muster_msgs import msg as ros
 from rclpy.serialization import deserialize_message
 
-from muster.dashboard.readings import (
+from muster.client.ros.readings import (
     on_level,
     record_of_alert,
     record_of_event,
     robot_of,
     seconds,
 )
+from muster.client.ros.told_tasks import ToldTasks
 from muster.dashboard.recorder import ROBOT_POSE, ledger_entry, pose_data
 from muster.dashboard.recording.channel import message_class
 from muster.dashboard.recording.mcap_file import Said
-from muster.dashboard.told_tasks import ToldTasks
 from muster.dashboard.traffic.causes import Queues, queues_of
 from muster.invariants.record import LEDGER_TASK, RUN_READY, Record
 from muster.ros.base.diagnostics import resources_in

@@ -30,6 +30,8 @@ class Audience:
         self._count = 0
         """Of patches so far."""
         self._news = asyncio.Event()
+        self.size = 0
+        """Browsers that are connected."""
 
     def show(self, document: Document) -> None:
         """Have everybody see this document from now on."""
@@ -44,6 +46,13 @@ class Audience:
 
     async def attend(self, send: Callable[[str], Awaitable[None]]) -> None:
         """Keep one browser informed, until it is cancelled or sending fails."""
+        self.size += 1
+        try:
+            await self._inform(send)
+        finally:
+            self.size -= 1
+
+    async def _inform(self, send: Callable[[str], Awaitable[None]]) -> None:
         seen = -1
         while True:
             behind = self._count - seen

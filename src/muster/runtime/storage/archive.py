@@ -1,10 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""One robot's SQLite archive of ended tasks and operators' actions.
+"""One robot's SQLite archive of ended tasks, operators' actions and the ledger's events.
 
 The archive is history only: no decision of the team depends on it. The columns serve queries in
-SQL, and `record` holds the whole task or action as JSON.
+SQL, and `record` holds the whole record as JSON.
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ from typing import TypeVar
 
 import msgspec
 
-from muster.core.ledger.history import Action, Archive
+from muster.core.ledger.history import WHOLE_ENTRY, Action, Archive, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
-from muster.core.types import StorageError, TaskId, TaskState
+from muster.core.types import RobotId, StorageError, TaskId, TaskState
 
 FILE_NAME = 'archive.sqlite3'
 MOST_ROWS = 500
@@ -37,21 +37,65 @@ MIGRATIONS = (
         operation TEXT NOT NULL, task_id TEXT NOT NULL, record TEXT NOT NULL,
         PRIMARY KEY (at, request_id));
     """,
+    """
+    CREATE TABLE labels (
+        task_id TEXT NOT NULL, name TEXT NOT NULL, value TEXT NOT NULL,
+        PRIMARY KEY (task_id, name)) WITHOUT ROWID;
+    CREATE INDEX labels_by_value ON labels (name, value);
+    CREATE TABLE events (
+        entry INTEGER NOT NULL, place INTEGER NOT NULL, at REAL, record TEXT NOT NULL,
+        PRIMARY KEY (entry, place));
+    CREATE INDEX events_by_time ON events (at);
+    CREATE TABLE spans (after INTEGER NOT NULL, last INTEGER NOT NULL);
+    """,
 )
-"""Step n takes the schema from version n to n + 1, in one transaction. Only append."""
+"""Step n takes the schema from version n to n + 1, in one transaction. Only append.
+
+A row of `spans` says that `events` holds all events of the entries in (after, last].
+"""
 SCHEMA_VERSION = len(MIGRATIONS)
 
-Row = TypeVar('Row', Task, Action)
+Row = TypeVar('Row', Task, Action, Event)
+
+
+class TaskFilter(msgspec.Struct, frozen=True):
+    """Selects tasks; an empty field matches all."""
+
+    task_ids: tuple[TaskId, ...] = ()
+    states: tuple[TaskState, ...] = ()
+    labels: dict[str, str] = {}
+    robot: RobotId = ''
+    """It has the task, had it last, or is named by it."""
+    kind: str = ''
+    before: int = 0
+    """Only tasks with a lower number."""
+
+    def matches(self, task: Task) -> bool:
+        """Whether a task meets every condition."""
+        return (
+            (not self.states or task.state in self.states)
+            and (not self.robot or self.robot in (task.robot, task.spec.robot, *task.crew))
+            and self.kind in ('', task.spec.kind)
+            and self.labels.items() <= task.spec.labels.items()
+            and (not self.before or task_number(task.id) < self.before)
+            and (not self.task_ids or task.id in self.task_ids)
+        )
 
 
 class Query(msgspec.Struct, frozen=True, omit_defaults=True):
-    """Asks for the newest tasks, or the newest actions, that match."""
+    """Asks for the newest tasks, or the newest actions, that match; or for the next events."""
 
     of_actions: bool = False
     task_ids: tuple[TaskId, ...] = ()
     states: tuple[TaskState, ...] = ()
     limit: int = MOST_ROWS
     offset: int = 0
+    labels: dict[str, str] = {}
+    """This and the next three are as in `TaskFilter`."""
+    robot: RobotId = ''
+    kind: str = ''
+    before: int = 0
+    events_after: Position | None = None
 
 
 class Found(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -60,6 +104,12 @@ class Found(msgspec.Struct, frozen=True, omit_defaults=True):
     tasks: tuple[Task, ...] = ()
     actions: tuple[Action, ...] = ()
     error: str = ''
+    events: tuple[Event, ...] = ()
+    """Oldest first, and without a gap after `events_after`."""
+    head: int = 0
+    """The newest log entry that the archive has; 0 if the robot keeps no events."""
+    resumes_at: int = 0
+    """If there is a gap after `events_after`: the entry after which it has events again."""
 
 
 class ArchiveFile:
@@ -78,6 +128,8 @@ class ArchiveFile:
     def __init__(self, path: Path, keep_s: float) -> None:
         self._path = path
         self._keep_s = keep_s
+        self._head = 0
+        """The newest entry of this process. Later rows may be of a log that was replaced."""
         with self._errors():
             self._db = sqlite3.connect(path)
         try:
@@ -93,12 +145,21 @@ class ArchiveFile:
     def add(self, batches: Iterable[Archive]) -> None:
         """Write records in one transaction, and delete those that have expired."""
         times: list[float] = []
+        batches = list(batches)
         with self._errors(), self._db:
+            head = self._add_events(batches)
             for batch in batches:
+                times += (event.at for event in batch.events if event.at)
+                if not (batch.tasks or batch.actions):
+                    continue
                 on_conflict = 'REPLACE' if batch.is_final else 'IGNORE'
                 self._db.executemany(
                     f'INSERT OR {on_conflict} INTO tasks VALUES (?, ?, ?, ?, ?, ?, ?)',
                     map(_task_row, batch.tasks),
+                )
+                self._db.executemany(
+                    'INSERT OR REPLACE INTO labels VALUES (?, ?, ?)',
+                    ((task.id, *one) for task in batch.tasks for one in task.spec.labels.items()),
                 )
                 self._db.executemany(
                     'INSERT OR IGNORE INTO actions VALUES (?, ?, ?, ?, ?, ?)',
@@ -107,12 +168,49 @@ class ArchiveFile:
                 times += (task.ended_at for task in batch.tasks)
                 times += (action.at for action in batch.actions)
             if times:
-                oldest = (max(times) - self._keep_s,)
-                self._db.execute('DELETE FROM tasks WHERE ended_at < ?', oldest)
-                self._db.execute('DELETE FROM actions WHERE at < ?', oldest)
+                self._expire(max(times) - self._keep_s)
+        self._head = head
+
+    def _add_events(self, batches: Sequence[Archive]) -> int:
+        """Returns the newest entry."""
+        runs: list[tuple[int, int, list[Event]]] = []
+        for batch in batches:
+            if batch.span is not None:
+                after, last = batch.span
+                events: list[Event] = []
+                if runs and runs[-1][1] == after:
+                    after, _, events = runs.pop()
+                events += batch.events
+                runs.append((after, last, events))
+        for after, last, events in runs:
+            self._db.execute('DELETE FROM events WHERE entry > ? AND entry <= ?', (after, last))
+            self._db.executemany(
+                'INSERT OR REPLACE INTO events VALUES (?, ?, ?, ?)', map(_event_row, events)
+            )
+            touching = 'FROM spans WHERE after <= ? AND last >= ?'
+            known = self._db.execute(f'SELECT after, last {touching}', (last, after)).fetchall()
+            self._db.execute(f'DELETE {touching}', (last, after))
+            ends = [end for span in (*known, (after, last)) for end in span]
+            self._db.execute('INSERT INTO spans VALUES (?, ?)', (min(ends), max(ends)))
+        return runs[-1][1] if runs else self._head
+
+    def _expire(self, before: float) -> None:
+        old = 'FROM tasks WHERE ended_at < ?'
+        self._db.execute(f'DELETE FROM labels WHERE task_id IN (SELECT id {old})', (before,))
+        self._db.execute(f'DELETE {old}', (before,))
+        self._db.execute('DELETE FROM actions WHERE at < ?', (before,))
+        expired = 'SELECT MAX(entry) FROM events INDEXED BY events_by_time WHERE at > 0 AND at < ?'
+        last = self._db.execute(expired, (before,)).fetchone()
+        if last[0] is not None:
+            self._db.execute('DELETE FROM events WHERE entry <= ?', last)
+            self._db.execute('DELETE FROM spans WHERE last < ?', last)
+            self._db.execute('UPDATE spans SET after = MAX(after, ?)', last)
 
     def find(self, query: Query) -> Found:
         """Answer a query, with at most `MOST_ROWS` records."""
+        if query.events_after is not None:
+            with self._errors():
+                return self._events(query.events_after, min(max(query.limit, 1), MOST_ROWS))
         ids = query.task_ids[:MOST_ROWS]
         if query.of_actions:
             rows = self._select('actions', {'task_id': ids}, 'at DESC, request_id', query)
@@ -121,14 +219,36 @@ class ArchiveFile:
         rows = self._select('tasks', {'id': ids, 'state': states}, 'number DESC', query)
         return Found(tasks=tuple(_decoded(rows, Task)))
 
+    def _events(self, after: Position, limit: int) -> Found:
+        entry, place = (min(max(one, 0), 2**62) for one in after)
+        # The rest of the cursor's own entry is needed too, unless the cursor is at its end.
+        needed = entry if place >= WHOLE_ENTRY else entry - 1
+        spans = self._db.execute(
+            'SELECT after, MIN(last, ?1) FROM spans WHERE last > ?2 AND after <= ?1 '
+            'ORDER BY after',
+            (self._head, needed),
+        ).fetchall()
+        if spans and spans[0][0] > needed:
+            return Found(head=self._head, resumes_at=spans[0][0])
+        rows = self._db.execute(
+            'SELECT record FROM events WHERE (entry, place) > (?, ?) AND entry <= ? '
+            'ORDER BY entry, place LIMIT ?',
+            (entry, place, spans[0][1] if spans else 0, limit),
+        ).fetchall()
+        resumes_at = spans[1][0] if len(spans) > 1 and not rows else 0
+        return Found(events=tuple(_decoded(rows, Event)), head=self._head, resumes_at=resumes_at)
+
     def _select(
         self, table: str, among: dict[str, Sequence[str]], order: str, query: Query
     ) -> list[tuple[str]]:
         tests = [
             f'{name} IN ({",".join("?" * len(some))})' for name, some in among.items() if some
         ]
+        values: list[object] = [value for some in among.values() for value in some]
+        for test, given in _task_conditions(query) if table == 'tasks' else ():
+            tests.append(test)
+            values += given
         where = ' AND '.join(tests) or '1'
-        values = [value for some in among.values() for value in some]
         page = min(max(query.limit, 0), MOST_ROWS), min(max(query.offset, 0), 2**31)
         with self._errors():
             return self._db.execute(
@@ -157,6 +277,23 @@ class ArchiveFile:
             raise StorageError(
                 f'{self._path} cannot be used ({error}): check the disk, or move the file away'
             ) from error
+
+
+def _task_conditions(query: Query) -> Iterator[tuple[str, tuple[object, ...]]]:
+    for label in query.labels.items():
+        yield 'id IN (SELECT task_id FROM labels WHERE name = ? AND value = ?)', label
+    if query.kind:
+        yield 'kind = ?', (query.kind,)
+    if query.before:
+        yield 'number < ?', (min(max(query.before, 0), 2**62),)
+    if query.robot:
+        named = "json_extract(record, '$.spec.robot') = ?"
+        in_crew = "? IN (SELECT value FROM json_each(record, '$.crew'))"
+        yield f'(robot = ? OR json_valid(record) AND ({named} OR {in_crew}))', (query.robot,) * 3
+
+
+def _event_row(event: Event) -> tuple[object, ...]:
+    return *position_of(event.id), event.at, msgspec.json.encode(event).decode()
 
 
 def _task_row(task: Task) -> tuple[object, ...]:

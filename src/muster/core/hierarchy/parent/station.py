@@ -28,7 +28,7 @@ from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.parent.directorate import Directorate
 from muster.core.hierarchy.parent.portrait import draw_units
-from muster.core.ledger.history import history_of
+from muster.core.ledger.history import HistoryRecorder
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.membership.units import AskThere, HomeAsked, UnitReport
 from muster.core.types import Instant, Request, RobotId, TaskId
@@ -68,6 +68,7 @@ class Station:
         self._config = config
         self._outbox = outbox
         self._archives = bool(squads and config.archive_s)
+        self._history = HistoryRecorder()
         self._role = LeaderRole(
             config.me,
             outbox,
@@ -180,4 +181,5 @@ class Station:
         self.revision += 1
         self._role.applied(result, is_news)
         if self._archives:
-            self._outbox.archive(history_of(self.ledger, result, is_top=True))
+            index = self.replica.applied_index
+            self._outbox.archive(self._history.record(self.ledger, result, index, is_top=True))

@@ -80,7 +80,12 @@ class RosSession:
         self._executor.shutdown()
         self.node.destroy_node()
         rclpy.shutdown(context=self._context)
-        for variable, value in self._before.items():
+        self.restore_environment()
+
+    def restore_environment(self) -> None:
+        """Undo the changes to the environment; the node has read them."""
+        before, self._before = self._before, {}
+        for variable, value in before.items():
             if value is None:
                 os.environ.pop(variable, None)
             else:

@@ -17,10 +17,10 @@ from muster_msgs.srv import InjectFailure
 from rclpy.node import Node
 from rclpy.serialization import serialize_message
 
-from muster.cli.arguments.options import account
-from muster.cli.client.request_desk import RequestDesk
+from muster.client.identity import account
+from muster.client.ros.observer import TeamObserver
+from muster.client.ros.request_desk import RequestDesk
 from muster.core.types import ConfigurationError, Request, RequestId, Response
-from muster.dashboard.observer import TeamObserver
 from muster.ros.base import qos
 from muster.ros.base.conversions import request_to_msg
 from muster.ros.base.names import COORDINATOR_NODE, SIGNED_REQUESTS, TASK_REQUESTS, of_team
@@ -52,6 +52,7 @@ class Requester:
         self._node = node
         self._observer = observer
         self._own_ids: dict[RequestId, RequestId] = {}
+        self._team_ids: dict[RequestId, RequestId] = {}
         self._signed = node.create_publisher(
             ros.SignedRequest, of_team(node, SIGNED_REQUESTS), qos.REQUESTS
         )
@@ -68,7 +69,7 @@ class Requester:
 
     def work(self) -> None:
         """Send what is due. Call it a few times a second."""
-        if self._desk.is_clear or not self.listeners:
+        if not self._desk.has_due(time.monotonic()) or not self.listeners:
             return
         # Recorders subscribe to the signed topic in any team, robots only where it is required.
         subscribers = self._node.get_subscriptions_info_by_topic(self._signed.topic_name)
@@ -94,6 +95,10 @@ class Requester:
         """The desk's id of a request that the team knows under the operator's name."""
         return self._own_ids.get(request_id, request_id)
 
+    def forget(self, request_id: RequestId) -> None:
+        """Keep nothing of a request, by the desk's id."""
+        self._own_ids.pop(self._team_ids.pop(request_id, ''), None)
+
     def own_response(self, response: Response) -> Response:
         """An answer of the team, with the desk's id."""
         return msgspec.structs.replace(response, request_id=self.own_id(response.request_id))
@@ -103,6 +108,7 @@ class Requester:
         key, team = own_key(), observer.team.team
         request_id = key.request_id(request.request_id, account())
         self._own_ids[request_id] = request.request_id
+        self._team_ids[request.request_id] = request_id
         request = msgspec.structs.replace(request, request_id=request_id)
         content = serialize_message(request_to_msg(request))
         at_ms = round(1000 * (observer.team_stamp + time.monotonic() - observer.team_heard_at))

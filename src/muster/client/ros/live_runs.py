@@ -22,7 +22,7 @@ from pathlib import Path
 import msgspec
 import psutil
 
-from muster.cli.terminal.exits import NoTeamError
+from muster.client.errors import NoTeamError
 from muster.core.types import ConfigurationError
 from muster.runtime.processes.isolation import RANGE, simulation_environment
 

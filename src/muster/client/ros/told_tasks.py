@@ -11,9 +11,9 @@ from __future__ import annotations
 
 from muster_msgs import msg as ros
 
+from muster.client.ros.readings import tasks_of
 from muster.core.ledger.task import Task
 from muster.core.types import TaskId
-from muster.dashboard.readings import tasks_of
 from muster.ros.coordinator.task_news import SHORT
 
 

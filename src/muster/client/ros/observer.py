@@ -14,15 +14,13 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Any
 
+import msgspec
 from muster_msgs import msg as ros
 from rclpy.node import Node
 from rclpy.qos import QoSProfile
 from std_msgs.msg import String
 
-from muster.core.coordinator.base.views import RobotView, TeamView
-from muster.core.ledger.task import Task
-from muster.core.types import GroupId, Response, RobotId
-from muster.dashboard.readings import (
+from muster.client.ros.readings import (
     on_level,
     record_of_alert,
     record_of_event,
@@ -30,11 +28,20 @@ from muster.dashboard.readings import (
     seconds,
     team_of,
 )
-from muster.dashboard.squads import squads_in, with_crews, with_robots
-from muster.dashboard.told_tasks import ToldTasks
+from muster.client.ros.squads import squads_in, with_crews, with_robots
+from muster.client.ros.told_tasks import ToldTasks
+from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.core.ledger.task import Task
+from muster.core.types import UNREADABLE, GroupId, Response, RobotId, ScheduleStatus
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg
+
+
+class _Schedules(msgspec.Struct):
+    term: int
+    log_index: int
+    schedules: tuple[ScheduleStatus, ...]
 
 
 class TeamObserver:
@@ -46,6 +53,7 @@ class TeamObserver:
     robots : robots to listen to from the start; others are added when the leader names them.
     hears_past : also the events that robots told before they found this node; for whoever judges
         a run from its beginning.
+    is_lean : subscribe to events only when `hear_records` is called.
     """
 
     def __init__(
@@ -54,6 +62,7 @@ class TeamObserver:
         robots: Iterable[RobotId] = (),
         *,
         hears_past: bool = False,
+        is_lean: bool = False,
     ) -> None:
         self.team: TeamView | None = None
         self.team_stamp = 0.0
@@ -66,6 +75,10 @@ class TeamObserver:
         """[s] own steady clock of the newest team status."""
         self.alerts: dict[tuple[RobotId, str], Record] = {}
         """That have not ended, by robot and code."""
+        self.schedules: tuple[ScheduleStatus, ...] = ()
+        self.schedules_version = (-1, -1)
+        """Term and log index of `schedules`."""
+        self._task_subscriptions: list[Any] = []
         self._told: TeamView | None = None
         """By the team's leader; `team` has the robots of its squads too."""
         self._told_tasks = ToldTasks()
@@ -77,16 +90,19 @@ class TeamObserver:
         self._on_record: list[Callable[[Record], None]] = []
         self._on_response: list[Callable[[Response, RobotId], None]] = []
         self._listening: set[RobotId | GroupId] = set()
-        events = qos.EVENTS if hears_past else qos.NEW_EVENTS
+        self._events_qos = qos.EVENTS if hears_past else qos.NEW_EVENTS
+        self._hears_events = False
         topics: tuple[tuple[type, str, Callable[[Any], None], QoSProfile], ...] = (
             (ros.TeamStatus, names.TEAM_STATUS, self._hear_team, qos.STATE),
-            (ros.Event, names.TEAM_EVENTS, self._hear_event, events),
+            (String, names.TEAM_SCHEDULES, self._hear_schedules, qos.STATE),
             (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.ALERTS),
             (ros.TaskResponse, names.TASK_RESPONSES, self._hear_response, qos.REQUESTS),
         )
         for kind, topic, callback, quality in topics:
             node.create_subscription(kind, names.of_team(node, topic), callback, quality)
-        self._listen_to_tasks(self._told_tasks, names.TEAM_TASKS, names.TEAM_TASK_CHANGES)
+        if not is_lean:
+            self._listen_to_events()
+        self.follow_tasks(True)
         for robot in robots:
             self._listen_to(robot)
 
@@ -106,6 +122,33 @@ class TeamObserver:
     def hear_records(self, listener: Callable[[Record], None]) -> None:
         """Have every event and alert handed on, in the order of arrival."""
         self._on_record.append(listener)
+        self._listen_to_events()
+
+    def follow_tasks(self, is_wanted: bool) -> None:
+        """Subscribe to the task lists, or drop them: a long one is costly to decode."""
+        if is_wanted == bool(self._task_subscriptions):
+            return
+        while self._task_subscriptions:
+            self._node.destroy_subscription(self._task_subscriptions.pop())
+        self.tasks, self._told_tasks = (), ToldTasks()
+        self._squad_tasks = {squad: ToldTasks() for squad in self._squad_tasks}
+        if is_wanted:
+            for group, told in {'': self._told_tasks, **self._squad_tasks}.items():
+                self._listen_to_tasks(told, *names.board_topics(group)[1:])
+
+    def _listen_to_events(self) -> None:
+        if not self._hears_events:
+            self._hears_events = True
+            topic = names.of_team(self._node, names.TEAM_EVENTS)
+            self._node.create_subscription(ros.Event, topic, self._hear_event, self._events_qos)
+
+    def _hear_schedules(self, message: String) -> None:
+        try:
+            told = msgspec.json.decode(message.data, type=_Schedules)
+        except UNREADABLE:
+            return
+        if (told.term, told.log_index) >= self.schedules_version:
+            self.schedules_version, self.schedules = (told.term, told.log_index), told.schedules
 
     def hear_responses(self, listener: Callable[[Response, RobotId], None]) -> None:
         """Have every answer to a request, whoever asked, handed on with the robot that
@@ -168,17 +211,19 @@ class TeamObserver:
             qos.STATE,
         )
         told = self._squad_tasks[squad] = ToldTasks()
-        self._listen_to_tasks(told, tasks, changes)
+        if self._task_subscriptions:
+            self._listen_to_tasks(told, tasks, changes)
 
     def _listen_to_tasks(self, told: ToldTasks, whole: str, changes: str) -> None:
         """Changes first: a whole list alone may be some seconds old."""
         for topic, take in ((changes, told.hear_changes), (whole, told.hear_all)):
-            self._node.create_subscription(
+            subscription = self._node.create_subscription(
                 ros.TaskArray,
                 names.of_team(self._node, topic),
                 partial(self._hear_tasks, take),
                 qos.STATE,
             )
+            self._task_subscriptions.append(subscription)
 
     def _hear_tasks(self, take: Callable[[ros.TaskArray], None], message: ros.TaskArray) -> None:
         take(message)

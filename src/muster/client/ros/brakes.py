@@ -24,7 +24,7 @@ from muster_msgs.msg import EstopRequest, EstopResponse
 from rclpy.node import Node
 from std_srvs.srv import SetBool
 
-from muster.cli.arguments.options import account
+from muster.client.identity import account
 from muster.core.types import ConfigurationError, RequestId, RobotId, Severity
 from muster.ros.base import qos
 from muster.ros.base.names import (

@@ -70,6 +70,21 @@ class RequestDesk:
         """Send a request no more; its outcome stays unknown."""
         self._open.pop(request_id, None)
 
+    def forget(self, request_id: RequestId) -> None:
+        """Keep nothing of a request: a long-lived desk must not grow."""
+        self.give_up(request_id)
+        self.answers.pop(request_id, None)
+        self._asked.discard(request_id)
+
+    def hurry(self) -> None:
+        """Make every open request due: there is a new leader."""
+        for entry in self._open.values():
+            entry.next_at = 0.0
+
+    def has_due(self, now: float) -> bool:
+        """Whether `due` would return anything."""
+        return any(now >= entry.next_at for entry in self._open.values())
+
     @property
     def is_clear(self) -> bool:
         """Every request has its answer."""

@@ -1,0 +1,455 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The asyncio client. `blocking.Client` runs the same methods on a thread of its own."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, TypedDict
+
+import msgspec
+
+from muster.client.errors import (
+    InvalidRequestError,
+    NoTeamError,
+    OutcomeUnknownError,
+    RefusedError,
+    WaitTimeoutError,
+)
+from muster.client.identity import account, new_request_id
+from muster.client.transport import ANSWER_S, EventPage, OnAnswer, Status, StopReport, Transport
+from muster.core import types
+from muster.core.coordinator.status.explanation import Explanation
+from muster.core.ledger.history import Action, Event
+from muster.core.ledger.task import Task
+from muster.core.types import Pause, Request, Response, RobotId, Stop, TaskId, TaskState
+from muster.runtime.storage.archive import TaskFilter
+
+if TYPE_CHECKING:
+    import ssl
+
+    from typing_extensions import Self, Unpack
+
+TOKEN_VARIABLE = 'MUSTER_TOKEN'
+POLL_S = 10.0
+"""[s] for which one call of the transport waits for a task or an event."""
+SILENT_S = 30.0
+"""[s] without a team after which waiting for a task is given up."""
+StopLike = str | Stop | Mapping[str, Any]
+StepLike = Mapping[str, Any]
+
+
+class Options(TypedDict, total=False):
+    """Optional fields of a task or mission; `models.WorkOptions` describes them."""
+
+    robot: RobotId
+    labels: Mapping[str, str] | None
+    priority: int
+    deadline: float | str | datetime | None
+    deadline_in_s: float | None
+    deadline_is_soft: bool
+    late_cost: float
+    earliest_start: float | str | datetime | None
+    earliest_start_in_s: float | None
+    capabilities: Sequence[str]
+    quantities: Mapping[str, float]
+    predecessors: Sequence[TaskId]
+    starts_with: Sequence[TaskId]
+    robots_needed: int
+    roles: Sequence[Mapping[str, Any]]
+    duration_s: float
+    duration_spread_s: float
+    energy_j: float
+    retries: int
+    exclusive: bool
+    is_critical: bool
+    is_interruptible: bool
+    requester: str
+
+
+class Changes(Options, total=False):
+    """The fields that `amend` can replace."""
+
+    stops: Sequence[StopLike]
+    parameters: Mapping[str, Any]
+    steps: Sequence[StepLike]
+    on_cancel: Sequence[StepLike]
+    on_failure: Sequence[StepLike]
+
+
+@dataclass(frozen=True)
+class AsyncTaskHandle:
+    """A task that the team has accepted."""
+
+    id: TaskId
+    request_id: str
+    _client: AsyncClient = field(repr=False, compare=False)
+
+    async def wait(self, timeout: float | None = None) -> Task:
+        """The task when it has ended, in whichever state; see `AsyncClient.wait`."""
+        return await self._client.wait(self.id, timeout)
+
+    async def cancel(self) -> Response:
+        return await self._client.cancel(self.id)
+
+    async def confirm(self) -> Response:
+        return await self._client.confirm(self.id)
+
+
+class AsyncClient:
+    """A client of a running team, and an asynchronous context manager.
+
+    A request is sent again under one id until the team answers. It raises `RefusedError` or
+    `NoTeamError` if nothing was changed, and `OutcomeUnknownError` if it may have been done.
+
+    Parameters
+    ----------
+    url : of a robot's HTTP server, or of several, which are tried in turn. None: use ROS.
+    token : for HTTP, from `muster operators add`; by default `MUSTER_TOKEN`.
+    timeout : [s] to wait for the answer to a request.
+    domain_id, namespace : for ROS; by default the team is found as the `muster` command finds it.
+    tls : for HTTPS with a certificate that the system does not trust.
+    transport : a connection to use in place of these.
+    """
+
+    def __init__(
+        self,
+        url: str | Sequence[str] | None = None,
+        *,
+        token: str | None = None,
+        timeout: float = ANSWER_S,
+        domain_id: int | None = None,
+        namespace: str | None = None,
+        tls: ssl.SSLContext | None = None,
+        transport: Transport | None = None,
+    ) -> None:
+        self._timeout = timeout
+        if transport is None and url:
+            raise types.ConfigurationError('this release has no HTTP transport')
+        if transport is None:
+            transport = _ros_transport(domain_id, namespace)
+        self._transport = transport
+
+    async def __aenter__(self) -> Self:
+        await self._transport.open()
+        return self
+
+    async def __aexit__(self, *error: object) -> None:
+        await self._transport.close()
+
+    # Requests
+
+    async def request(self, request: Request, timeout: float | None = None) -> Response:
+        """Send any request of `muster.core.types`, and return its acceptance."""
+        (response,) = await self.request_all([request], timeout=timeout)
+        if response is None:
+            raise OutcomeUnknownError(
+                f'no answer within {timeout or self._timeout:g} s: the outcome of request '
+                f'{request.request_id} is unknown',
+                request.request_id,
+            )
+        if not response.accepted:
+            raise RefusedError(f'refused: {response.reason}')
+        return response
+
+    async def request_all(
+        self,
+        requests: Iterable[Request],
+        on_answer: OnAnswer | None = None,
+        timeout: float | None = None,
+    ) -> list[Response | None]:
+        """Send many requests in order, a window at a time, and return their answers in order.
+
+        Refusals are answers too. None means that the outcome is unknown: once a request has gone
+        unanswered for `timeout` seconds, no further ones are sent.
+        """
+        tell = on_answer or (lambda response: None)
+        return await self._transport.request_all(list(requests), tell, timeout or self._timeout)
+
+    async def submit(
+        self,
+        kind: str,
+        stops: Sequence[StopLike] = (),
+        *,
+        request_id: str | None = None,
+        parameters: Mapping[str, Any] | None = None,
+        **options: Unpack[Options],
+    ) -> AsyncTaskHandle:
+        """Ask for a task. One `request_id` makes one task, however often it is sent."""
+        fields = {'kind': kind, 'stops': stops, 'parameters': parameters or {}, **options}
+        return await self._submit(fields, request_id)
+
+    async def submit_mission(
+        self,
+        steps: Sequence[StepLike],
+        *,
+        on_cancel: Sequence[StepLike] = (),
+        on_failure: Sequence[StepLike] = (),
+        request_id: str | None = None,
+        **options: Unpack[Options],
+    ) -> AsyncTaskHandle:
+        """Ask for a mission; each step has the fields of `models.StepModel`."""
+        fields = {'steps': steps, 'on_cancel': on_cancel, 'on_failure': on_failure, **options}
+        return await self._submit(fields, request_id)
+
+    async def _submit(self, fields: Mapping[str, Any], request_id: str | None) -> AsyncTaskHandle:
+        from muster.client.models import parse_work
+
+        work = parse_work(_as_json(fields))
+        spec = work.to_spec(await self.now() if work.needs_time else 0.0)
+        response = await self.request(types.Submit(_id(request_id), spec))
+        return AsyncTaskHandle(response.task_id, response.request_id, self)
+
+    async def amend(
+        self, task_id: TaskId, *, request_id: str | None = None, **changes: Unpack[Changes]
+    ) -> Response:
+        """Replace the given fields of a task. Its robots stop, and it is awarded anew."""
+        from muster.client.models import AmendmentModel, parse
+
+        amendment = parse(AmendmentModel, _as_json(changes))
+        task = await self.task(task_id)
+        fields = amendment.spec_fields(await self.now() if amendment.needs_time else 0.0)
+        spec = msgspec.structs.replace(task.amended or task.spec, **fields)
+        return await self.request(types.Amend(_id(request_id), task_id, spec))
+
+    async def cancel(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
+        """End a task, wherever it is in its life."""
+        return await self.request(types.Cancel(_id(request_id), task_id))
+
+    async def take_back(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
+        """Take a task from its robots, so that others do it."""
+        return await self.request(types.TakeBack(_id(request_id), task_id))
+
+    async def confirm(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
+        """Let a mission go on that waits at a `confirm` step."""
+        return await self.request(types.Confirm(_id(request_id), task_id))
+
+    async def interrupt(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
+        """Stop a task, and keep it waiting until `resume_task`."""
+        return await self.request(types.Interrupt(_id(request_id), task_id))
+
+    async def resume_task(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
+        """Let an interrupted task go on."""
+        return await self.request(types.Interrupt(_id(request_id), task_id, False))
+
+    async def set_schedule(
+        self,
+        name: str,
+        task: Mapping[str, Any],
+        *,
+        every_s: float | None = None,
+        cron: str | None = None,
+        time_zone: str = 'UTC',
+        skips_missed: bool = False,
+        request_id: str | None = None,
+    ) -> Response:
+        """Add or replace a recurring task; `task` has the fields of a task or a mission."""
+        from muster.client.models import ScheduleModel, parse
+
+        fields = {'name': name, 'task': _as_json(task), 'every_s': every_s, 'cron': cron}
+        fields |= {'time_zone': time_zone, 'skips_missed': skips_missed}
+        schedule = parse(ScheduleModel, fields).to_schedule()
+        return await self.request(types.SetSchedule(_id(request_id), schedule))
+
+    async def remove_schedule(self, name: str, *, request_id: str | None = None) -> Response:
+        """End a schedule; the tasks that it has made stay."""
+        return await self.request(types.RemoveSchedule(_id(request_id), name))
+
+    async def close_lane(self, a: str, b: str, *, request_id: str | None = None) -> Response:
+        """Plan no route between two neighbouring places."""
+        return await self.request(types.SetLane(_id(request_id), a, b, True))
+
+    async def open_lane(self, a: str, b: str, *, request_id: str | None = None) -> Response:
+        """Undo `close_lane`."""
+        return await self.request(types.SetLane(_id(request_id), a, b, False))
+
+    async def pause(self, *, hold: bool = False, request_id: str | None = None) -> Response:
+        """Have the team begin nothing new; with `hold`, also stop what it is doing."""
+        pause = Pause.HOLDING if hold else Pause.FINISHING
+        return await self.request(types.SetPause(_id(request_id), pause))
+
+    async def resume(self, *, request_id: str | None = None) -> Response:
+        """End a pause."""
+        return await self.request(types.SetPause(_id(request_id), Pause.NONE))
+
+    async def send_home(self, robot: RobotId, *, request_id: str | None = None) -> Response:
+        """Have a robot finish its task, go home and take no work."""
+        return await self.request(types.SetHome(_id(request_id), robot, True))
+
+    async def call_back(self, robot: RobotId, *, request_id: str | None = None) -> Response:
+        """Undo `send_home`."""
+        return await self.request(types.SetHome(_id(request_id), robot, False))
+
+    async def leave(self, robot: RobotId, *, request_id: str | None = None) -> Response:
+        """Have a robot leave the team."""
+        return await self.request(types.Leave(_id(request_id), robot))
+
+    async def pin(self, name: str, squad: str = '', *, request_id: str | None = None) -> Response:
+        """Keep a robot, or all robots of a squad, in their squad or in `squad`."""
+        return await self.request(types.Pin(_id(request_id), name, squad, True))
+
+    async def unpin(self, name: str, *, request_id: str | None = None) -> Response:
+        """Undo `pin`."""
+        return await self.request(types.Pin(_id(request_id), name, '', False))
+
+    async def estop(self, *robots: RobotId) -> StopReport:
+        """Stop robots at once, or all if none is named. It needs no leader.
+
+        Raises OutcomeUnknownError if a robot has not answered: it may still move.
+        """
+        return _checked(await self._transport.estop(robots, True, account()))
+
+    async def release_estop(self, *robots: RobotId) -> StopReport:
+        """Let stopped robots go on, or all if none is named."""
+        return _checked(await self._transport.estop(robots, False, account()))
+
+    # Reading
+
+    async def tasks(
+        self,
+        states: Iterable[TaskState | str] = (),
+        labels: Mapping[str, str] | None = None,
+        robot: RobotId = '',
+        kind: str = '',
+        ids: Iterable[TaskId] = (),
+        limit: int | None = 1000,
+        *,
+        archived: bool = True,
+    ) -> list[Task]:
+        """The newest `limit` tasks that match all filters, oldest first; None: all of them.
+
+        With `archived`, also those that have left the ledger.
+        """
+        wanted = TaskFilter(
+            task_ids=_several(ids),
+            states=tuple(map(state_of, _several(states))),
+            labels=dict(labels or {}),
+            robot=robot,
+            kind=kind,
+        )
+        return await self._transport.tasks(wanted, 2**31 if limit is None else limit, archived)
+
+    async def task(self, task_id: TaskId) -> Task:
+        """One task, from the ledger or an archive; NotFoundError if there is none."""
+        return await self._transport.task(task_id, 0.0)
+
+    async def wait(self, task_id: TaskId, timeout: float | None = None) -> Task:
+        """A task when it is done, failed or cancelled.
+
+        Raises WaitTimeoutError after `timeout` seconds, and NoTeamError after 30 s without a team.
+        """
+        heard_at = time.monotonic()
+        deadline = heard_at + (math.inf if timeout is None else timeout)
+        while True:
+            try:
+                wait_s = min(max(deadline - time.monotonic(), 0.0), POLL_S)
+                task = await self._transport.task(task_id, wait_s)
+            except NoTeamError:
+                if time.monotonic() >= min(heard_at + SILENT_S, deadline):
+                    raise
+                continue
+            if task.state.is_final:
+                return task
+            heard_at = time.monotonic()
+            if heard_at >= deadline:
+                raise WaitTimeoutError(f'{task_id} is {task.state.name} after {timeout:g} s')
+
+    async def actions(self, ids: Iterable[TaskId] = (), limit: int = 1000) -> list[Action]:
+        """Who asked for what and when, oldest first; only about these tasks, if any are named."""
+        return await self._transport.actions(_several(ids), limit)
+
+    async def schedules(self) -> list[types.ScheduleStatus]:
+        """The recurring tasks."""
+        return await self._transport.schedules()
+
+    async def status(self) -> Status:
+        """The team, its robots and their alerts."""
+        return await self._transport.status()
+
+    async def explain(self, task_id: TaskId) -> Explanation:
+        """Why a task has its robot, or none."""
+        return await self._transport.explain(task_id)
+
+    async def now(self) -> float:
+        """[s] team time."""
+        return await self._transport.now()
+
+    async def cursor(self) -> str:
+        """A cursor from which `events` gives everything that happens from now on."""
+        return (await self._transport.events(None, 0.0)).cursor
+
+    async def event_page(self, cursor: str, wait_s: float = 0.0) -> EventPage:
+        """The next events after a cursor, waiting up to `wait_s` seconds for the first."""
+        return await self._transport.events(cursor, wait_s)
+
+    async def events(self, cursor: str | None = None) -> AsyncGenerator[Event, None]:
+        """Every change of the ledger after `cursor`, once and in order, without end.
+
+        An event's `id` is the cursor after it, and '0' is the start of the archives. None: from
+        the first iteration on. It waits through any loss of robots. Raises EventsLostError if no
+        robot has the next events any more.
+        """
+        cursor = await self.cursor() if cursor is None else cursor
+        while True:
+            try:
+                page = await self.event_page(cursor, POLL_S)
+            except NoTeamError:
+                continue
+            for event in page.events:
+                yield event
+            cursor = page.cursor
+
+
+def state_of(state: TaskState | str) -> TaskState:
+    """A state by its name in any letter case."""
+    try:
+        return TaskState[state.upper()] if isinstance(state, str) else TaskState(state)
+    except (KeyError, ValueError):
+        names = ', '.join(one.name for one in TaskState)
+        raise InvalidRequestError(f'{state!r} is no state; there are {names}') from None
+
+
+def _ros_transport(domain_id: int | None, namespace: str | None) -> Transport:
+    try:
+        from muster.client.ros.transport import RosTransport
+    except ModuleNotFoundError as error:
+        raise types.ConfigurationError(
+            f'{error}: source ROS 2 and muster_msgs, or give the client a URL'
+        ) from error
+    given = {'ROS_DOMAIN_ID': domain_id, 'MUSTER_NAMESPACE': namespace}
+    return RosTransport({name: str(value) for name, value in given.items() if value is not None})
+
+
+def _id(request_id: str | None) -> str:
+    return request_id or new_request_id()
+
+
+def _several(values: Any) -> tuple[Any, ...]:
+    """A lone string is one value, not its letters."""
+    return (values,) if isinstance(values, str | TaskState) else tuple(values)
+
+
+def _as_json(value: Any) -> Any:
+    """Python's arguments in the forms that the strict models take."""
+    match value:
+        case Stop():
+            return {'place': value.place} if value.place else msgspec.structs.asdict(value.pose)
+        case Mapping():
+            return {
+                key: {} if key == 'labels' and one is None else _as_json(one)
+                for key, one in value.items()
+            }
+        case list() | tuple():
+            return [_as_json(one) for one in value]
+    return value
+
+
+def _checked(report: StopReport) -> StopReport:
+    if report.silent or report.refused:
+        raise (OutcomeUnknownError if report.silent else RefusedError)('; '.join(report.troubles))
+    return report

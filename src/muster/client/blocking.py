@@ -1,0 +1,197 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The blocking client: the methods of `AsyncClient`, run by an event loop on its own thread."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import functools
+import threading
+import time
+from collections.abc import Callable, Coroutine, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
+
+from muster.client.asynchronous import POLL_S, AsyncClient, AsyncTaskHandle
+from muster.client.errors import NoTeamError, WaitTimeoutError
+from muster.client.transport import ANSWER_S, Transport
+from muster.core.ledger.history import Event
+from muster.core.ledger.task import Task
+from muster.core.types import Response, TaskId
+
+if TYPE_CHECKING:
+    import ssl
+
+    from typing_extensions import Self
+
+Arguments = ParamSpec('Arguments')
+Result = TypeVar('Result')
+
+
+@dataclass(frozen=True)
+class TaskHandle:
+    """A task that the team has accepted."""
+
+    id: TaskId
+    request_id: str
+    _client: Client = field(repr=False, compare=False)
+
+    def wait(self, timeout: float | None = None) -> Task:
+        """The task when it has ended, in whichever state; see `Client.wait`."""
+        return self._client.wait(self.id, timeout)
+
+    def cancel(self) -> Response:
+        return self._client.cancel(self.id)
+
+    def confirm(self) -> Response:
+        return self._client.confirm(self.id)
+
+
+def _blocking(
+    method: Callable[Concatenate[AsyncClient, Arguments], Coroutine[Any, Any, Result]],
+) -> Callable[Concatenate[Client, Arguments], Result]:
+    @functools.wraps(method)
+    def call(self: Client, /, *args: Arguments.args, **kwargs: Arguments.kwargs) -> Result:
+        return self._run(method(self._client, *args, **kwargs))
+
+    return call
+
+
+def _with_handle(
+    method: Callable[Concatenate[Client, Arguments], AsyncTaskHandle],
+) -> Callable[Concatenate[Client, Arguments], TaskHandle]:
+    @functools.wraps(method)
+    def call(self: Client, /, *args: Arguments.args, **kwargs: Arguments.kwargs) -> TaskHandle:
+        handle = method(self, *args, **kwargs)
+        return TaskHandle(handle.id, handle.request_id, self)
+
+    return call
+
+
+class Client:
+    """A client of a running team, and a context manager. Several threads may share it.
+
+    Arguments, methods and errors are those of `AsyncClient`. The `on_answer` of `request_all` is
+    called on the client's thread, and must not call the client.
+    """
+
+    def __init__(
+        self,
+        url: str | Sequence[str] | None = None,
+        *,
+        token: str | None = None,
+        timeout: float = ANSWER_S,
+        domain_id: int | None = None,
+        namespace: str | None = None,
+        tls: ssl.SSLContext | None = None,
+        transport: Transport | None = None,
+    ) -> None:
+        self._client = AsyncClient(
+            url,
+            token=token,
+            timeout=timeout,
+            domain_id=domain_id,
+            namespace=namespace,
+            tls=tls,
+            transport=transport,
+        )
+        self._loop: asyncio.AbstractEventLoop | None = None
+
+    def __enter__(self) -> Self:
+        self._loop = asyncio.new_event_loop()
+        self._thread = threading.Thread(
+            target=self._loop.run_forever, name='muster client', daemon=True
+        )
+        self._thread.start()
+        try:
+            self._run(self._client.__aenter__())
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        loop, self._loop = self._loop, None
+        if loop is not None:
+            asyncio.run_coroutine_threadsafe(self._close(), loop).result()
+            loop.call_soon_threadsafe(loop.stop)
+            self._thread.join()
+            loop.close()
+
+    async def _close(self) -> None:
+        calls = asyncio.all_tasks() - {asyncio.current_task()}
+        for call in calls:
+            call.cancel()
+        await asyncio.gather(*calls, return_exceptions=True)
+        await self._client.__aexit__()
+        await asyncio.get_running_loop().shutdown_default_executor()
+
+    def _run(self, call: Coroutine[Any, Any, Result]) -> Result:
+        if self._loop is None or threading.current_thread() is self._thread:
+            call.close()
+            raise RuntimeError('use the client inside `with Client() as team:`, not in on_answer')
+        future = asyncio.run_coroutine_threadsafe(call, self._loop)
+        try:
+            return future.result()
+        except concurrent.futures.CancelledError:
+            raise RuntimeError('another thread has closed the client') from None
+        finally:
+            future.cancel()  # after Ctrl-C
+
+    request = _blocking(AsyncClient.request)
+    request_all = _blocking(AsyncClient.request_all)
+    submit = _with_handle(_blocking(AsyncClient.submit))
+    submit_mission = _with_handle(_blocking(AsyncClient.submit_mission))
+    amend = _blocking(AsyncClient.amend)
+    cancel = _blocking(AsyncClient.cancel)
+    take_back = _blocking(AsyncClient.take_back)
+    confirm = _blocking(AsyncClient.confirm)
+    interrupt = _blocking(AsyncClient.interrupt)
+    resume_task = _blocking(AsyncClient.resume_task)
+    set_schedule = _blocking(AsyncClient.set_schedule)
+    remove_schedule = _blocking(AsyncClient.remove_schedule)
+    close_lane = _blocking(AsyncClient.close_lane)
+    open_lane = _blocking(AsyncClient.open_lane)
+    pause = _blocking(AsyncClient.pause)
+    resume = _blocking(AsyncClient.resume)
+    send_home = _blocking(AsyncClient.send_home)
+    call_back = _blocking(AsyncClient.call_back)
+    leave = _blocking(AsyncClient.leave)
+    pin = _blocking(AsyncClient.pin)
+    unpin = _blocking(AsyncClient.unpin)
+    estop = _blocking(AsyncClient.estop)
+    release_estop = _blocking(AsyncClient.release_estop)
+    tasks = _blocking(AsyncClient.tasks)
+    task = _blocking(AsyncClient.task)
+    wait = _blocking(AsyncClient.wait)
+    actions = _blocking(AsyncClient.actions)
+    schedules = _blocking(AsyncClient.schedules)
+    status = _blocking(AsyncClient.status)
+    explain = _blocking(AsyncClient.explain)
+    now = _blocking(AsyncClient.now)
+    cursor = _blocking(AsyncClient.cursor)
+    event_page = _blocking(AsyncClient.event_page)
+
+    def events(self, cursor: str | None = None, timeout: float | None = None) -> Iterator[Event]:
+        """Every change of the ledger after `cursor`, once and in order; None: from this call on.
+
+        See `AsyncClient.events`. Raises WaitTimeoutError after `timeout` seconds without an event.
+        """
+        return self._events(self.cursor() if cursor is None else cursor, timeout)
+
+    def _events(self, cursor: str, timeout: float | None) -> Iterator[Event]:
+        since = time.monotonic()
+        while True:
+            left_s = POLL_S if timeout is None else since + timeout - time.monotonic()
+            if left_s <= 0:
+                raise WaitTimeoutError(f'no event after {cursor} within {timeout:g} s')
+            try:
+                page = self.event_page(cursor, min(left_s, POLL_S))
+            except NoTeamError:
+                continue
+            cursor = page.cursor
+            if page.events:
+                yield from page.events
+                since = time.monotonic()

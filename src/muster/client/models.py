@@ -1,0 +1,399 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The JSON in which users describe a task, a mission and a schedule.
+
+The client, the HTTP API, mission files and order lists share these models. They are strict: an
+unknown field, or a number given as text, is an error. They check form only; the team checks
+skills, places and robots.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import re
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Annotated, Any, Literal, TypeVar
+
+import pydantic
+from pydantic import AfterValidator, BeforeValidator, ConfigDict, Discriminator, Field, Tag
+
+from muster.client.errors import InvalidRequestError
+from muster.core.types import LEVEL_MARK, MISSION, Pose2D, Role, Schedule, Step, Stop, TaskSpec
+from muster.runtime.files.units import parse_angle
+
+PLACE_PREFIX = 'place:'
+"""Marks a name that looks like coordinates."""
+_NUMBER = r'\s*[-+]?(?:[\d._]+(?:e[-+]?\d+)?|nan|inf(?:inity)?)\s*'
+_COORDINATES = re.compile(rf'{_NUMBER},(?:{_NUMBER})?(?:[,@]|$)', re.IGNORECASE)
+_MOST = 1e12
+Parsed = TypeVar('Parsed', bound='Model')
+
+
+def stop_of(text: str) -> Stop:
+    """A place by name, or `x,y[,yaw][@level]`; ValueError if the coordinates are wrong."""
+    if text.startswith(PLACE_PREFIX) or not _COORDINATES.match(text):
+        return Stop(place=text.removeprefix(PLACE_PREFIX))
+    coordinates, _, level = text.partition(LEVEL_MARK)
+    x, y, *yaw = coordinates.split(',')
+    try:
+        numbers = [float(x), float(y), *(parse_angle(one.strip())[0] for one in yaw)]
+    except ValueError:
+        numbers = []
+    if len(numbers) not in (2, 3) or not all(map(math.isfinite, numbers)):
+        raise ValueError(
+            f'{text!r} is neither the name of a place nor x,y or x,y,yaw; if it is a name, '
+            f'write {PLACE_PREFIX}{text}'
+        )
+    east, north, heading = (*numbers, 0.0)[:3]
+    return Stop(pose=Pose2D(east, north, heading, level))
+
+
+def _checked_stop(text: str) -> str:
+    stop_of(text)
+    return text
+
+
+def _seconds(value: Any) -> Any:
+    """A moment as seconds since the epoch. The reader's time zone may not be the writer's."""
+    if isinstance(value, str):
+        try:
+            value = datetime.fromisoformat(re.sub('[Zz]$', '+00:00', value))
+        except ValueError:
+            raise ValueError(f'{value!r} is no moment such as 2027-03-01T17:00:00Z') from None
+    if isinstance(value, datetime):
+        if value.tzinfo is None:
+            raise ValueError(f'{value.isoformat()} has no offset: add Z, or one such as +01:00')
+        return value.timestamp()
+    return value
+
+
+def _checked_parameters(value: dict[str, Any]) -> dict[str, Any]:
+    try:
+        json.dumps(value, allow_nan=False, ensure_ascii=False).encode()
+    except (TypeError, ValueError, RecursionError) as error:
+        raise ValueError(f'not JSON: {error}') from None
+    return value
+
+
+def _checked_text(text: str) -> str:
+    if '\0' in text:
+        raise ValueError('text cannot hold the character U+0000')
+    return text
+
+
+Text = Annotated[str, Field(max_length=1024), AfterValidator(_checked_text)]
+Name = Annotated[str, Field(min_length=1, max_length=256), AfterValidator(_checked_text)]
+Amount = Annotated[float, Field(ge=0, le=_MOST)]
+Byte = Annotated[int, Field(ge=0, le=255)]
+Parameters = Annotated[dict[str, Any], AfterValidator(_checked_parameters)]
+Moment = Annotated[
+    float,
+    Field(gt=0, le=_MOST),
+    BeforeValidator(_seconds),
+    pydantic.WithJsonSchema(
+        {'anyOf': [{'type': 'number'}, {'type': 'string', 'format': 'date-time'}]}
+    ),
+]
+
+
+class Model(pydantic.BaseModel):
+    """Base of the strict models."""
+
+    model_config = ConfigDict(
+        strict=True,
+        extra='forbid',
+        frozen=True,
+        allow_inf_nan=False,
+        use_attribute_docstrings=True,
+        defer_build=True,
+    )
+
+
+class PlaceModel(Model):
+    """A place of the world."""
+
+    place: Name
+
+
+class PoseModel(Model):
+    """Coordinates in the map frame, in metres and radians."""
+
+    x: float
+    y: float
+    yaw: float = 0.0
+    level: Text = ''
+
+
+def _form_of_stop(value: Any) -> str:
+    if isinstance(value, PlaceModel) or (isinstance(value, dict) and 'place' in value):
+        return '<place>'
+    return '<pose>' if isinstance(value, dict | PoseModel) else '<text>'
+
+
+StopModel = Annotated[
+    Annotated[Name, AfterValidator(_checked_stop), Tag('<text>')]
+    | Annotated[PlaceModel, Tag('<place>')]
+    | Annotated[PoseModel, Tag('<pose>')],
+    Discriminator(_form_of_stop),
+]
+
+
+def _stops(stops: list[StopModel]) -> tuple[Stop, ...]:
+    def one(stop: StopModel) -> Stop:
+        if isinstance(stop, PoseModel):
+            return Stop(pose=Pose2D(stop.x, stop.y, stop.yaw, stop.level))
+        return stop_of(stop) if isinstance(stop, str) else Stop(place=stop.place)
+
+    return tuple(map(one, stops))
+
+
+def _parameters(value: dict[str, Any]) -> str:
+    """With sorted keys, so that a repeated request is the same work whatever their order."""
+    return json.dumps(value, sort_keys=True) if value else ''
+
+
+class RoleModel(Model):
+    """One robot of a coalition, and what it needs beyond the rest of the task."""
+
+    name: Name
+    capabilities: list[Name] = []
+    quantities: dict[Name, Amount] = {}
+
+
+class StepModel(Model):
+    """One step of a mission."""
+
+    kind: Name
+    """A skill, or `confirm` to wait for a confirmation."""
+    stops: list[StopModel] = []
+    parameters: Parameters = {}
+    duration_s: Amount = 0.0
+    """Estimated work or waiting, without travel; 0: the skill's own estimate."""
+    restart_from: Byte = 0
+    """The step, counted from 1, at which a takeover during this step begins; 0: the default."""
+    timeout_s: Amount = 0.0
+    """A mission that is not confirmed within this time fails; 0: never."""
+
+    def to_step(self) -> Step:
+        """The step as the ledger holds it."""
+        converted = {'stops': _stops(self.stops), 'parameters': _parameters(self.parameters)}
+        return Step(**{**dict(self), **converted})
+
+
+class WorkOptions(Model):
+    """The fields that tasks and missions share."""
+
+    robot: Text = ''
+    """Only this robot may do it."""
+    labels: dict[Name, Text] = {}
+    """The requester's own keys, such as an order number, by which it can be found."""
+    priority: Byte = 100
+    """255 is done first."""
+    deadline: Moment | None = None
+    """RFC 3339, or team time in seconds."""
+    deadline_in_s: Annotated[float, Field(gt=0, le=_MOST)] | None = None
+    """From now; in a schedule, from each occurrence."""
+    deadline_is_soft: bool = False
+    late_cost: Amount = 1.0
+    """Seconds of work that a second after a soft deadline counts for."""
+    earliest_start: Moment | None = None
+    """RFC 3339, or team time in seconds."""
+    earliest_start_in_s: Amount | None = None
+    """From now; in a schedule, from each occurrence."""
+    capabilities: list[Name] = []
+    quantities: dict[Name, Amount] = {}
+    """Least amounts that each robot must have, such as payload_kg: 8."""
+    predecessors: list[Name] = []
+    """Tasks that must be done first."""
+    starts_with: list[Name] = []
+    """Tasks that set out at the same moment, on other robots."""
+    robots_needed: Annotated[int, Field(ge=1, le=255)] | None = None
+    """By default 1, or one for each role."""
+    roles: list[RoleModel] = []
+    duration_s: Amount = 0.0
+    """Estimated work, without travel; 0: the skill's own estimate."""
+    duration_spread_s: Amount = 0.0
+    energy_j: Amount = 0.0
+    retries: Byte = 2
+    exclusive: bool = True
+    """If false, it may be done twice, and robots also do it while nobody leads."""
+    is_critical: bool = False
+    """A second robot is kept ready for it."""
+    is_interruptible: bool = False
+    """It stops for a task of higher priority."""
+    requester: Text = ''
+
+    @pydantic.model_validator(mode='after')
+    def _check_times(self) -> Any:
+        for name in ('deadline', 'earliest_start'):
+            if getattr(self, name) is not None and getattr(self, f'{name}_in_s') is not None:
+                raise ValueError(f'give {name} or {name}_in_s, not both')
+        return self
+
+    @property
+    def needs_time(self) -> bool:
+        """`to_spec` depends on its argument."""
+        return self.deadline_in_s is not None or self.earliest_start_in_s is not None
+
+    def spec_fields(self, now: float) -> dict[str, Any]:
+        """The fields of `TaskSpec` that were given, at team time `now` [s]."""
+        given = self.model_fields_set
+        fields = {name: getattr(self, name) for name in given}
+        for name in ('deadline', 'earliest_start'):
+            moment, delay_s = fields.pop(name, None), fields.pop(f'{name}_in_s', None)
+            if given & {name, f'{name}_in_s'}:
+                fields[f'{name}_s'] = moment or (now + delay_s if delay_s else 0.0)
+        if given & {'roles', 'robots_needed'}:
+            fields['robots_needed'] = self.robots_needed or len(self.roles) or 1
+        for name in given & _CONVERSIONS.keys():
+            fields[name] = _CONVERSIONS[name](fields[name])
+        return fields
+
+
+def _steps(steps: list[StepModel]) -> tuple[Step, ...]:
+    return tuple(step.to_step() for step in steps)
+
+
+def _roles(roles: list[RoleModel]) -> tuple[Role, ...]:
+    return tuple(
+        Role(name=one.name, capabilities=tuple(one.capabilities), quantities=one.quantities)
+        for one in roles
+    )
+
+
+_CONVERSIONS: dict[str, Any] = {
+    **dict.fromkeys(('capabilities', 'predecessors', 'starts_with'), tuple),
+    **dict.fromkeys(('steps', 'on_cancel', 'on_failure'), _steps),
+    'stops': _stops,
+    'parameters': _parameters,
+    'roles': _roles,
+}
+
+
+class TaskModel(WorkOptions):
+    """A task for one skill."""
+
+    kind: Name
+    """The skill, such as go_to, inspect or carry_parcel."""
+    stops: list[StopModel] = []
+    """Each a place by name, "x,y[,yaw][@level]", or an object."""
+    parameters: Parameters = {}
+    """For the skill."""
+
+    def to_spec(self, now: float) -> TaskSpec:
+        """The task as the ledger holds it; relative times count from team time `now` [s]."""
+        return TaskSpec(**self.spec_fields(now))
+
+
+class MissionModel(WorkOptions):
+    """Several steps, auctioned as one and done by one robot."""
+
+    kind: Literal['mission'] = 'mission'
+    steps: Annotated[list[StepModel], Field(min_length=1)]
+    on_cancel: list[StepModel] = []
+    """Clean-up steps."""
+    on_failure: list[StepModel] = []
+
+    def to_spec(self, now: float) -> TaskSpec:
+        """The mission as a task; relative times count from team time `now` [s]."""
+        return TaskSpec(**{**self.spec_fields(now), 'kind': MISSION})
+
+
+class AmendmentModel(WorkOptions):
+    """Changes to a task: the given fields are replaced, and the others stay."""
+
+    stops: list[StopModel] = []
+    parameters: Parameters = {}
+    steps: list[StepModel] = []
+    on_cancel: list[StepModel] = []
+    on_failure: list[StepModel] = []
+
+
+def _is_mission(value: Any) -> bool:
+    if isinstance(value, Mapping):
+        return 'steps' in value or value.get('kind') == MISSION
+    return isinstance(value, MissionModel)
+
+
+WorkModel = Annotated[
+    Annotated[TaskModel, Tag('<task>')] | Annotated[MissionModel, Tag('<mission>')],
+    Discriminator(lambda value: '<mission>' if _is_mission(value) else '<task>'),
+]
+
+
+class RecurrenceModel(Model):
+    """A recurring task or mission, by `every_s` or by `cron`."""
+
+    task: WorkModel
+    every_s: Annotated[float, Field(gt=0, le=_MOST)] | None = None
+    cron: Name | None = None
+    """Minute, hour, day of month, month, day of week."""
+    time_zone: Name = 'UTC'
+    """Of `cron`: an IANA name."""
+    skips_missed: bool = False
+    """Missed occurrences make no task; otherwise they make one together."""
+
+    @pydantic.model_validator(mode='after')
+    def _check_times(self) -> Any:
+        if (self.every_s is None) == (self.cron is None):
+            raise ValueError('give either every_s or cron')
+        if self.task.deadline or self.task.earliest_start:
+            raise ValueError(
+                'times of a recurring task count from each occurrence: give deadline_in_s and '
+                'earliest_start_in_s'
+            )
+        return self
+
+    def named(self, name: str) -> Schedule:
+        """The schedule as the ledger holds it."""
+        return Schedule(
+            name=name,
+            spec=self.task.to_spec(0.0),
+            every_s=self.every_s or 0.0,
+            cron=self.cron or '',
+            time_zone=self.time_zone,
+            skips_missed=self.skips_missed,
+        )
+
+
+class ScheduleModel(RecurrenceModel):
+    """A recurring task or mission with its name."""
+
+    name: Name
+
+    def to_schedule(self) -> Schedule:
+        """The schedule as the ledger holds it."""
+        return self.named(self.name)
+
+
+def parse(model: type[Parsed], value: Any) -> Parsed:
+    """Validate decoded JSON or YAML; InvalidRequestError names each wrong field."""
+    try:
+        return model.model_validate(value)
+    except pydantic.ValidationError as error:
+        raise InvalidRequestError('; '.join(map(_sentence, flaws_of(error)))) from error
+
+
+def parse_work(value: Any) -> TaskModel | MissionModel:
+    """Validate a task, or a mission if it has `steps`."""
+    return parse(MissionModel, value) if _is_mission(value) else parse(TaskModel, value)
+
+
+def flaws_of(error: pydantic.ValidationError) -> list[tuple[tuple[str | int, ...], str]]:
+    """The path of each wrong field, without the tags of unions, and what is wrong with it."""
+    tags = ('<task>', '<mission>', '<text>', '<place>', '<pose>', '[key]')
+    return [
+        (
+            tuple(part for part in one['loc'] if part not in tags),
+            one['msg'].removeprefix('Value error, '),
+        )
+        for one in error.errors(include_url=False, include_input=False)
+    ]
+
+
+def _sentence(flaw: tuple[tuple[str | int, ...], str]) -> str:
+    path = ''.join(f'[{part}]' if isinstance(part, int) else f'.{part}' for part in flaw[0])
+    return f'{path.lstrip(".")}: {flaw[1]}' if path else flaw[1]

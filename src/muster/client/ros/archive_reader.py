@@ -1,0 +1,197 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Reads the archives of all robots that can be found, and merges them.
+
+A robot that was away may have gaps, and with several squads only some robots have everything.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Sequence
+from typing import Any
+
+import msgspec
+from rcl_interfaces.srv import GetParameters
+
+from muster.client.errors import EventsLostError, FailedError, NoTeamError
+from muster.client.ros.team_link import Job, TeamLink, until
+from muster.core.ledger.history import WHOLE_ENTRY, Action, Event, Position
+from muster.core.ledger.receipts import task_number
+from muster.core.ledger.task import Task
+from muster.core.types import UNREADABLE, RobotId, TaskId, TaskState
+from muster.runtime.storage.archive import MOST_ROWS, Found, Query, TaskFilter
+
+DISCOVERY_S = 3.0
+"""[s] to wait for the services of all living robots; those of release 0.1 have none."""
+ANSWER_S = 5.0
+HEDGE_S = 0.25
+"""[s] after which the next robot is asked for events too."""
+NO_ANSWER = f'no answer within {ANSWER_S:g} s'
+
+
+def has_left_ledger(task_id: TaskId, listed: Sequence[Task]) -> bool:
+    """Whether a task that was accepted is missing from a list because it is old, not new."""
+    is_older = any(task_number(task.id) > task_number(task_id) for task in listed)
+    return is_older and all(task.id != task_id for task in listed)
+
+
+def archived_tasks(
+    link: TeamLink,
+    task_ids: Collection[TaskId] = (),
+    states: Collection[TaskState] = (),
+    limit: int = MOST_ROWS,
+) -> list[Task]:
+    """`read_tasks` for a caller that spins the node itself."""
+    wanted = TaskFilter(tuple(task_ids), tuple(states))
+    return link.finish(read_tasks(link, wanted, len(task_ids) or limit))
+
+
+def read_tasks(link: TeamLink, wanted: TaskFilter, limit: int) -> Job[list[Task]]:
+    """The newest tasks that match, oldest first; FailedError if no archive can be read."""
+    ids = wanted.task_ids
+    fields = msgspec.structs.asdict(wanted)
+    queries = [
+        Query(**fields | {'task_ids': ids[start : start + MOST_ROWS]})
+        for start in range(0, max(len(ids), 1), MOST_ROWS)
+    ]
+    tasks = [task for found in (yield from _read(link, queries, limit)) for task in found.tasks]
+    # A squad's view of a task names no request, and the team's view names the squad as its robot.
+    of_squads = {task.id: task for task in tasks if not task.request_id}
+    merged = of_squads | {task.id: task for task in tasks if task.request_id}
+    for task_id, there in of_squads.items():
+        merged[task_id] = msgspec.structs.replace(
+            merged[task_id], robot=there.robot, crew=there.crew
+        )
+    ordered = sorted(filter(wanted.matches, merged.values()), key=lambda one: task_number(one.id))
+    return ordered[max(len(ordered) - limit, 0) :]
+
+
+def read_actions(link: TeamLink, task_ids: Collection[TaskId], limit: int) -> Job[list[Action]]:
+    """The newest actions of operators, on these tasks if any are named; oldest first."""
+    pages = yield from _read(link, [Query(of_actions=True, task_ids=tuple(task_ids))], limit)
+    merged = {(one.at, one.request_id): one for found in pages for one in found.actions}
+    return [merged[key] for key in sorted(merged)][-limit:]
+
+
+def read_events(
+    link: TeamLink, after: Position, committed: int
+) -> Job[tuple[tuple[Event, ...], bool]]:
+    """The next events from any robot that has them without a gap, and whether all robots that
+    answered are behind entry `committed`.
+
+    Robots are asked one after another, the last useful one first.
+
+    Raises
+    ------
+    EventsLostError
+        every robot has a gap there.
+    FailedError
+        no robot keeps events.
+    """
+    clients = yield from _clients(link)
+    unasked = sorted(clients, key=lambda robot: robot != link.event_source)
+    is_from_start = after[0] == 0
+    answers: dict[RobotId, Found] = {}
+    calls: dict[RobotId, Any] = {}
+    asked_at = 0.0
+    try:
+        while unasked or (calls and time.monotonic() < asked_at + ANSWER_S / 2):
+            if unasked and (not calls or time.monotonic() > asked_at + HEDGE_S):
+                robot, asked_at = unasked.pop(0), time.monotonic()
+                calls[robot] = _call(link, clients[robot], Query(events_after=after))
+            yield
+            for robot in [robot for robot, call in calls.items() if call.done()]:
+                found = answers[robot] = _found(calls.pop(robot))
+                if found.events or (found.head >= committed and not found.resumes_at):
+                    link.event_source = robot
+                    return found.events, False
+    finally:
+        for robot, call in calls.items():
+            clients[robot].remove_pending_request(call)
+    keepers = [found for found in answers.values() if found.head]
+    resumes_at = min((found.resumes_at for found in keepers), default=0)
+    if calls or not clients:
+        return (), True
+    if not keepers and committed > after[0] and all(one.error for one in answers.values()):
+        raise FailedError(_reasons({robot: one.error for robot, one in answers.items()}))
+    if resumes_at and is_from_start:
+        return (yield from read_events(link, (resumes_at, WHOLE_ENTRY), committed))
+    if resumes_at:
+        if link.has_just_lost_a_robot:
+            raise NoTeamError('a robot that may have the next events is not heard')
+        raise EventsLostError(
+            f'no robot has the events between entries {after[0]} and {resumes_at}: read the '
+            f'tasks anew, and go on from cursor {resumes_at}',
+            str(resumes_at),
+        )
+    return (), True
+
+
+def _clients(link: TeamLink) -> Job[dict[RobotId, Any]]:
+    """The services of living robots that can be called."""
+    team = link.observer.team
+    robots = [one.robot for one in team.robots if one.is_alive] if team is not None else []
+    made = {robot: link.archive_client(robot) for robot in robots}
+    yield from until(
+        lambda: all(
+            client.service_is_ready() or time.monotonic() > since + DISCOVERY_S
+            for client, since in made.values()
+        ),
+        DISCOVERY_S,
+    )
+    return {robot: client for robot, (client, _) in made.items() if client.service_is_ready()}
+
+
+def _read(link: TeamLink, queries: Sequence[Query], limit: int) -> Job[list[Found]]:
+    clients = yield from _clients(link)
+    answers: list[Found] = []
+    errors: dict[RobotId, str] = {}
+    for query in queries:
+        asked = [robot for robot in clients if errors.get(robot) != NO_ANSWER]
+        for offset in range(0, limit, MOST_ROWS):
+            rows = min(limit - offset, MOST_ROWS)
+            page = msgspec.structs.replace(query, limit=rows, offset=offset)
+            found = yield from _ask(link, {robot: clients[robot] for robot in asked}, page)
+            errors |= {robot: one.error for robot, one in found.items() if one.error}
+            answers += (one for one in found.values() if not one.error)
+            asked = [
+                robot for robot, one in found.items() if len(one.tasks or one.actions) == rows
+            ]
+            if not asked:
+                break
+    if not answers and limit > 0:
+        raise FailedError(_reasons(errors))
+    return answers
+
+
+def _reasons(errors: dict[RobotId, str]) -> str:
+    reasons = '; '.join(f'{robot}: {error}' for robot, error in sorted(errors.items()))
+    return f'no archive can be read: {reasons or "no robot offers one"}'
+
+
+def _ask(link: TeamLink, clients: dict[RobotId, Any], query: Query) -> Job[dict[RobotId, Found]]:
+    calls = {robot: _call(link, client, query) for robot, client in clients.items()}
+    try:
+        yield from until(lambda: all(call.done() for call in calls.values()), ANSWER_S)
+        return {robot: _found(call) for robot, call in calls.items()}
+    finally:
+        for robot, call in calls.items():
+            clients[robot].remove_pending_request(call)
+
+
+def _call(link: TeamLink, client: Any, query: Query) -> Any:
+    call = client.call_async(GetParameters.Request(names=[msgspec.json.encode(query).decode()]))
+    call.add_done_callback(lambda done: link.wake())
+    return call
+
+
+def _found(call: Any) -> Found:
+    if not call.done():
+        return Found(error=NO_ANSWER)
+    text = ''.join(value.string_value for value in call.result().values)
+    try:
+        return msgspec.json.decode(text, type=Found)
+    except UNREADABLE as error:
+        return Found(error=f'its answer cannot be read: {error}')

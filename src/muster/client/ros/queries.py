@@ -1,0 +1,181 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The jobs of the ROS transport: everything but requests to the leader."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+
+from muster.client.errors import EventsLostError, InvalidRequestError, NoTeamError, NotFoundError
+from muster.client.ros.archive_reader import has_left_ledger, read_actions, read_events, read_tasks
+from muster.client.ros.brakes import Pull
+from muster.client.ros.inquiry import Inquiry
+from muster.client.ros.team_link import FIND_S, Job, TeamLink, until
+from muster.client.transport import ANSWER_S, Alert, EventPage, Status, StopReport
+from muster.core.coordinator.status.explanation import Explanation
+from muster.core.ledger.history import Action, position_of
+from muster.core.ledger.receipts import task_number
+from muster.core.ledger.task import Task
+from muster.core.types import RobotId, ScheduleStatus, TaskId
+from muster.ros.base.conversions import explanation_from_msg, text_to_msg
+from muster.runtime.storage.archive import TaskFilter
+
+BRAKE_S = 2.0
+"""[s] after which a robot that has not answered a stop is reported as silent."""
+LATCHED_S = 1.5
+"""[s] within which a latched message arrives from a robot that has been discovered."""
+POLL_S = 1.0
+"""[s] between two reads of the archives while the leader reports nothing new."""
+
+
+def now(link: TeamLink) -> Job[float]:
+    """[s] team time."""
+    yield from link.found()
+    return link.now
+
+
+def status(link: TeamLink) -> Job[Status]:
+    """The team, with the report of every robot that is alive."""
+    yield from link.found()
+    yield from link.caught_up()
+    yield from until(lambda: link.has_heard_all, LATCHED_S)
+    observer = link.observer
+    assert observer.team is not None
+    alerts = tuple(
+        Alert(robot=robot, code=code, text=one.detail, at=one.at)
+        for (robot, code), one in observer.alerts.items()
+    )
+    return Status(now=link.now, team=observer.team, robots=dict(observer.robots), alerts=alerts)
+
+
+def schedules(link: TeamLink) -> Job[list[ScheduleStatus]]:
+    """None in a team of a release that has no schedules."""
+    team = yield from link.found()
+    yield from link.caught_up()
+    yield from until(lambda: link.observer.schedules_version[0] >= team.term, LATCHED_S)
+    return list(link.observer.schedules)
+
+
+def tasks(link: TeamLink, wanted: TaskFilter, limit: int, is_archived: bool) -> Job[list[Task]]:
+    """The newest tasks that match, oldest first."""
+    listed = yield from link.current_tasks()
+    numbered = {task.id: task for task in listed if wanted.matches(task)}
+    if wanted.task_ids:
+        gone = {one for one in wanted.task_ids if task_number(one)} - {one.id for one in listed}
+        newest = max((task_number(one.id) for one in listed), default=0)
+        may_be_older = any(task_number(one) < newest for one in gone)
+    else:
+        may_be_older = bool(listed) and len(listed) < task_number(listed[-1].id)
+    has_ended = not wanted.states or any(state.is_final for state in wanted.states)
+    if is_archived and may_be_older and has_ended:
+        older = yield from read_tasks(link, wanted, limit)
+        in_ledger = {task.id for task in listed}
+        numbered |= {task.id: task for task in older if task.id not in in_ledger}
+    ordered = sorted(numbered.values(), key=lambda task: task_number(task.id))
+    return ordered[max(len(ordered) - limit, 0) :]
+
+
+def task(link: TeamLink, task_id: TaskId, wait_s: float) -> Job[Task]:
+    """A task when it has ended, or as it is after `wait_s`."""
+    deadline = time.monotonic() + wait_s
+    number = task_number(task_id)
+    while True:
+        listed = yield from link.current_tasks(number)
+        found = next((one for one in reversed(listed) if one.id == task_id), None)
+        if found is None and number and has_left_ledger(task_id, listed):
+            found = next(iter((yield from read_tasks(link, TaskFilter((task_id,)), 1))), None)
+        if found is None:
+            raise NotFoundError(f'there is no task {task_id!r} in the ledger or in any archive')
+        if found.state.is_final or time.monotonic() >= deadline:
+            return found
+        yield
+        while link.observer.tasks is listed and time.monotonic() < deadline:
+            link.want_tasks()
+            yield
+
+
+def actions(link: TeamLink, task_ids: Sequence[TaskId], limit: int) -> Job[list[Action]]:
+    """The newest actions of operators, oldest first."""
+    yield from link.found()
+    return (yield from read_actions(link, task_ids, limit))
+
+
+def events(link: TeamLink, cursor: str | None, wait_s: float) -> Job[EventPage]:
+    """The events after a cursor. The archives are read when the leader has committed more."""
+    try:
+        position = None if cursor is None else position_of(cursor)
+    except ValueError as error:
+        raise InvalidRequestError(str(error)) from None
+    deadline = time.monotonic() + wait_s
+    yield from link.found()
+    if cursor is None or position is None:
+        yield from link.caught_up()
+        return EventPage((), str(link.commit_index))
+    if not (yield from until(lambda: position[0] <= link.commit_index, FIND_S / 2)):
+        heard_at = link.observer.team_heard_at
+        yield from until(lambda: link.observer.team_heard_at > heard_at, FIND_S)
+        if link.observer.team_heard_at == heard_at:
+            raise NoTeamError('no leader is heard')
+        if position[0] > link.commit_index:
+            raise EventsLostError(
+                f'cursor {cursor} is ahead of the ledger: it is from another team, or from before '
+                'a recovery',
+                str(link.commit_index),
+            )
+    while True:
+        committed = link.commit_index
+        found, is_behind = yield from read_events(link, position, committed)
+        if found:
+            return EventPage(found, found[-1].id)
+        if (left_s := deadline - time.monotonic()) <= 0:
+            return EventPage((), cursor)
+        pause_s = min(POLL_S / 4 if is_behind else POLL_S, left_s)
+        yield from until(lambda known=committed: link.commit_index != known, pause_s)  # type: ignore[misc]
+
+
+def explain(link: TeamLink, task_id: TaskId) -> Job[Explanation]:
+    """The best explanation that any robot gives; nobody need lead."""
+    inquiry = Inquiry(link.session.node, text_to_msg(task_id))
+    try:
+        yield from until(inquiry.is_over, ANSWER_S)
+    finally:
+        inquiry.close()
+    answer = inquiry.answer
+    if answer is None:
+        raise NoTeamError(f'no robot has explained {task_id} within {ANSWER_S:g} s')
+    if not answer.found:
+        raise NotFoundError(f'{answer.answered_by} knows no task {task_id!r}')
+    return explanation_from_msg(answer.explanation)
+
+
+def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) -> Job[StopReport]:
+    """Stop or release robots; nobody need lead."""
+    brakes = link.brakes
+    pull = Pull(brakes, is_pulled=is_stopped, by=by, is_for_all=not robots)
+    named = [text_to_msg(robot) for robot in robots]
+    began = time.monotonic()
+    discovery_s = max(link.opened_at + FIND_S - began, 0.0)
+    pull.ask(named or link.observer.robots)
+
+    def is_over() -> bool:
+        brakes.look()
+        pull.ask(named or brakes.robots | link.observer.robots.keys())
+        return pull.is_begun and not pull.silent
+
+    link.stops_under_way += 1
+    try:
+        yield from until(is_over, BRAKE_S + discovery_s)
+    finally:
+        link.stops_under_way -= 1
+    if not pull.is_begun:
+        raise NoTeamError('no robot was found; robots that are there may still move')
+    if pull.unrecorded:
+        pull.tell(link.now if link.observer.team else None)
+    return StopReport(
+        done=tuple(sorted(pull.done)),
+        refused=dict(pull.refused),
+        silent=tuple(sorted(pull.silent)),
+        troubles=pull.troubles,
+    )

@@ -1,0 +1,97 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The interface between a client and its connection to the team, and the values that cross it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Protocol
+
+import msgspec
+
+from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.core.coordinator.status.explanation import Explanation
+from muster.core.ledger.history import Action, Event
+from muster.core.ledger.task import Task
+from muster.core.types import Request, Response, RobotId, ScheduleStatus, TaskId
+from muster.runtime.storage.archive import TaskFilter
+
+ANSWER_S = 15.0
+"""[s] in which a team that lost its leader has a new one and answers."""
+OnAnswer = Callable[[Response], object]
+
+
+class Alert(msgspec.Struct, frozen=True, kw_only=True):
+    """A condition of a robot that has not ended."""
+
+    robot: RobotId
+    code: str
+    text: str
+    at: float
+    """[s] team time."""
+
+
+class Status(msgspec.Struct, frozen=True, kw_only=True):
+    """The team as its leader sees it, and each robot by its own report."""
+
+    now: float
+    """[s] team time."""
+    team: TeamView
+    robots: dict[RobotId, RobotView]
+    alerts: tuple[Alert, ...]
+
+
+class StopReport(msgspec.Struct, frozen=True, kw_only=True):
+    """The result of an emergency stop, or of its release."""
+
+    done: tuple[RobotId, ...]
+    refused: dict[RobotId, str]
+    silent: tuple[RobotId, ...]
+    """Robots that have not answered, and may still move."""
+    troubles: tuple[str, ...]
+    """Everything that is not as requested, in words."""
+
+
+class EventPage(msgspec.Struct, frozen=True):
+    """Consecutive events, and the cursor from which the next page is read."""
+
+    events: tuple[Event, ...]
+    cursor: str
+
+
+class Transport(Protocol):
+    """A connection to a team. Every method raises NoTeamError if it reaches none."""
+
+    async def open(self) -> None: ...
+
+    async def close(self) -> None: ...
+
+    async def request_all(
+        self, requests: Sequence[Request], on_answer: OnAnswer, timeout: float
+    ) -> list[Response | None]:
+        """The answers in order; None where none came within `timeout` of sending."""
+
+    async def tasks(self, wanted: TaskFilter, limit: int, is_archived: bool) -> list[Task]:
+        """The newest `limit` tasks that match, oldest first."""
+
+    async def task(self, task_id: TaskId, wait_s: float) -> Task:
+        """A task when it has ended, or as it is after `wait_s`; or NotFoundError."""
+
+    async def actions(self, task_ids: Sequence[TaskId], limit: int) -> list[Action]:
+        """The newest requests that the team has answered, oldest first."""
+
+    async def events(self, cursor: str | None, wait_s: float) -> EventPage:
+        """The events after a cursor, waiting up to `wait_s` for one. Without a cursor: no events,
+        and the present cursor."""
+
+    async def schedules(self) -> list[ScheduleStatus]: ...
+
+    async def now(self) -> float: ...
+
+    async def status(self) -> Status: ...
+
+    async def explain(self, task_id: TaskId) -> Explanation: ...
+
+    async def estop(self, robots: Sequence[RobotId], is_stopped: bool, by: str) -> StopReport:
+        """Stop or release robots; all, if none is named."""
