@@ -33,7 +33,10 @@ from muster.runtime.preparation import prepare_at_first_use
 GROUPS = {
     'Try and simulate': ('demo', 'up', 'rehearse', 'simulate', 'inject'),
     'Prepare a site': ('import', 'check'),
-    'Give work': ('submit', 'submit-all', 'amend', 'take-back', 'cancel', 'open-rmf'),
+    'Give work': (
+        *('submit', 'mission', 'submit-all', 'schedule', 'confirm', 'amend', 'interrupt'),
+        *('take-back', 'cancel', 'open-rmf'),
+    ),
     'Control the team': ('pause', 'resume', 'estop', 'home', 'lane', 'squads', 'leave'),
     'Watch the team': ('status', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
     'Record and report': ('record', 'replay', 'report'),

@@ -14,6 +14,7 @@ from rich.text import Text
 
 from muster.core.coordinator.base.views import RobotSummary, RobotView, TeamView
 from muster.core.ledger.task import Task
+from muster.core.missions import step_in_words
 from muster.core.types import RobotId, Severity, Stop, TaskSpec, TaskState
 from muster.invariants.record import Record
 
@@ -149,6 +150,9 @@ def said_of(record: Record) -> str:
 
 def what(spec: TaskSpec) -> str:
     """A task in a few words: `carry_parcel pick_north > station_1`."""
+    if spec.steps:
+        kinds = [step.kind for step in spec.steps]
+        return f'{spec.kind} {" > ".join(kinds[:5])}{" > ..." if kinds[5:] else ""}'
     return f'{spec.kind} {" > ".join(map(stop_name, spec.stops))}'.rstrip()
 
 
@@ -172,6 +176,11 @@ def why(task: Task) -> str:
     """Why this robot; for tasks that nobody has or that went wrong, what happened last."""
     if task.trouble and task.is_held:
         return f'is being stopped: {task.trouble}'
+    if task.is_interrupted:
+        return 'interrupted; see `muster interrupt --resume`'
+    if task.state is TaskState.EXECUTING and task.progress is not None:
+        waits = '' if task.progress.is_cleared else ': waits for `muster confirm`'
+        return step_in_words(task.spec.steps, task.progress.step) + waits
     if task.state in (TaskState.PENDING, TaskState.FAILED, TaskState.CANCELLED):
         return task.detail or task.award_reason
     return task.award_reason

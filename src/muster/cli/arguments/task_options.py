@@ -35,6 +35,26 @@ def _json_object(ctx: click.Context, param: click.Parameter, value: str | None) 
     return value
 
 
+def _labels(ctx: click.Context, param: click.Parameter, values: tuple[str, ...]) -> Any:
+    pairs = [value.partition('=') for value in values]
+    for value, (name, equals, _) in zip(values, pairs, strict=True):
+        if not (name and equals):
+            raise click.BadParameter(f'{value!r} is not NAME=VALUE, such as order=4711')
+    return {name: text for name, _, text in pairs} or None
+
+
+def label_option(purpose: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
+    """`--label NAME=VALUE`, which gives `labels`: a dict, or None."""
+    return click.option(
+        '--label',
+        'labels',
+        multiple=True,
+        callback=_labels,
+        metavar='NAME=VALUE',
+        help=f'{purpose}; repeatable.',
+    )
+
+
 _OPTIONS = (
     click.option(
         '--priority',
@@ -115,6 +135,9 @@ _OPTIONS = (
         is_flag=True,
         help='It may be done twice, so robots also do it while nobody leads.',
     ),
+    click.option('--robot', metavar='NAME', help='Only this robot may do it.'),
+    label_option('Your own key to find it by, such as order=4711'),
+    click.option('--interruptible', is_flag=True, help='It stops for a task of higher priority.'),
     click.option('--critical', is_flag=True, help='Keep a second robot ready for it.'),
     click.option(
         '--retries',
@@ -148,6 +171,9 @@ _FIELDS: dict[str, tuple[str, Callable[[Any], Any]]] = {
     'predecessors': ('predecessors', tuple),
     'not_exclusive': ('exclusive', operator.not_),
     'critical': ('is_critical', bool),
+    'robot': ('robot', str),
+    'labels': ('labels', dict),
+    'interruptible': ('is_interruptible', bool),
     'retries': ('retries', int),
     'parameters': ('parameters', str),
 }

@@ -33,6 +33,9 @@ _PLAIN: dict[str, dict[str, Any]] = {
     'role': {'roles': ()},
     'after': {'predecessors': ()},
     'critical': {'is_critical': False},
+    'robot': {'robot': ''},
+    'label': {'labels': {}},
+    'interruptible': {'is_interruptible': False},
     'parameters': {'parameters': ''},
 }
 """What a task is without something that may have been asked for."""
@@ -104,6 +107,10 @@ def _changed(
     for name in dropped:
         fields |= _PLAIN[name]
     fields |= given_fields(options, now)
+    if stops and task.spec.steps:
+        raise click.UsageError(f'{task.id} is a mission, whose stops are those of its steps')
+    if 'label' not in dropped:
+        fields['labels'] = (task.amended or task.spec).labels | fields.get('labels', {})
     if stops:
         fields['stops'] = stops
     spec = msgspec.structs.replace(task.amended or task.spec, **fields)

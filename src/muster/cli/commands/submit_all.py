@@ -1,12 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""`muster submit-all`: ask a running team for the work of a scenario."""
+"""`muster submit-all`: ask a running team for an order list, or for the work of a scenario."""
 
 from __future__ import annotations
 
 import random
-from typing import TYPE_CHECKING
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -21,7 +22,22 @@ if TYPE_CHECKING:
 
 
 @click.command('submit-all')
-@click.argument('scenario')
+@click.argument('scenario', metavar='FILE')
+@click.option('--dry-run', is_flag=True, help='Of an order list: check it, and send nothing.')
+@click.option(
+    '--ignore-column',
+    'ignored',
+    multiple=True,
+    metavar='HEADING',
+    help='Of a CSV file: leave it out; repeatable.',
+)
+@click.option(
+    '--url',
+    'urls',
+    multiple=True,
+    metavar='URL',
+    help='Of an order list: send it over HTTP, with MUSTER_TOKEN; repeat it for each robot.',
+)
 @click.option('--faults', is_flag=True, help="Have the team's simulator inject the faults, too.")
 @click.option(
     '--wait-for-robots',
@@ -37,23 +53,53 @@ if TYPE_CHECKING:
 )
 @json_option
 def submit_all(
-    scenario: str, faults: bool, wait_for_robots: float | None, request_id: str, as_json: bool
+    scenario: str,
+    faults: bool,
+    wait_for_robots: float | None,
+    request_id: str,
+    as_json: bool,
+    dry_run: bool = False,
+    ignored: tuple[str, ...] = (),
+    urls: tuple[str, ...] = (),
 ) -> None:
-    """Ask a running team for the tasks of a scenario, each at its time.
+    """Ask a running team for an order list, or for the tasks of a scenario.
 
-    SCENARIO is a file, or the name of one in config/scenarios. For teams in Gazebo and on real
-    robots; `muster demo` plays a scenario to a simulated team of its own. Its faults are left out
-    without --faults. With them its time limit counts, and a robot that is killed is started again
-    by whatever has started it.
+    An order list is a CSV or JSON Lines file. All its rows are checked before any is sent, and
+    running it again doubles nothing. The command ends when the team has accepted the orders.
 
-    The exit status is 0 only if every task was done, and every fault has bitten.
+    A scenario is a YAML file, or the name of one in config/scenarios. Each task is sent at its
+    time; `muster demo` does the same with a simulated team of its own. Faults are left out without
+    --faults. With them its time limit counts, and a robot that is killed is started again by
+    whatever has started it. The exit status is 0 only if every task was done, and every fault has
+    bitten.
 
     \b
     Examples:
+      muster submit-all orders.csv --dry-run
       muster submit-all warehouse
       muster submit-all partition --faults
       muster submit-all my_shift.yaml --request-id monday_early --json
     """
+    from muster.cli.orders.reading import SUFFIXES, WORKBOOKS
+
+    if scenario.lower().endswith((*SUFFIXES, *WORKBOOKS)):
+        from muster.cli.orders.submission import submit_orders
+
+        if faults or wait_for_robots:
+            raise click.UsageError('--faults and --wait-for-robots are for scenarios')
+        options: dict[str, Any] = {'urls': urls, 'ignored': ignored, 'as_json': as_json}
+        submit_orders(Path(scenario), batch=request_id, is_dry_run=dry_run, **options)
+    elif dry_run or ignored or urls:
+        raise click.UsageError(
+            '--dry-run, --ignore-column and --url are for .csv and .jsonl files'
+        )
+    else:
+        _play(scenario, faults, wait_for_robots, request_id, as_json)
+
+
+def _play(
+    scenario: str, faults: bool, wait_for_robots: float | None, request_id: str, as_json: bool
+) -> None:
     from muster.cli.play.director import Director
     from muster.cli.play.guest import Guest
     from muster.client.ros.team_link import TeamLink, team_environment

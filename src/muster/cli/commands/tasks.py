@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from muster.cli.arguments.task_options import label_option
 from muster.cli.terminal.exits import RefusedError
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
@@ -18,8 +19,6 @@ if TYPE_CHECKING:
     from muster.core.ledger.task import Task
 
 STATES = ('pending', 'awarded', 'executing', 'done', 'failed', 'cancelled')
-YEAR_2001_S = 1e9
-"""Smaller team times are simulated, and no dates."""
 
 
 @click.command()
@@ -27,6 +26,8 @@ YEAR_2001_S = 1e9
 @click.option(
     '--state', 'states', type=click.Choice(STATES), multiple=True, help='Only those; repeatable.'
 )
+@label_option('Only tasks with this label, also from the archives')
+@click.option('--csv', 'as_csv', is_flag=True, help='Print CSV, for a spreadsheet.')
 @click.option('--archived', is_flag=True, help="Also older tasks, from the robots' archives.")
 @click.option('--actions', is_flag=True, help='List who asked for what and when, instead.')
 @click.option(
@@ -45,14 +46,20 @@ def tasks(
     actions: bool,
     limit: int,
     as_json: bool,
+    labels: dict[str, str] | None = None,
+    as_csv: bool = False,
 ) -> None:
     """List the tasks of the team.
 
     For each: its state, robot and attempts, how long it waited and took, and why that robot. A
     TASK that has left the ledger is looked up in the robots' archives.
     """
-    if actions and states:
-        raise click.UsageError('--state selects tasks, and --actions lists none: give one of them')
+    if actions and (states or labels or as_csv):
+        raise click.UsageError(
+            '--state, --label and --csv are for tasks, but --actions lists none'
+        )
+    if as_csv and as_json:
+        raise click.UsageError('--csv and --json: give one of the two')
     from muster.cli.terminal.listing import task_fields
     from muster.client import Client
     from muster.core.coordinator.leader.oblivion import KEPT
@@ -63,24 +70,32 @@ def tasks(
             _show_actions(client.actions(task_ids, limit), as_json)
             return
         in_ledger = client.tasks(limit=None, archived=False)
-        shown = _find(client, task_ids, states, limit if archived else 0)
+        shown = _find(client, task_ids, states, limit if archived or labels else 0, labels or {})
         listed = sum(task.state.is_final for task in in_ledger)
         status = client.status()
         team, now = status.team, status.now
     if as_json:
         print_json([task_fields(task) for task in shown])
         return
-    if not shown:
+    if as_csv:
+        from muster.cli.orders.export import tasks_csv
+
+        click.echo(tasks_csv(shown).encode(errors='replace'), nl=False)
+    elif not shown:
         echo('no tasks' if not states else f'no tasks are {" or ".join(states)}')
     else:
         print_rich(tasks_table(shown, now))
     older = team.tasks_done + team.tasks_failed + team.tasks_cancelled - listed
-    if older > 0 and listed >= KEPT and not (archived or task_ids):
+    if older > 0 and listed >= KEPT and not (archived or task_ids or labels):
         echo(f'{older} older tasks have left the ledger: see --archived', err=True)
 
 
 def _find(
-    client: Client, task_ids: tuple[str, ...], states: tuple[str, ...], limit: int
+    client: Client,
+    task_ids: tuple[str, ...],
+    states: tuple[str, ...],
+    limit: int,
+    labels: dict[str, str],
 ) -> list[Task]:
     """The matching tasks, oldest first; without ids, with the newest `limit` archived ones."""
     from muster.core.ledger.receipts import task_number
@@ -90,9 +105,13 @@ def _find(
         if missing := [one for one in task_ids if one not in found]:
             raise RefusedError(f'there is no task {missing[0]!r} in the ledger or in any archive')
         chosen = (found[one] for one in dict.fromkeys(task_ids))
+        chosen = (task for task in chosen if labels.items() <= task.spec.labels.items())
         return [task for task in chosen if not states or task.state.name.lower() in states]
-    older = client.tasks(states, limit=limit) if limit else []
-    found = {task.id: task for task in (*older, *client.tasks(states, limit=None, archived=False))}
+    older = client.tasks(states, labels, limit=limit) if limit else []
+    found = {
+        task.id: task
+        for task in (*older, *client.tasks(states, labels, limit=None, archived=False))
+    }
     return sorted(found.values(), key=lambda task: task_number(task.id))
 
 
@@ -101,6 +120,8 @@ def _show_actions(actions: list[Action], as_json: bool) -> None:
 
     from rich.table import Table
     from rich.text import Text
+
+    from muster.cli.orders.export import YEAR_2001_S
 
     if as_json:
         print_json(actions)

@@ -22,7 +22,7 @@ UNTOLD = ('rank', 'group', 'ready', 'ended', 'failed_by', 'avoid', 'failed_on', 
 
 def task_fields(task: Task) -> dict[str, Any]:
     """What the team tells of a task, with its state by name."""
-    fields: dict[str, Any] = _whole(task)
+    fields: dict[str, Any] = all_fields(task)
     for name in UNTOLD:
         del fields[name]
     return fields | {'state': task.state.name}
@@ -32,7 +32,7 @@ def explanation_fields(
     explanation: Explanation, answered_by: RobotId, is_leader: bool
 ) -> dict[str, Any]:
     """An explanation with the task's state by name, and who gave it."""
-    fields: dict[str, Any] = _whole(explanation)
+    fields: dict[str, Any] = all_fields(explanation)
     return fields | {
         'state': explanation.state.name,
         'answered_by': answered_by,
@@ -56,18 +56,18 @@ def team_fields(
 
 
 def _robot_fields(view: RobotView) -> dict[str, Any]:
-    fields: dict[str, Any] = _whole(view)
+    fields: dict[str, Any] = all_fields(view)
     for group, shown in zip(view.groups, fields['groups'], strict=True):
         shown['role'] = group.role.name
     return fields | {'raft_role': view.raft_role.name}
 
 
-def _whole(value: Any) -> Any:
+def all_fields(value: Any) -> Any:
     """As JSON has it, with all fields: programs need not know the defaults that are not sent."""
     match value:
         case msgspec.Struct():
-            return {name: _whole(getattr(value, name)) for name in value.__struct_fields__}
+            return {name: all_fields(getattr(value, name)) for name in value.__struct_fields__}
         case tuple() | list():
-            return [_whole(one) for one in value]
+            return [all_fields(one) for one in value]
         case _:
             return msgspec.to_builtins(value)

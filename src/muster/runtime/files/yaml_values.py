@@ -77,12 +77,14 @@ def _converter(annotation: Any, unit: str) -> Converter:
         return _converter(arguments[0], next(marks, unit))
     if origin in (Union, types.UnionType):
         return _for_union([one for one in arguments if one is not type(None)], unit)
-    if origin is tuple:
+    if origin in (tuple, list):
         return _for_list([_converter(one, unit) for one in arguments if one is not ...])
     if origin is dict:
         return _for_mapping(_converter(arguments[1], unit))
     if origin is Literal:
         return _for_choice(arguments)
+    if annotation is bool:
+        return _truth
     if annotation in (int, float):
         return _for_number(unit, is_whole=annotation is int)
     if isinstance(annotation, type) and issubclass(annotation, BaseModel):
@@ -91,14 +93,22 @@ def _converter(annotation: Any, unit: str) -> Converter:
 
 
 def _for_union(members: list[Any], unit: str) -> Converter:
-    """A list is read as the longest tuple among the members, a scalar as the first other one."""
+    """A list is read as the longest tuple among the members, a mapping as the first model that has
+    all its fields, and anything else as the first member that is no tuple."""
     lists = [one for one in members if get_origin(one) is tuple] or members
     others = [one for one in members if get_origin(one) is not tuple] or members
     for_list = _converter(max(lists, key=lambda one: len(get_args(one))), unit)
     for_other = _converter(others[0], unit)
-    return lambda value, at, notes: (for_list if type(value) is list else for_other)(
-        value, at, notes
-    )
+    bare = (get_args(one)[0] if get_origin(one) is Annotated else one for one in members)
+    models = [one for one in bare if isinstance(one, type) and issubclass(one, BaseModel)]
+
+    def convert(value: Any, at: Location, notes: Notes) -> Any:
+        for model in models if type(value) is dict else ():
+            if value.keys() <= model.model_fields.keys():
+                return _for_model(model)(value, at, notes)
+        return (for_list if type(value) is list else for_other)(value, at, notes)
+
+    return convert
 
 
 def _for_list(items: list[Converter]) -> Converter:
@@ -159,6 +169,12 @@ def _text(value: Any, at: Location, notes: Notes) -> Any:
     if type(value) is str:
         return None if value in _NULLS else value
     return str(value) if isinstance(value, str) else value
+
+
+def _truth(value: Any, at: Location, notes: Notes) -> Any:
+    words = {'true': True, 'false': False, **_OLD_BOOLEANS}
+    is_word = isinstance(value, str) and value.lower() in words
+    return words[value.lower()] if is_word else _text(value, at, notes)
 
 
 def _anything(value: Any, at: Location, notes: Notes) -> Any:

@@ -1,0 +1,4 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Order lists: reading them from CSV and JSON Lines, sending them, and exporting tasks."""

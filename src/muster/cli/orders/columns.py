@@ -1,0 +1,230 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Turns the rows of a CSV order list into the JSON of `muster.client.models`."""
+
+from __future__ import annotations
+
+import difflib
+import json
+import re
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from muster.client.models import PLACE_PREFIX, stop_of
+from muster.runtime.files.table import Row, Table
+from muster.runtime.files.units import parse_angle
+
+ALIASES = {
+    'skill': 'kind',
+    'places': 'stops',
+    'stop': 'place',
+    'duration_s': 'duration',
+    'earliest_start': 'not_before',
+    'predecessors': 'after',
+    'capability': 'capabilities',
+    'robots_needed': 'robots',
+}
+_PLAIN = (
+    *('id', 'kind', 'stops', 'place', 'from', 'to', 'x', 'y', 'yaw', 'level', 'priority', 'robot'),
+    *('deadline', 'soft_deadline', 'not_before', 'duration', 'retries', 'robots', 'capabilities'),
+    *('after', 'critical', 'interruptible', 'parameters'),
+)
+_PREFIXED = re.compile(r'(label|parameter|needs)\s*[.:]\s*(.+)', re.IGNORECASE | re.DOTALL)
+_NUMBERED_STOP = re.compile(r'(?:stop|place)_?(\d+)')
+_YES, _NO = (
+    ('true', 'yes', 'y', 'x', '1', 'wahr', 'ja'),
+    ('false', 'no', 'n', '0', 'falsch', 'nein'),
+)
+_LIST = re.compile(r'[\s,;|]+')
+_BETWEEN_STOPS = re.compile(r'\s*(?:->|[;|>\n→])\s*')
+
+
+@dataclass(frozen=True)
+class LocalTime:
+    """[s] from now, or a moment on this computer's clock; the team's time may differ."""
+
+    at: float | datetime
+
+    def __str__(self) -> str:
+        return f'{self.at.timestamp()}Z' if isinstance(self.at, datetime) else str(float(self.at))
+
+
+def column_name(heading: str) -> str:
+    """A heading in any letter case and spacing, as this module knows it."""
+    name = re.sub(r'[\s_-]+', '_', heading.strip().lower()).replace('_(s)', '')
+    return ALIASES.get(name, name)
+
+
+def is_header(cells: list[str]) -> bool:
+    """Every order list says which skill its rows need."""
+    return 'kind' in map(column_name, cells)
+
+
+class Columns:
+    """The meaning of each column. Those that muster does not know become labels.
+
+    Attributes
+    ----------
+    mistakes : of the header.
+    labelled : headings that became labels without saying so.
+    """
+
+    def __init__(self, table: Table, ignored: Collection[str]) -> None:
+        self.mistakes: list[str] = []
+        self.labelled: list[str] = []
+        self._table = table
+        left_out = set(map(column_name, ignored))
+        self._meanings = [
+            None if column_name(heading) in left_out else self._meaning(heading)
+            for heading in table.header.cells
+        ]
+        for index, meaning in enumerate(self._meanings):
+            if meaning is not None and meaning[0] and meaning in self._meanings[:index]:
+                self.mistakes.append(f'the column {table.header.cells[index]!r} is there twice')
+        self._readers: dict[str, tuple[str, Callable[[str], Any]]] = {
+            **{name: (name, str) for name in ('id', 'kind', 'robot')},
+            **{name: (name, self._whole) for name in ('priority', 'retries')},
+            **{name: (name, self._time) for name in ('deadline', 'soft_deadline', 'not_before')},
+            'robots': ('robots_needed', self._whole),
+            'duration': ('duration_s', table.duration),
+            'capabilities': ('capabilities', lambda text: _LIST.split(text.lower())),
+            'after': ('predecessors', _LIST.split),
+            'critical': ('is_critical', _truth),
+            'interruptible': ('is_interruptible', _truth),
+            'parameters': ('parameters', _json_object),
+        }
+
+    def fields(self, row: Row) -> tuple[dict[str, Any], list[str]]:
+        """A row's fields, and its mistakes."""
+        fields: dict[str, Any] = {}
+        groups: dict[str, dict[str, Any]] = {}
+        mistakes = []
+        for index, text in enumerate(row.cells):
+            meaning = self._meanings[index] if index < len(self._meanings) else ('', '')
+            if not text or meaning is None:
+                continue
+            group, name = meaning
+            if not group:
+                mistakes.append(
+                    f'column {index + 1} has no heading, but holds {text[:40]!r}; give it one, or '
+                    f'put a cell that holds {self._table.delimiter!r} in quotes'
+                )
+                continue
+            try:
+                if group == 'field':
+                    field, read = self._readers[name]
+                    fields[field] = read(text)
+                else:
+                    groups.setdefault(group, {})[name] = self._value(group, name, text)
+            except ValueError as error:
+                mistakes.append(
+                    f'{self._table.header.cells[index]}: is {text[:70]!r}, but {error}'
+                )
+        for group, field in (
+            ('label', 'labels'),
+            ('needs', 'quantities'),
+            ('parameter', 'parameters'),
+        ):
+            if group in groups:
+                fields[field] = fields.get(field, {}) | groups[group]
+        stops = groups.get('stop', {})
+        fields['stops'] = [stop for name in sorted(stops, key=_stop_order) for stop in stops[name]]
+        if 'pose' in groups:
+            fields['stops'].append(groups['pose'])
+        return fields, mistakes
+
+    def _meaning(self, heading: str) -> tuple[str, str]:
+        name = column_name(heading)
+        if prefixed := _PREFIXED.fullmatch(heading):
+            return prefixed[1].lower(), re.sub(r'\s+', '_', prefixed[2].lower())
+        if numbered := _NUMBERED_STOP.fullmatch(name):
+            return 'stop', str(int(numbered[1]))
+        if name in ('stops', 'place', 'from', 'to'):
+            return 'stop', name
+        if name in _PLAIN:
+            return 'pose' if name in ('x', 'y', 'yaw', 'level') else 'field', name
+        if not name:
+            return '', ''
+        known = [*_PLAIN, *ALIASES]
+        unit_left_out = re.sub(r'_?[(\[].*', '', name)
+        if alike := difflib.get_close_matches(unit_left_out, known, 1, 0.8):
+            self.mistakes.append(
+                f'the column {heading!r} is not known; did you mean {alike[0]!r}? To keep it as a '
+                f"label, call it 'label.{name}'"
+            )
+        self.labelled.append(heading)
+        return 'label', name
+
+    def _value(self, group: str, name: str, text: str) -> Any:
+        if group == 'label' or name == 'level':
+            return text
+        if group == 'stop':
+            return self._stops(text, is_one=name != 'stops')
+        if group == 'parameter':
+            return self._parameter(text)
+        if (group, name) == ('pose', 'yaw') and re.search('deg|rad|°', text, re.IGNORECASE):
+            return parse_angle(text.replace(',', '.'))[0]
+        return self._table.number(text)
+
+    def _stops(self, text: str, is_one: bool) -> list[str]:
+        has_decimal_commas = self._table.delimiter != ',' and '.' not in text
+        if has_decimal_commas and len(re.findall(r'\d,(?=[-\d])', text)) > 1:
+            raise ValueError(
+                'its commas may mark decimals; write decimal points, or use the columns x and y'
+            )
+        if is_one or text.startswith(PLACE_PREFIX):
+            return [text]
+        if _BETWEEN_STOPS.search(text):
+            return [one for one in _BETWEEN_STOPS.split(text) if one]
+        words = re.sub(r'(?<=\d), +(?=[-\d])', ',', text).split()
+        return [one for word in words for one in _names_or_pose(word.strip(',')) if one]
+
+    def _parameter(self, text: str) -> Any:
+        """A number or a truth value if it is written as one; `007` stays text."""
+        if text.lower() in ('true', 'false'):
+            return text.lower() == 'true'
+        if not re.fullmatch(r'-?(?:0|[1-9]\d{0,14})(?:[.,]\d+)?', text):
+            return text
+        return int(text) if text.lstrip('-').isdigit() else self._table.number(text)
+
+    def _time(self, text: str) -> LocalTime:
+        at = self._table.time(text)
+        if isinstance(at, float | int) and at < 0:
+            raise ValueError('must not be negative')
+        return LocalTime(at)
+
+    def _whole(self, text: str) -> int:
+        number = self._table.number(text)
+        if not number.is_integer():
+            raise ValueError('must be a whole number')
+        return int(number)
+
+
+def _names_or_pose(word: str) -> list[str]:
+    try:
+        return word.split(',') if stop_of(word).place else [word]
+    except ValueError:
+        return [word]  # the model says what is wrong with it
+
+
+def _stop_order(name: str) -> tuple[int, int]:
+    return {'from': 0, 'to': 2}.get(name, 1), int(name) if name.isdigit() else 0
+
+
+def _truth(text: str) -> bool:
+    if text.lower() not in (*_YES, *_NO):
+        raise ValueError('must be yes or no')
+    return text.lower() in _YES
+
+
+def _json_object(text: str) -> dict[str, Any]:
+    try:
+        value = json.loads(text)
+    except (ValueError, RecursionError):
+        value = None
+    if not isinstance(value, dict):
+        raise ValueError('must be a JSON object, such as {"parcel": "parcel_1"}')
+    return value

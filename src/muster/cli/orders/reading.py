@@ -1,0 +1,199 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Reads an order list, and gives each order a request id that is the same on every run."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import time
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass, field
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+import msgspec
+
+from muster.cli.orders.columns import Columns, LocalTime, is_header
+from muster.client.errors import InvalidRequestError
+from muster.client.models import MissionModel, TaskModel, parse_work
+from muster.core.ledger.receipts import task_number
+from muster.core.types import ConfigurationError, TaskSpec
+from muster.runtime.files.limits import MAX_ITEMS, MAX_MISTAKES
+from muster.runtime.files.table import Table
+from muster.runtime.files.text_file import decode, read_bytes, warn
+
+JSON_LINES = ('.jsonl', '.ndjson')
+SUFFIXES = ('.csv', '.tsv', '.txt', *JSON_LINES)
+WORKBOOKS = ('.xlsx', '.xls', '.ods')
+LONGEST_ID = 64
+_TIMES = {
+    'deadline': 'deadline_s',
+    'soft_deadline': 'deadline_s',
+    'not_before': 'earliest_start_s',
+}
+_Line = tuple[int, dict[str, Any], list[str]]
+"""The number of a line, its fields, and its mistakes."""
+
+
+@dataclass(frozen=True)
+class Order:
+    """One row or line."""
+
+    line: int
+    key: str
+    """Its `id`, or else a digest of its content."""
+    work: TaskModel | MissionModel
+    times: dict[str, float | datetime] = field(default_factory=dict)
+    """Fields of `TaskSpec`: [s] from now, or a moment on this computer's clock."""
+
+    def spec(self, now: float) -> TaskSpec:
+        """At team time `now` [s]. Its predecessors may still be keys of other orders."""
+        times = {
+            name: max(
+                now + (at.timestamp() - time.time() if isinstance(at, datetime) else at), 1e-3
+            )
+            for name, at in self.times.items()
+        }
+        spec = self.work.to_spec(now)
+        return msgspec.structs.replace(
+            spec, requester=spec.requester or 'muster submit-all', **times
+        )
+
+
+def read_orders(path: Path, ignored: Collection[str] = ()) -> list[Order]:
+    """All orders of a CSV or JSON Lines file, without the columns in `ignored`.
+
+    Raises
+    ------
+    ConfigurationError
+        with a line for each mistake in the file.
+    """
+    try:
+        if path.suffix.lower() in WORKBOOKS:
+            raise ConfigurationError('is a workbook; save its sheet as CSV')
+        text = decode(read_bytes(path), str(path))
+        is_json = path.suffix.lower() in JSON_LINES
+        lines = list(_json_lines(text) if is_json else _csv_lines(path, text, ignored))
+    except ConfigurationError as error:
+        raise ConfigurationError(f'{path}: {error}') from error
+    if len(lines) > MAX_ITEMS['tasks']:
+        raise ConfigurationError(f'{path}: has more than {MAX_ITEMS["tasks"]:,} orders; split it')
+    orders, mistakes = _orders(lines)
+    if mistakes:
+        raise ConfigurationError(in_words(path, mistakes))
+    if not orders:
+        raise ConfigurationError(f'{path}: has no orders; write one in each row or line')
+    return orders
+
+
+def in_words(path: Path, mistakes: Iterable[tuple[int, str]]) -> str:
+    """Mistakes with their lines, as one message."""
+    lines = [f'{path.name}: line {line}: {text}' for line, text in sorted(mistakes)]
+    if len(lines) > MAX_MISTAKES:
+        lines[MAX_MISTAKES:] = [f'{path.name}: and {len(lines) - MAX_MISTAKES} more']
+    return '\n'.join(lines)
+
+
+def _csv_lines(path: Path, text: str, ignored: Collection[str]) -> Iterator[_Line]:
+    try:
+        table = Table(text, is_header)
+    except ConfigurationError as error:
+        hint = '' if str(error).startswith('line') else ' with a column `kind`, for the skill'
+        raise ConfigurationError(f'{error}{hint}') from error
+    columns = Columns(table, ignored)
+    if columns.mistakes:
+        yield table.header.line, {}, columns.mistakes
+        return
+    if columns.labelled:
+        warn(f'{path.name}: these columns become labels: {", ".join(columns.labelled)}')
+    for row in table.rows:
+        if not row.cells[0].startswith('#') or len(row.cells) > 1:
+            yield row.line, *columns.fields(row)
+
+
+def _json_lines(text: str) -> Iterator[_Line]:
+    for number, line in enumerate(text.split('\n'), start=1):
+        if not line.strip():
+            continue
+        try:
+            value = json.loads(line, object_pairs_hook=_without_repeats)
+        except (ValueError, RecursionError) as error:
+            yield number, {}, [f'{getattr(error, "msg", error)}; write one JSON object a line']
+            continue
+        if not isinstance(value, dict):
+            yield number, {}, ['must be a JSON object, such as {"kind": "go_to", "stops": ["a"]}']
+        elif type(_whole(value.get('id') or '')) not in (str, int):
+            yield number, {}, ['id: must be text or a whole number']
+        else:
+            # Exports of data frames write null for an empty cell, and 200.0 for 200.
+            yield number, {name: _whole(one) for name, one in value.items() if one is not None}, []
+
+
+def _whole(value: Any) -> Any:
+    return int(value) if isinstance(value, float) and value.is_integer() else value
+
+
+def _without_repeats(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    for name, count in Counter(name for name, _ in pairs).items():
+        if count > 1:
+            raise ValueError(f'{name!r} is there twice')
+    return dict(pairs)
+
+
+def _orders(lines: Iterable[_Line]) -> tuple[list[Order], list[tuple[int, str]]]:
+    orders: list[Order] = []
+    mistakes: list[tuple[int, str]] = []
+    first_lines: dict[str, int] = {}
+    alike: Counter[str] = Counter()
+    for line, fields, flaws in lines:
+        given = str(fields.pop('id', ''))
+        if given in first_lines:
+            flaws.append(
+                f'id: {given!r} is also that of line {first_lines[given]}; give each row its own, '
+                'and put a shared order number in a label'
+            )
+        if len(given) > LONGEST_ID:
+            flaws.append(f'id: has {len(given)} characters, but {LONGEST_ID} is the most')
+        if not flaws:
+            try:
+                key = given or _digest(fields, alike)
+                orders.append(_order(line, key, given, fields, first_lines))
+            except InvalidRequestError as error:
+                flaws.append(str(error))
+        if given:
+            first_lines.setdefault(given, line)
+        mistakes += ((line, flaw) for flaw in flaws)
+    return orders, mistakes
+
+
+def _digest(fields: dict[str, Any], alike: Counter[str]) -> str:
+    """Rows that are alike are numbered, so rows may be added or sorted between two runs."""
+    text = json.dumps(fields, sort_keys=True, default=str).casefold()
+    digest = hashlib.blake2b(text.encode(), digest_size=10).hexdigest()
+    alike[digest] += 1
+    return f'{digest}.{alike[digest]}'
+
+
+def _order(
+    line: int, key: str, given_id: str, fields: dict[str, Any], earlier: Collection[str]
+) -> Order:
+    times = {}
+    if 'soft_deadline' in fields and 'deadline' in fields:
+        raise InvalidRequestError('deadline and soft_deadline: give one of the two')
+    for name in _TIMES.keys() & fields.keys():
+        if isinstance(fields[name], LocalTime):
+            times[_TIMES[name]] = fields.pop(name).at
+            fields |= {'deadline_is_soft': True} if name == 'soft_deadline' else {}
+    if given_id and isinstance(fields.get('labels', {}), dict):
+        fields['labels'] = {'id': given_id, **fields.get('labels', {})}
+    work = parse_work(fields)
+    for name in work.predecessors:
+        if name not in earlier and not task_number(name):
+            raise InvalidRequestError(
+                f'after: {name!r} is neither the id of an earlier row nor a task; move that row up'
+            )
+    return Order(line, key, work, times)
