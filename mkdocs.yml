@@ -57,6 +57,7 @@ nav:
       - sites.md
       - security.md
       - health.md
+      - missions.md
       - integrations.md
       - operations.md
       - dashboard.md

@@ -41,6 +41,7 @@ ALLOWED = {
     'numba',
     'numpy',
     'random',
+    're',
     'scipy',
     'statistics',
     'struct',

@@ -55,10 +55,20 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
         state.move(task, task.state, cargo=None)
     if not is_top:
         return Applied()
-    kind = 'confirmation_needed' if needs_confirmation else 'step_started'
     data = {'step': index + 1, 'kind': steps[index].kind, 'robot': progress.robot}
     detail = step_in_words(steps, index)
-    return Applied((Change(kind, task.id, task.attempt, task.robot, detail, data),))
+    return Applied(
+        (
+            Change(
+                'confirmation_needed' if needs_confirmation else 'step_started',
+                task.id,
+                task.attempt,
+                task.robot,
+                detail,
+                data,
+            ),
+        )
+    )
 
 
 def clear_step(state: LedgerState, command: ClearStep) -> Applied:

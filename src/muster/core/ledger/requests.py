@@ -166,8 +166,12 @@ def interrupt(state: LedgerState, command: InterruptTask) -> Applied:
         state.move(task, task.state, is_interrupted=True, trouble=trouble, backup='')
     else:
         state.move(task, task.state, is_interrupted=True, backup='')
-    kind = 'task_interrupted' if command.is_interrupted else 'task_resumed'
-    change = Change(kind, task.id, task.attempt, task.robot)
+    change = Change(
+        'task_interrupted' if command.is_interrupted else 'task_resumed',
+        task.id,
+        task.attempt,
+        task.robot,
+    )
     return accept(state, command.request_id, task.id, change)
 
 

@@ -1,0 +1,74 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A mission, a schedule and an order list, from the command line to a real robot."""
+
+import csv
+import io
+import json
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+
+import pytest
+from muster_msgs.msg import Task
+
+pytestmark = [pytest.mark.ros, pytest.mark.slow]
+MISSION = """
+steps:
+  - {kind: go_to, stops: [west]}
+  - {kind: confirm, timeout_s: 5m}
+  - {kind: go_to, stops: [{x: 0.5, y: 0}], restart_from: 3}
+labels: {order: 007}
+is_interruptible: yes
+"""
+ORDERS = 'Monday\nID;Kind;Place;After;label.note\n1;GO_TO;West;;=1+1\n2;go_to;west;1;\n'
+
+
+@pytest.fixture
+def muster(robots, wire, bodies, tmp_path):
+    def run(*arguments, status=0):
+        command = [str(Path(sys.executable).with_name('muster')), *arguments]
+        options = {'capture_output': True, 'text': True, 'timeout': 55, 'cwd': tmp_path}
+        with ThreadPoolExecutor(1) as pool:
+            running = pool.submit(partial(subprocess.run, command, **options))
+            wire.until(running.done, f'the end of muster {arguments[0]}')
+        result = running.result()
+        assert bool(result.returncode) == bool(status), result.stderr
+        return result.stderr if status else result.stdout
+
+    robots.only('r1')
+    robots.start('r1')
+    wire.until(lambda: wire.team is not None and wire.team.robots[0].is_fit, 'a fit robot')
+    return run
+
+
+def test_jobs_from_the_command_line(muster, wire, tmp_path):
+    def told(kind):
+        return [event.task_id for event in wire.events if event.kind == kind]
+
+    (tmp_path / 'mission.yaml').write_text(MISSION)
+    muster('mission', 'mission.yaml', '--robot', 'r1')
+    wire.until(lambda: told('confirmation_needed'), 'the wait for a confirmation')
+    muster('confirm', 'task_0001')
+    wire.until(lambda: wire.tasks.tasks[0].state == Task.DONE, 'the end of the mission')
+    assert told('execution_started').count('task_0001') == 2
+
+    (tmp_path / 'orders.csv').write_text(ORDERS + '3;go_to;moon;;\n')
+    assert 'line 5' in muster('submit-all', 'orders.csv', status=1)
+    assert told('task_submitted') == ['task_0001']
+    (tmp_path / 'orders.csv').write_text(ORDERS)
+    first, again = (json.loads(muster('submit-all', 'orders.csv', '--json')) for _ in range(2))
+    assert [row['task_id'] for row in first] == ['task_0002', 'task_0003']
+    assert again == [row | {'was_known': True} for row in first]
+    assert list(wire.tasks.tasks[2].spec.predecessors) == ['task_0002']
+
+    muster('schedule', 'add', 'often', 'go_to', 'west', '--every', '1s')
+    wire.until(lambda: 'task_0004' in told('task_submitted'), 'an occurrence')
+    (listed,) = json.loads(muster('schedule', 'list', '--json'))
+    assert listed['schedule']['name'] == 'often'
+    rows = list(csv.DictReader(io.StringIO(muster('tasks', '--csv'))))
+    assert (rows[0]['label.order'], rows[1]['label.note']) == ('007', "'=1+1")
+    assert rows[3]['label.schedule'] == 'often'
