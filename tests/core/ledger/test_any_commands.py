@@ -24,7 +24,9 @@ from muster.core.ledger.commands import (
     AwardTasks,
     BeginTask,
     CancelTask,
+    ClearStep,
     Command,
+    ConfirmTask,
     CreditTask,
     DescribeRobot,
     DismissRobot,
@@ -32,6 +34,7 @@ from muster.core.ledger.commands import (
     EnableFeatures,
     EndTask,
     FailTask,
+    FireSchedule,
     FollowDuty,
     FollowHomes,
     FollowLanes,
@@ -42,11 +45,13 @@ from muster.core.ledger.commands import (
     ForgetTasks,
     FoundGroup,
     FreeResources,
+    InterruptTask,
     JoinRobot,
     LetGo,
     LoseRobot,
     MergeUnit,
     NoteCargo,
+    NoteStep,
     Order,
     PinMembership,
     ReadyForTask,
@@ -54,12 +59,14 @@ from muster.core.ledger.commands import (
     RecordLog,
     RecoverTeam,
     RefuseRequest,
+    RemoveSchedule,
     ReserveResources,
     ReturnTask,
     SetBlockers,
     SetHome,
     SetLane,
     SetPause,
+    SetSchedule,
     SplitUnit,
     SubmitTask,
     TakeBackTask,
@@ -77,9 +84,12 @@ from muster.core.types import (
     Outcome,
     Pause,
     Pose2D,
+    Progress,
     ProtocolError,
     RobotProfile,
+    Schedule,
     Standing,
+    Step,
     Stop,
     TaskSpec,
     TaskState,
@@ -89,6 +99,7 @@ ROBOTS = ('a', 'b', 'c', 'z')
 TASKS = ('task_0001', 'task_0002', 'task_0003', 'task_0099')
 DOCKS = ('north', 'south')
 PROFILE = RobotProfile(capabilities=('walk',), quantities={'payload_kg': 4.0})
+STEPS = (Step(kind='pick', stops=(Stop(),)), Step(kind='confirm'), Step(kind='drop'))
 CREWS = ((), (), ('a', 'b'), ('b', 'a'), ('a', 'b', 'c'))
 
 
@@ -118,6 +129,8 @@ class Dice:
         request, why = f'q{number(0, 40)}', one(('', 'why'))
         paths = {one(ROBOTS): tuple(self._rng.sample(TASKS, 2))}
         awards = tuple(self.award(one, number(1, 3)) for one in self._rng.sample(TASKS, 2))
+        progress = Progress(step=number(-1, 3), attempt=attempt, robot=robot)
+        schedule = Schedule(name=one(DOCKS), spec=TaskSpec(kind='go_to'), every_s=number(1, 2) / 2)
         kinds: dict[type, Callable[[], Command]] = {
             SubmitTask: lambda: SubmitTask(request, self.spec(), at),
             CancelTask: lambda: CancelTask(request, task, at),
@@ -127,6 +140,13 @@ class Dice:
             SetPause: lambda: SetPause(request, one(tuple(Pause)), at),
             SetHome: lambda: SetHome(request, robot, one((True, False)), at),
             FollowDuty: lambda: FollowDuty(Duty(one(tuple(Pause)), (robot,), number(0, 9)), at),
+            ConfirmTask: lambda: ConfirmTask(request, task, at),
+            InterruptTask: lambda: InterruptTask(request, task, one((True, False)), at),
+            NoteStep: lambda: NoteStep(task, attempt, robot, progress, at),
+            ClearStep: lambda: ClearStep(task, progress),
+            SetSchedule: lambda: SetSchedule(request, schedule, at),
+            RemoveSchedule: lambda: RemoveSchedule(request, one(DOCKS), at),
+            FireSchedule: lambda: FireSchedule(one(DOCKS), at, 10.0, one((0.0, 20.0)), 11.0),
             RefuseRequest: lambda: RefuseRequest(request, why, at),
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),
             ReturnTask: lambda: ReturnTask(task, number(0, 3), why, at),
@@ -186,11 +206,13 @@ class Dice:
         award = self.award(task.id, task.attempt + 1)
         if task.state is TaskState.PENDING:
             return AwardTasks((award,), 6.0, {robot: (task.id,)})
+        reached = Progress(step=self._rng.randrange(3), attempt=task.attempt, robot=robot)
         kinds: tuple[Callable[[], Command], ...] = (
             lambda: ReadyForTask(task.id, task.attempt, robot, 7.0),
             lambda: ReadyForTask(task.id, task.attempt, robot, 7.0),
             lambda: BeginTask(task.id, task.attempt, robot, 8.0),
             lambda: EndTask(task.id, task.attempt, robot, self._one(tuple(Outcome)), 'so', 9.0),
+            lambda: NoteStep(task.id, task.attempt, robot, reached, 8.5),
             lambda: TradeTasks(1, 1, (award,), 7.0, {}),
             lambda: ReturnTask(task.id, task.order, 'why', 7.5),
             lambda: TakeOrders(self.orders(task.id, task.order + 1), 7.5),
@@ -198,6 +220,11 @@ class Dice:
         return self._one(kinds)()
 
     def spec(self) -> TaskSpec:
+        if self._rng.random() < 0.25:
+            steps = STEPS[: self._rng.randint(1, 3)]
+            return TaskSpec(
+                kind='mission', steps=steps, on_cancel=STEPS, on_failure=steps, retries=0
+            )
         return TaskSpec(
             kind='go_to',
             retries=self._rng.randint(0, 2),
@@ -255,6 +282,7 @@ def answers_of(ledger: Ledger) -> dict[str, Any]:
         'tickets': dict(ledger.tickets),
         'docks': ledger.queues(),
         'reservations': dict(ledger.reservations),
+        'schedules': dict(ledger.schedules),
         'lanes': ledger.closed_lanes,
         'open': ledger.open_tasks(),
         'counts of tasks': ledger.count_tasks(),

@@ -280,7 +280,7 @@ class Performer:
                 self._set_out(self._way.step_out(self.state.report.pose, now.steady))
             return
         if self.state.running is None and self.state.report.is_fit and chosen is not None:
-            if self._backlog.stands_by(chosen, now):
+            if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
                 return
             self._begin_or_stand_ready(chosen)
         if self.state.running is None and self.state.report.is_fit:

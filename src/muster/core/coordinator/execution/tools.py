@@ -68,6 +68,10 @@ class Tools:
         equipped = [task for task in able if task.awaits_others or self._suffice(task)]
         return sorted(equipped, key=lambda task: not self._is_place_for(task))
 
+    def has_any_for(self, task: Task) -> bool:
+        """The robot has tools for this task, which others may be waiting for."""
+        return self._has_any and self._is_place_for(task)
+
     def _is_place_for(self, task: Task) -> bool:
         """The robot has tools for just this task, or stands in a queue for them."""
         mine = self._mine()
