@@ -24,6 +24,7 @@ from muster.core.types import (
     Moment,
     Outcome,
     Pose2D,
+    Progress,
     RobotId,
     RobotProfile,
     Standing,
@@ -32,7 +33,7 @@ from muster.core.types import (
 )
 
 
-class Schedule(msgspec.Struct, frozen=True, array_like=True):
+class RobotSchedule(msgspec.Struct, frozen=True, array_like=True):
     """What one robot has before it."""
 
     robot: RobotId
@@ -64,7 +65,7 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """The most of each that one of the robots has now."""
     speed_factor: float = 1.0
     """[0..1] of the robot in the worst mode; 0 if one is unfit."""
-    schedules: tuple[Schedule, ...] = ()
+    schedules: tuple[RobotSchedule, ...] = ()
     """Of the robots of a squad; empty for a group of squads."""
 
 
@@ -166,6 +167,8 @@ class UnitReport(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """Parcels of its open tasks, and of those that were interrupted a short while ago."""
     features: int = 0
     """The ledger features that all its robots have, as bits."""
+    steps: tuple[tuple[TaskId, int, Progress], ...] = ()
+    """Steps of missions that are not cleared yet, each with the number of its order."""
 
 
 class OrderGiven(msgspec.Struct, frozen=True, array_like=True):
@@ -227,6 +230,8 @@ class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """The ledger features that the team has enabled, as bits."""
     crowding: float = 0.0
     """With `blockers`."""
+    cleared: tuple[tuple[TaskId, Progress], ...] = ()
+    """Those of `UnitReport.steps` that the robots may go ahead with."""
     asked_back: tuple[tuple[TaskId, int], ...] = ()
     """Orders that another squad can do sooner: the unit returns those that have not begun."""
 

@@ -21,12 +21,17 @@ from muster.core.formats import SIGNING
 from muster.core.types import (
     Amend,
     Cancel,
+    Check,
     ConfigurationError,
+    Confirm,
+    Interrupt,
+    RemoveSchedule,
     Request,
     RequestId,
     SetHome,
     SetLane,
     SetPause,
+    SetSchedule,
     Submit,
     TakeBack,
 )
@@ -42,7 +47,7 @@ class Role(str, enum.Enum):
     """Each role includes those before it."""
 
     DISPATCHER = 'dispatcher'
-    """Submits, amends, takes back and cancels tasks."""
+    """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
     OPERATOR = 'operator'
     """Pauses, resumes, closes lanes, sends robots home and releases emergency stops."""
     ADMIN = 'admin'
@@ -51,7 +56,8 @@ class Role(str, enum.Enum):
 
 _RANK = {role: rank for rank, role in enumerate(Role)}
 _ROLES: dict[type, Role] = {
-    **dict.fromkeys((Submit, Amend, TakeBack, Cancel), Role.DISPATCHER),
+    **dict.fromkeys((Submit, Check, Amend, TakeBack, Cancel), Role.DISPATCHER),
+    **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
     **dict.fromkeys((SetPause, SetLane, SetHome), Role.OPERATOR),
 }
 """Any other request needs an admin."""

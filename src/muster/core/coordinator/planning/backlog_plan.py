@@ -33,7 +33,8 @@ def is_loose(task: Task) -> bool:
     spec = task.spec
     is_tied = task.sets_out_together or spec.predecessors or spec.roles or spec.is_critical
     is_timed = spec.deadline_s or spec.earliest_start_s
-    return not (is_tied or is_timed or task.trouble or task.avoid or task.failed_on)
+    has_history = task.trouble or task.avoid or task.failed_on or task.progress
+    return not (is_tied or is_timed or has_history or task.is_interrupted or spec.robot)
 
 
 class BacklogPlan:

@@ -13,25 +13,32 @@ from muster.core import types
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.requests.intake import flaw_in_form
+from muster.core.coordinator.requests.job_checks import NOT_UPGRADED, needs_missions
 from muster.core.ledger.commands import (
     AmendTask,
     CancelTask,
     Command,
+    ConfirmTask,
     DismissRobot,
+    InterruptTask,
     PinMembership,
     RefuseRequest,
+    RemoveSchedule,
     SetHome,
     SetLane,
     SetPause,
+    SetSchedule,
     SubmitTask,
     TakeBackTask,
     decode_command,
     encode_command,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.receipts import refusal_of_reuse, work_digest
 from muster.core.types import (
     Amend,
     Cancel,
+    Check,
     Instant,
     Leave,
     Pin,
@@ -41,6 +48,7 @@ from muster.core.types import (
     Severity,
     Submit,
     TakeBack,
+    asked_by,
 )
 
 AT_ONCE = 64
@@ -48,6 +56,9 @@ AT_ONCE = 64
 a thousand is not heard meanwhile; somebody else is elected, and finds the same thousand."""
 TURN_S = 0.02
 """[s] from one turn to the next, at least."""
+STARTING_S = 20.0
+"""[s] after its election for which a leader waits for the other robots' features, before it
+refuses requests that need them."""
 
 
 class Reception:
@@ -56,6 +67,7 @@ class Reception:
     Parameters
     ----------
     reason_to_refuse : why those who would have to do it cannot; empty when they can.
+    corrected : gives a request the team's spelling of names.
     """
 
     def __init__(
@@ -63,7 +75,9 @@ class Reception:
         replica: Replica,
         outbox: Outbox,
         reason_to_refuse: Callable[[Request, Instant], str],
+        corrected: Callable[[Request], Request] = lambda request: request,
     ) -> None:
+        self._corrected = corrected
         self._replica = replica
         self._outbox = outbox
         self._reason_to_refuse = reason_to_refuse
@@ -97,7 +111,13 @@ class Reception:
                 self._take_up(self._backlog.pop(request_id), now)
 
     def _take_up(self, request: Request, now: Instant) -> None:
-        if (known := self._replica.ledger.recall_request(request.request_id)) is not None:
+        request = self._corrected(request)
+        is_early = now.steady < self._replica.raft.elected_at + STARTING_S
+        if is_early and self._lacks_feature(request):
+            return  # the operator repeats it
+        if isinstance(request, Check):
+            self._outbox.reply(self._checked(request, now))
+        elif (known := self._replica.ledger.recall_request(request.request_id)) is not None:
             answer, work = known
             if work and work != _work_of(request, now):
                 self._refuse_unrecorded(request.request_id, refusal_of_reuse(answer).reason)
@@ -112,7 +132,7 @@ class Reception:
         key = f'request {request.request_id}'
         if self._replica.is_under_way(key):
             return
-        reason = self._reason_to_refuse(request, now)
+        reason = self._reason(request, now)
         command: Command
         if reason:
             command = RefuseRequest(request.request_id, reason, now.node, _work_of(request, now))
@@ -121,6 +141,27 @@ class Reception:
         if _ties_tasks(request):
             self._joining = key
         self._replica.propose(key, command)
+
+    def _checked(self, check: Check, now: Instant) -> Response:
+        ledger, operator = self._replica.ledger, asked_by(check.request_id)
+        ids = (f'{operator}/{check.submit_id}', check.submit_id) if check.submit_id else ()
+        known = next(filter(None, map(ledger.recall_request, ids)), None)
+        if known is None:
+            submit = Submit(check.submit_id or check.request_id, check.spec)
+            reason = flaw_in_form(submit) or self._reason(submit, now)
+            return Response(check.request_id, not reason, reason=reason)
+        answer, work = known
+        if work and work != _work_of(Submit(answer.request_id, check.spec), now):
+            answer = refusal_of_reuse(answer)
+        return Response(check.request_id, answer.accepted, answer.task_id, answer.reason)
+
+    def _reason(self, request: Request, now: Instant) -> str:
+        return (
+            NOT_UPGRADED if self._lacks_feature(request) else self._reason_to_refuse(request, now)
+        )
+
+    def _lacks_feature(self, request: Request) -> bool:
+        return needs_missions(request) and not self._replica.ledger.all_have(Feature.MISSIONS)
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
         """Any leader would refuse this for its form or its id, so the ledger need not know."""
@@ -149,6 +190,8 @@ def _work_of(request: Request, now: Instant) -> int:
 
 def _command_for(request: Request, now: Instant) -> Command:
     match request:
+        case Check():
+            raise AssertionError('a check is never recorded')
         case Submit(request_id=request_id, spec=spec):
             return SubmitTask(request_id, spec, now.node)
         case Cancel(request_id=request_id, task_id=task_id):
@@ -167,3 +210,11 @@ def _command_for(request: Request, now: Instant) -> Command:
             return PinMembership(request_id, name, squad, is_pinned, now.node)
         case types.SetLane(request_id=request_id, a=a, b=b, is_closed=is_closed):
             return SetLane(request_id, a, b, is_closed, now.node)
+        case types.Confirm(request_id=request_id, task_id=task_id):
+            return ConfirmTask(request_id, task_id, now.node)
+        case types.Interrupt(request_id=request_id, task_id=task_id, is_interrupted=stops):
+            return InterruptTask(request_id, task_id, stops, now.node)
+        case types.SetSchedule(request_id=request_id, schedule=schedule):
+            return SetSchedule(request_id, schedule, now.node)
+        case types.RemoveSchedule(request_id=request_id, name=name):
+            return RemoveSchedule(request_id, name, now.node)

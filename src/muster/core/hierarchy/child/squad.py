@@ -14,6 +14,7 @@ from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import Circumstances, Work
 from muster.core.allocation.messages import Bid, Lot, RobotModel
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
@@ -23,7 +24,7 @@ from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.base.summary import merge
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
-from muster.core.membership.units import Headcount, Schedule, Summary
+from muster.core.membership.units import Headcount, RobotSchedule, Summary
 from muster.core.membership.watch import Watch
 from muster.core.squads.forming import halve
 from muster.core.squads.sizes import SizeLimits
@@ -183,13 +184,13 @@ class Squad:
             if task.state is TaskState.AWARDED and task.id != model.outlook.task_id
         ]
 
-    def _schedule_of(self, robot: RobotId, now: Instant) -> Schedule:
+    def _schedule_of(self, robot: RobotId, now: Instant) -> RobotSchedule:
         model = self._model(robot)
         report, outlook = model.report, model.outlook
         is_nominal = not (report.lost_capabilities or report.limits or report.speed_factor < 1)
         tasks = tuple(task.id for task in self._to_come(model))
         is_predictable = is_nominal and self._watch.is_foreseeable(robot, now.steady)
-        return Schedule(robot, outlook.pose, outlook.free_in_s, tasks, is_predictable)
+        return RobotSchedule(robot, outlook.pose, outlook.free_in_s, tasks, is_predictable)
 
     def _summary_of(self, robot: RobotId, now: Instant) -> Summary:
         if not self._is_able(robot, now):
@@ -204,7 +205,7 @@ class Squad:
         skills = self._config.skills
         ahead_s = sum(
             NOMINAL_WAY_S
-            + (task.spec.duration_s or skills.get(task.spec.kind, UNKNOWN_SKILL).duration_s)
+            + (task.spec.duration_s or (skill_of(task.spec, skills) or UNKNOWN_SKILL).duration_s)
             for task in self._to_come(model)
         )
         return Summary(

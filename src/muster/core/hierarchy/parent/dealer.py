@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from itertools import groupby
 
@@ -32,7 +32,7 @@ from muster.core.hierarchy.parent.order_book import as_ordered
 from muster.core.hierarchy.parent.team_plan import TeamPlan
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
 from muster.core.ledger.task import Task
-from muster.core.types import GroupId, Instant, TaskId, TaskState
+from muster.core.types import GroupId, Instant, RobotId, TaskId, TaskState
 
 ASKED = 3
 """Units that are asked about a task."""
@@ -72,7 +72,9 @@ class Dealer:
         attendance: Attendance,
         outbox: Outbox,
         plan: TeamPlan,
+        has_robot: Callable[[GroupId, RobotId], bool] = lambda unit, robot: True,
     ) -> None:
+        self._has_robot = has_robot
         self._config = config
         self._replica = replica
         self._ledger = replica.ledger
@@ -200,6 +202,7 @@ class Dealer:
                 config.roadmap,
             )
             for unit in units
+            if not task.spec.robot or self._has_robot(unit, task.spec.robot)
         }
 
     def _ask(

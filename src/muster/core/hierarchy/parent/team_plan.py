@@ -23,6 +23,8 @@ from muster.core.allocation import search
 from muster.core.allocation.capabilities import shortfall
 from muster.core.allocation.formulation import TeamProfile
 from muster.core.allocation.kernel import is_compiled
+from muster.core.allocation.mission_profile import kinds_of, skill_of
+from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.allocation.priority import priority_factors
 from muster.core.allocation.problem import Problem, make_problem
 from muster.core.coordinator.base.effects import Search
@@ -34,7 +36,7 @@ from muster.core.coordinator.planning.backlog_plan import LONGEST, is_loose
 from muster.core.coordinator.planning.batch import BATCH_TASKS
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.ledger.task import Task
-from muster.core.membership.units import Schedule
+from muster.core.membership.units import RobotSchedule
 from muster.core.types import GroupId, Instant, RobotId, RobotProfile, TaskId, TaskState
 
 MOST_ROBOTS, MOST_HELD, MOST_PENDING = 32, 300, 200
@@ -56,7 +58,7 @@ Crews = Callable[[], Mapping[GroupId, Mapping[RobotId, RobotProfile]]]
 class _Robot(NamedTuple):
     squad: GroupId
     profile: RobotProfile
-    schedule: Schedule
+    schedule: RobotSchedule
 
 
 @dataclass(frozen=True)
@@ -267,9 +269,9 @@ class TeamPlan:
         known: dict[object, list[bool]] = {}
         columns = []
         for spec in (task.spec for task in tasks):
-            key = (spec.kind, spec.capabilities, tuple(spec.quantities.items()))
+            key = (kinds_of(spec), spec.capabilities, tuple(spec.quantities.items()))
             if key not in known:
-                skill = self._team.skills[spec.kind]
+                skill = skill_of(spec, self._team.skills) or UNKNOWN_SKILL
                 known[key] = [
                     not shortfall(spec, skill, None, has.capabilities, has.quantities)
                     for _, has, _ in robots
