@@ -45,7 +45,7 @@ def way_round(
     for at in others:
         radius = min(apart_m, math.hypot(at.x - here.x, at.y - here.y) - 1e-6)
         free &= np.hypot(x - at.x, y - at.y) >= radius
-    cells = set(map(tuple, (np.argwhere(free) - _HALF).tolist()))
+    cells = {(dx, dy) for dx, dy in (np.argwhere(free) - _HALF).tolist()}
     end = (round((goal.x - here.x) / CELL_M), round((goal.y - here.y) / CELL_M))
     found = _search(cells, end) if end in cells else []
     return tuple(

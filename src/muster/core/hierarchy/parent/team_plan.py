@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 import numpy as np
+from numpy.typing import NDArray
 
 from muster.core.allocation import search
 from muster.core.allocation.capabilities import shortfall
@@ -157,7 +158,8 @@ class TeamPlan:
         if len({one.squad for one in robots}) < 2 or self._team.auction.trade_budget_s <= 0:
             return
         tasks: list[Task] = []
-        routes, movable = [], []
+        routes: list[range] = []
+        movable: list[bool] = []
         for robot in robots:
             held = list(self._held_by(robot))
             routes.append(range(len(tasks), len(tasks) + len(held)))
@@ -264,7 +266,7 @@ class TeamPlan:
             w_energy=auction.energy_weight,
         )
 
-    def _abilities(self, robots: Sequence[_Robot], tasks: Sequence[Task]) -> np.ndarray:
+    def _abilities(self, robots: Sequence[_Robot], tasks: Sequence[Task]) -> NDArray[np.bool_]:
         """(robots, tasks) whether a robot has what a task takes."""
         known: dict[object, list[bool]] = {}
         columns = []
@@ -277,4 +279,4 @@ class TeamPlan:
                     for _, has, _ in robots
                 ]
             columns.append(known[key])
-        return np.array(columns, dtype=np.bool_).T
+        return np.transpose(np.array(columns, dtype=np.bool_))
