@@ -213,7 +213,11 @@ class Performer:
         if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
             self._end_mission(self._mission, end, now.steady)
         self._way.tick(
-            self.state.running, self.state.is_present(), self.state.has_lease, now.steady
+            self.state.running,
+            self.state.is_present(),
+            self.state.has_lease,
+            now.steady,
+            self.state.report.is_fit,
         )
         self._room.tick(self.state.running)
         self.bidding.tick(now)

@@ -32,7 +32,7 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import ZONE, Reservation
 from muster.core.ledger.task import Task
-from muster.core.traffic.guide import Permit
+from muster.core.traffic.guide import Demand, Permit
 from muster.core.types import Outcome, Pose2D, Standing, TaskId
 
 FIRST = 255
@@ -80,16 +80,23 @@ class RightOfWay:
         return self._seen.aisles.is_inside
 
     def tick(
-        self, running: Running | None, is_present: bool, has_authority: bool, now: float = 0.0
+        self,
+        running: Running | None,
+        is_present: bool,
+        has_authority: bool,
+        now: float = 0.0,
+        is_fit: bool = True,
     ) -> None:
         """Bring reservation and body in line with what the body needs.
 
         Parameters
         ----------
         is_present : the ledger knows this life of this robot.
+        is_fit : the body could walk. One that cannot keeps no exit from an aisle.
         """
         if self._has_aisles and self._ledger.all_have(Feature.AISLES):
-            self._tick_aisles(running, is_present and has_authority, now)
+            demand = self._seen.aisles if is_fit or running is not None else Demand()
+            self._tick_aisles(demand, running, is_present and has_authority, now)
         if not self._zones:
             return
         if not is_present:
@@ -107,8 +114,10 @@ class RightOfWay:
             self._over.add(mine.number)
             self._claims.make(FreeResources(self._me, mine.number))
 
-    def _tick_aisles(self, running: Running | None, has_authority: bool, now: float) -> None:
-        permit = self._aisles.tick(self._seen.aisles, _purpose(running), has_authority, now)
+    def _tick_aisles(
+        self, demand: Demand, running: Running | None, has_authority: bool, now: float
+    ) -> None:
+        permit = self._aisles.tick(demand, _purpose(running), has_authority, now)
         if permit != self._permit:
             self._permit = permit
             self._tell()
