@@ -8,7 +8,7 @@ import random
 
 import pytest
 
-from muster.core.types import ConfigurationError, Outcome
+from muster.core.types import ConfigurationError, Outcome, Stop, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.runtime.skills import Trouble, Twist2D, installed_skills
 from muster.skills.go_to import GoTo
@@ -56,6 +56,15 @@ def test_go_to_visits_all_stops_in_order_and_tells_how_far_it_is(world: World) -
         for x, y in ((-4.8, 0.0), (0.2, -3.4), (5.2, 3.4))
     ]
     assert passed == sorted(passed)
+
+
+@pytest.mark.parametrize('yaw', [0.0, 1.83])
+def test_go_to_ends_with_the_heading_that_it_is_given(world: World, yaw: float) -> None:
+    puppets = Puppets({'a': (-4.8, 3.4, 0.0)})
+    spec = TaskSpec(kind='go_to', stops=(Stop('middle_west'),), parameters=f'{{"yaw": {yaw}}}')
+    body = puppets.perform('a', GoTo(spec, world))
+    assert puppets.run(60.0)
+    assert abs(math.remainder(body.trail[-1].yaw - yaw, math.tau)) < 0.2
 
 
 def test_two_that_meet_head_on_pass_each_other_on_the_right(world: World) -> None:

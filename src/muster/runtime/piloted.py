@@ -21,6 +21,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec, separation
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of
+from muster.runtime.skill_parameters import final_yaw
 from muster.runtime.skills import (
     BodyView,
     SkillFactory,
@@ -187,12 +188,15 @@ class Piloting:
 
 
 class PilotedGoTo:
-    """One attempt: through all stops of a task, in order. Parameters: none."""
+    """One attempt: through all stops of a task, in order. Parameters: `yaw`, as `go_to`."""
 
     def __init__(self, pilot: Pilot, spec: TaskSpec, world: World) -> None:
         if not spec.stops:
             raise ConfigurationError('go_to needs at least one stop')
-        self._routes = [PilotedRoute(pilot, world, _pose_of(stop, world)) for stop in spec.stops]
+        goals = [_pose_of(stop, world) for stop in spec.stops]
+        if (yaw := final_yaw(spec)) is not None:
+            goals[-1] = Pose2D(goals[-1].x, goals[-1].y, yaw, goals[-1].level)
+        self._routes = [PilotedRoute(pilot, world, goal) for goal in goals]
         self._names = [
             stop.place or f'({stop.pose.x:.1f}, {stop.pose.y:.1f})' for stop in spec.stops
         ]

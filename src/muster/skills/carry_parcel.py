@@ -18,6 +18,7 @@ from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import World
+from muster.runtime.skill_parameters import Parameter
 from muster.runtime.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble, Twist2D
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
@@ -60,6 +61,10 @@ class CarryParcel:
 
     Parameters: `parcel`, its name; what lies at the first stop unless given.
     """
+
+    PARAMETERS: tuple[Parameter, ...] = (
+        Parameter('parcel', 'Without a name, what lies at the first stop', type='parcel'),
+    )
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 2:

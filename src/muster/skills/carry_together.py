@@ -19,6 +19,7 @@ from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import Parcel, World, end_of
+from muster.runtime.skill_parameters import Parameter
 from muster.runtime.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
@@ -55,6 +56,8 @@ Phase = Callable[[BodyView], SkillStep]
 
 class CarryTogether:
     """One robot's part in one attempt. Parameters: `parcel`, the name of what takes two."""
+
+    PARAMETERS = (Parameter('parcel', 'What takes two robots', type='parcel', is_required=True),)
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 2:

@@ -14,6 +14,7 @@ from dataclasses import replace
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime import piloted
 from muster.runtime.files.world_file import DOCK, World
+from muster.runtime.skill_parameters import Parameter
 from muster.runtime.skills import BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
@@ -37,6 +38,8 @@ WALK_SHARE = 0.1
 
 class Charge:
     """One attempt. Parameters: `until`, the charge [0..1] at which to leave; 1.0 unless given."""
+
+    PARAMETERS = (Parameter('until', 'Charge to leave at', 'number', default=1.0, limits=(0, 1)),)
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1 or not spec.stops[0].place:

@@ -7,8 +7,11 @@ from __future__ import annotations
 
 import itertools
 
+from msgspec.structs import replace
+
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import WAYPOINT, World
+from muster.runtime.skill_parameters import YAW, final_yaw
 from muster.runtime.skills import BodyView, SkillStep
 from muster.skills.arrival import Arrival
 from muster.skills.fitness import failed, unfit_step
@@ -20,13 +23,18 @@ TAKES_STAND_S = 12.0
 
 
 class GoTo:
-    """One attempt. Parameters: none."""
+    """One attempt. Parameters: `yaw`, the heading [rad] at the last stop."""
+
+    PARAMETERS = (YAW,)
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if not spec.stops:
             raise ConfigurationError('go_to needs at least one stop')
         self._router = Router(world)
         self._goals = [self._router.pose_of(stop) for stop in spec.stops]
+        yaw = final_yaw(spec)
+        if yaw is not None:
+            self._goals[-1] = replace(self._goals[-1], yaw=yaw)
         self._names = [
             stop.place or f'({stop.pose.x:.1f}, {stop.pose.y:.1f})' for stop in spec.stops
         ]
@@ -37,7 +45,7 @@ class GoTo:
         self._progress = 0.0
         last = world.places.get(spec.stops[-1].place)
         is_passed = last is not None and last.kind == WAYPOINT and not last.yaw
-        self._arrival = Arrival(self._goals[-1], faces=not is_passed)
+        self._arrival = Arrival(self._goals[-1], faces=yaw is not None or not is_passed)
         self._there_s: float | None = None
         self._later: tuple[object, tuple[Pose2D, ...]] = (None, ())
 

@@ -18,6 +18,8 @@ DEFAULT_S = 10.0
 class Hold:
     """One attempt. Parameters: none; `duration_s` of the task is how long to stand there."""
 
+    PARAMETERS = ()
+
     def __init__(self, spec: TaskSpec, world: World) -> None:
         self._stay = Stay(spec, world, DEFAULT_S, 'standing at')
 

@@ -14,6 +14,7 @@ import numpy as np
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.runtime.files.world_file import World
+from muster.runtime.skill_parameters import Parameter
 from muster.runtime.skills import BodyView, SkillStep, Trouble
 from muster.skills.fitness import failed
 from muster.skills.parameters import parameter_of
@@ -35,6 +36,8 @@ class Inspect:
     """One attempt. Parameters: `find`, what the detector of its camera must see there for the task
     to be done: `person`, `parcel`, `door`, `dock` or `fallen robot`; nothing unless given.
     `duration_s` of the task is how long to look."""
+
+    PARAMETERS = (Parameter('find', 'What the camera must see there', choices=tuple(KINDS)),)
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         self._stay = Stay(spec, world, DEFAULT_S, 'looking at')

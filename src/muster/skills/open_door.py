@@ -29,6 +29,8 @@ WALK_SHARE = 0.7
 class OpenDoor:
     """One attempt. Parameters: none; the stop is a place at either end of the door's lane."""
 
+    PARAMETERS = ()
+
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1 or not spec.stops[0].place:
             raise ConfigurationError('open_door needs exactly one stop, a place by its name')

@@ -41,6 +41,8 @@ class Drop(CarryParcel):
     """Bring what the robot holds to the one stop and set it down; without a stop, set it down
     here. Parameters: none."""
 
+    PARAMETERS = ()
+
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) > 1:
             raise ConfigurationError(f'drop needs one stop or none, not {len(spec.stops)}')

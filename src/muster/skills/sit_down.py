@@ -25,6 +25,8 @@ WALK_SHARE = 0.8
 class SitDown:
     """One attempt. Parameters: none; `duration_s` of the task is how long it has to stay."""
 
+    PARAMETERS = ()
+
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1 or not spec.stops[0].place:
             raise ConfigurationError('sit_down needs exactly one stop, a seat by its name')

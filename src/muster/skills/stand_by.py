@@ -14,6 +14,7 @@ import math
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.floor import BODY_M
 from muster.runtime.files.world_file import World
+from muster.runtime.skill_parameters import Parameter
 from muster.runtime.skills import FALLEN, BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
@@ -38,6 +39,8 @@ WALK_SHARE = 0.5
 
 class StandBy:
     """One attempt. Parameters: `robot`, who has fallen; the stop is where."""
+
+    PARAMETERS = (Parameter('robot', 'The robot that has fallen', type='robot', is_required=True),)
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1:
