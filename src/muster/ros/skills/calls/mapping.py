@@ -18,12 +18,13 @@ from rosidl_parser import definition as idl
 from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.types import ConfigurationError, Pose2D, Stop, TaskSpec
 from muster.open_rmf.requests import KEPT
+from muster.open_rmf.work import ZONE
 from muster.ros.skills.calls import messages
 from muster.ros.skills.calls.messages import UNKNOWN, MappingError
 from muster.runtime.files.call_entry import PARAMETER, CallEntry, is_reference
 from muster.runtime.files.world_file import World
 
-RESERVED_PARAMETERS = frozenset(('tools', KEPT, NOT_PARCELS))
+RESERVED_PARAMETERS = frozenset(('tools', KEPT, ZONE, NOT_PARCELS))
 """Parameters that muster itself reads or adds."""
 DETAIL_FIELDS = ('message', 'error_msg', 'detail')
 MAX_TEXT = 300
