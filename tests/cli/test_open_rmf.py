@@ -13,8 +13,10 @@ import json
 import os
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -25,14 +27,13 @@ import pytest
 from aiohttp import web
 from click.testing import CliRunner
 
-from muster.cli.fleet import interfaces, server_link
-from muster.cli.fleet.adapter import FleetAdapter, Terms
+from muster.cli.fleet import interfaces, server_link, topics
+from muster.cli.fleet.adapter import Terms
 from muster.cli.fleet.server_link import ServerLink
+from muster.cli.fleet.service import relay
 from muster.cli.fleet.topics import QUALITY, RmfTopics
 from muster.cli.main import cli
 from muster.client.ros.live_runs import LiveRuns
-from muster.client.ros.team_link import TeamLink
-from muster.open_rmf.desk import ApiDesk
 
 FAKE = Path(__file__).with_name('fake_team.py')
 PATIENCE_S = 60.0
@@ -60,6 +61,8 @@ class Tools:
 
     def __init__(self) -> None:
         self.said: dict[str, list[Any]] = {}
+        self.turned = threading.Event()
+        self._sent: list[tuple[ApiRequest, dict[str, int]]] = []
         self._ears: dict[str, Callable[..., None]] = {}
 
     def create_publisher(self, kind: type, topic: str, quality: object) -> Any:
@@ -75,7 +78,12 @@ class Tools:
     def ask(self, request_id: str, message: dict[str, Any], age_s: float = 0.0) -> None:
         request = ApiRequest(json.dumps(message), request_id)
         sent_at = {'source_timestamp': int((time.time() - age_s) * 1e9)}
-        self._ears['task_api_requests'](request, sent_at)
+        self._sent.append((request, sent_at))
+
+    def listen(self) -> None:
+        while self._sent:
+            self._ears['task_api_requests'](*self._sent.pop(0))
+        self.turned.set()
 
     @property
     def answers(self) -> dict[str, dict[str, Any]]:
@@ -107,19 +115,24 @@ def domain(tmp_path: Path, domain_id: int) -> Iterator[dict[str, str]]:
 
 @contextmanager
 def adapter(environment: dict[str, str]) -> Iterator[Stage]:
-    tools = Tools()
-    with TeamLink(environment) as link:
-        topics = RmfTopics(tools, MESSAGES)  # type: ignore[arg-type]
-        one = FleetAdapter(link, topics, ApiDesk(), Terms(), Nobody())
+    tools, is_over = Tools(), threading.Event()
+    side = RmfTopics(tools, MESSAGES)  # type: ignore[arg-type]
+    work = relay(environment, side, tools.listen, Terms(), Nobody(), is_over.is_set)
 
-        def until(condition: Callable[[], object]) -> None:
-            deadline = time.monotonic() + PATIENCE_S
-            while not condition():
-                assert time.monotonic() < deadline, 'did not happen in time'
-                link.session.spin(0.05)
-                one.work()
+    def until(condition: Callable[[], object]) -> None:
+        deadline = time.monotonic() + PATIENCE_S
+        while not condition():
+            assert time.monotonic() < deadline, 'did not happen in time'
+            tools.turned.clear()
+            tools.turned.wait(1.0)
 
-        yield Stage(tools, until)
+    with ThreadPoolExecutor(1) as thread:
+        running = thread.submit(asyncio.run, work)
+        try:
+            yield Stage(tools, until)
+        finally:
+            is_over.set()
+            running.result()
 
 
 @pytest.fixture
@@ -139,12 +152,16 @@ def patrol(place: str) -> dict[str, Any]:
 
 
 @pytest.mark.ros
-def test_a_script_gets_its_answer_and_the_dashboard_sees_the_task_through(stage: Stage) -> None:
+def test_a_script_gets_its_answer_and_the_dashboard_sees_the_task_through(
+    stage: Stage, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(topics, 'STARTING_S', 1e9)
     tools = stage.tools
     stage.until(lambda: tools.updates('fleet_state_update'))
     assert set(tools.updates('fleet_state_update')[-1]['robots']) == {'g1_1', 'g1_2'}
     tools.ask('yesterday', patrol('a'), age_s=3600.0)
-    tools.ask('now', patrol('b'))
+    tools.ask('latched', patrol('a'), age_s=300.0)
+    tools.ask('now', patrol('b'), age_s=31.0)
     stage.until(lambda: 'now' in tools.answers)
     answer = tools.answers['now']
     assert answer['success']
@@ -161,6 +178,13 @@ def test_a_script_gets_its_answer_and_the_dashboard_sees_the_task_through(stage:
     stage.until(lambda: 'end' in tools.answers)
     assert tools.answers['end']['errors'][0]['detail'] == 'nothing can be cancelled here'
     assert 'yesterday' not in tools.answers, 'nobody waits for it, and no robot sets out for it'
+    assert not tools.answers['latched']['success']
+    monkeypatch.setattr(topics, 'STARTING_S', 0.0)
+    tools.ask('behind', patrol('a'), age_s=300.0)
+    tools.ask('far behind', patrol('a'), age_s=3600.0)
+    stage.until(lambda: 'behind' in tools.answers)
+    assert tools.answers['behind']['success']
+    assert 'clock' in tools.answers['far behind']['errors'][0]['detail']
 
 
 @pytest.mark.ros

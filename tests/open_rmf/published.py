@@ -107,6 +107,7 @@ class TaskState(Form):
     active: Count | UnsetType = UNSET
     pending: list[Count] | UnsetType = UNSET
     cancellation: Ending | UnsetType = UNSET
+    interruptions: dict[str, Ending] | UnsetType = UNSET
 
 
 class Entry(Form):
@@ -213,6 +214,26 @@ class CancelRequest(Form):
     labels: list[str] | UnsetType = UNSET
 
 
+class InterruptRequest(Form):
+    type: Literal['interrupt_task_request']
+    task_id: str
+
+
+class ResumeRequest(Form):
+    type: Literal['resume_task_request']
+    for_task: str
+    for_tokens: tuple[str]
+
+
+class TokenResponse(SimpleResponse):
+    token: str | UnsetType = UNSET
+
+    def __post_init__(self) -> None:
+        super().__post_init__()
+        if self.success is (self.token is UNSET):
+            raise ValueError('a success has a token, and a failure has none')
+
+
 FORMS: dict[str, type[Form]] = {
     'task_state_update': TaskStateUpdate,
     'task_log_update': TaskLogUpdate,
@@ -223,5 +244,9 @@ FORMS: dict[str, type[Form]] = {
     'dispatch_task_request': DispatchRequest,
     'robot_task_request': RobotRequest,
     'cancel_task_request': CancelRequest,
+    'interrupt_task_request': InterruptRequest,
+    'interrupt_task_response': TokenResponse,
+    'resume_task_request': ResumeRequest,
+    'resume_task_response': SimpleResponse,
 }
 """By the names of RMF's schemas."""

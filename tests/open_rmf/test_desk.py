@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 
 from muster.core.types import Response, Submit, asked_by
-from muster.open_rmf.desk import PATIENCE_S, ApiDesk
+from muster.open_rmf.desk import ApiDesk
 
 from .tools import FLEET, dispatch
 
@@ -17,10 +17,10 @@ PATROL = dispatch('patrol', {'places': ['dock']})
 
 def test_a_task_is_answered_with_its_state_and_again_when_asked_again() -> None:
     desk = ApiDesk()
-    request = desk.hear('r', PATROL, FLEET, 0.0)
+    request = desk.hear('r', PATROL, FLEET)
     assert isinstance(request, Submit)
     assert asked_by(request.request_id) == 'open-rmf'
-    assert desk.hear('r', PATROL, FLEET, 0.1) is None, 'it is under way'
+    assert desk.hear('r', PATROL, FLEET) is None, 'it is under way'
     desk.answered(Response('somebody_elses', True, 'task_0006'))
     assert desk.outbox == []
     desk.answered(Response('open-rmf/r', True, 'task_0007'))
@@ -28,13 +28,13 @@ def test_a_task_is_answered_with_its_state_and_again_when_asked_again() -> None:
     answer = json.loads(text)
     assert (request_id, answer['success']) == ('r', True)
     assert answer['state']['booking']['id'] == 'task_0007'
-    assert desk.hear('r', PATROL, FLEET, 9.0) is None
+    assert desk.hear('r', PATROL, FLEET) is None
     assert desk.outbox == [('r', text)] * 2
 
 
 def test_a_refusal_has_the_reason_of_the_team() -> None:
     desk = ApiDesk()
-    desk.hear('r', PATROL, FLEET, 0.0)
+    desk.hear('r', PATROL, FLEET)
     desk.answered(Response('open-rmf/r', False, reason="the roadmap has no place 'dock'"))
     answer = json.loads(desk.outbox[0][1])
     assert not answer['success']
@@ -43,14 +43,13 @@ def test_a_refusal_has_the_reason_of_the_team() -> None:
 
 def test_what_cannot_be_translated_never_reaches_the_team() -> None:
     desk = ApiDesk()
-    assert desk.hear('r', 'no JSON', FLEET, 0.0) is None
+    assert desk.hear('r', 'no JSON', FLEET) is None
     assert not json.loads(desk.outbox[0][1])['success']
 
 
 def test_a_team_that_is_silent_is_answered_for_and_may_be_asked_again() -> None:
     desk = ApiDesk()
-    desk.hear('r', PATROL, FLEET, 0.0)
-    assert desk.overdue(PATIENCE_S) == []
-    assert desk.overdue(PATIENCE_S + 0.1) == ['open-rmf/r']
+    desk.hear('r', PATROL, FLEET)
+    desk.unanswered('open-rmf/r')
     assert 'may or may not' in desk.outbox[0][1]
-    assert isinstance(desk.hear('r', PATROL, FLEET, 6.0), Submit)
+    assert isinstance(desk.hear('r', PATROL, FLEET), Submit)

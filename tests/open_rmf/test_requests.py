@@ -13,9 +13,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from muster.core.types import Cancel, Stop, Submit, TaskSpec
+from muster.core.types import Cancel, Interrupt, Stop, Submit, TaskSpec
 from muster.open_rmf.errors import Fault, RequestError
-from muster.open_rmf.requests import TYPES, request_of
+from muster.open_rmf.requests import TOKEN, TYPES, request_of
 
 from .tools import FLEET, NOW, compose, direct, dispatch
 
@@ -33,12 +33,12 @@ def transfer(place: str, *skus: str, quantity: int = 1) -> dict[str, Any]:
 
 GO = ('go_to_place', {'one_of': [{'waypoint': 'a'}]})
 TO_C = ('go_to_place', 'c')
-TURNED = {'waypoint': 'a', 'orientation': 1.0}
 ANYWHERE = ('go_to_place', {'one_of': ['a', 'b']})
 CAUTIOUS = {
     'activity': {'category': 'go_to_place', 'description': 'a'},
     'on_cancel': [{'category': 'go_to_place', 'description': 'b'}],
 }
+CARELESS = {'activity': CAUTIOUS['activity']}
 LOOK = {'category': 'inspect', 'description': {'of': 'label'}, 'use_tool_sink': False}
 
 
@@ -50,12 +50,7 @@ LOOK = {'category': 'inspect', 'description': {'of': 'label'}, 'use_tool_sink': 
         ('delivery', {'pickup': transfer('a'), 'dropoff': transfer('b')}, 'carry_parcel', 'a b'),
         ('compose', compose(GO, ('go_to_place', {'place': 'b'}), TO_C), 'go_to', 'a b c'),
         ('compose', compose(GO, ('perform_action', LOOK)), 'inspect', 'a'),
-        (
-            'compose',
-            compose(GO, ('perform_action', LOOK), TO_C, ('perform_action', LOOK)),
-            'inspect',
-            'a c',
-        ),
+        ('clean', {'zone': 'hall'}, 'clean', 'hall'),
         (
             'compose',
             compose(('pickup', transfer('a')), ('dropoff', transfer('b'))),
@@ -84,30 +79,29 @@ def test_skills_get_what_the_request_says_of_the_thing_or_the_action() -> None:
 @pytest.mark.parametrize(
     ('category', 'description', 'fault', 'says'),
     [
-        ('clean', {'zone': 'hall'}, Fault.UNSUPPORTED, 'patrol, delivery, compose'),
+        ('dance', {}, Fault.UNSUPPORTED, 'patrol, delivery, clean, compose'),
         ('patrol', {'places': 'dock'}, Fault.MALFORMED, '`request.description.places`'),
         ('patrol', {'places': []}, Fault.MALFORMED, 'at least one place'),
         ('patrol', {'places': ['a'], 'rounds': 10**12}, Fault.REFUSED, 'send several tasks'),
         ('patrol', {'places': [7]}, Fault.UNSUPPORTED, 'by the names in its world file'),
-        ('patrol', {'places': [TURNED]}, Fault.UNSUPPORTED, 'how a robot stands at a'),
         ('delivery', {'pickup': transfer('a')}, Fault.MALFORMED, '`dropoff`'),
         (
             'delivery',
-            {'pickup': transfer('a', 'soda', quantity=2), 'dropoff': transfer('b')},
+            {'pickup': transfer('a', 'soda'), 'dropoff': transfer('b', 'tea')},
             Fault.REFUSED,
-            'a task for each',
+            'no pickup before it takes tea',
         ),
-        ('compose', {'phases': []}, Fault.UNSUPPORTED, 'do not make one muster task'),
+        ('compose', {'phases': []}, Fault.MALFORMED, 'no activity'),
         ('compose', compose(('dance', {})), Fault.UNSUPPORTED, 'go_to_place, perform_action'),
-        ('compose', compose(('perform_action', LOOK)), Fault.UNSUPPORTED, 'one muster task'),
+        ('compose', compose(('pickup', transfer('a'))), Fault.REFUSED, 'nothing drops off'),
         ('compose', compose(ANYWHERE), Fault.UNSUPPORTED, 'give one place'),
         (
             'compose',
-            compose(GO, ('perform_action', LOOK), GO, ('perform_action', {'category': 'x'})),
-            Fault.UNSUPPORTED,
-            'actions differ',
+            compose(('pickup', transfer('a', 'soda', quantity=2)), TO_C),
+            Fault.REFUSED,
+            'one thing at a time',
         ),
-        ('compose', {'phases': [CAUTIOUS]}, Fault.UNSUPPORTED, 'on_cancel'),
+        ('compose', {'phases': [CAUTIOUS, CARELESS]}, Fault.UNSUPPORTED, 'on_cancel'),
     ],
 )  # fmt: skip
 def test_what_does_not_is_refused_with_what_would(
@@ -118,10 +112,9 @@ def test_what_does_not_is_refused_with_what_would(
     assert raised.value.fault is fault
 
 
-def test_a_task_for_one_robot_asks_for_what_only_that_robot_has() -> None:
-    assert spec_of(direct('g1_1')).capabilities == ('g1_1',)
+def test_a_task_for_one_robot_names_it() -> None:
+    assert spec_of(direct('G1_2')).robot == 'g1_2'
     for text, says in (
-        (direct('g1_2'), "has 'g1_2' among its capabilities"),
         (direct('g1_9'), 'has g1_1, g1_2'),
         (direct('g1_1', fleet='other'), 'the only fleet here is warehouse'),
     ):
@@ -147,6 +140,8 @@ def test_times_are_understood_on_the_wall_clock_and_on_simulated_time() -> None:
     assert start(NOW, NOW + 60) == NOW + 60
     assert start(100.0, NOW + 60) == 160.0
     assert start(100.0, 130) == 130.0
+    assert start(NOW + 30, NOW + 20) == NOW + 50, "the sender's clock is behind"
+    assert start(NOW - 30, NOW) == 0.0, 'it is ahead'
     assert start(NOW, NOW - 5) == 0.0, 'at once'
 
 
@@ -167,8 +162,29 @@ def test_beside_other_fleets_only_what_names_this_one_is_taken() -> None:
     ]
     assert [request_of('r', text, beside) for text in foreign] == [None] * 5
     assert isinstance(request_of('r', direct('g1_1'), beside), Submit)
-    ours = json.dumps({'type': 'cancel_task_request', 'task_id': 'task_0001'})
-    assert request_of('r', ours, beside) == Cancel('r', 'task_0001')
+
+
+@pytest.mark.parametrize('kind', ['cancel', 'kill', 'interrupt', 'resume'])
+def test_of_two_teams_beside_a_dispatcher_only_the_owner_answers_for_a_task(kind: str) -> None:
+    teams = [replace(FLEET, name=name, is_alone=False) for name in ('north', 'north.annex')]
+
+    def answers(task_id: str) -> list[str]:
+        fields = {'for_task': task_id, 'for_tokens': [TOKEN]} if kind == 'resume' else {}
+        text = json.dumps({'type': f'{kind}_task_request', **(fields or {'task_id': task_id})})
+        return [getattr(request_of('r', text, team), 'task_id', '') for team in teams]
+
+    assert answers('task_0001') == ['', '']
+    assert answers(f'{teams[0].prefix}task_0001') == ['task_0001', '']
+    assert answers(f'{teams[1].prefix}task_0001') == ['', 'task_0001']
+
+
+def test_a_task_is_interrupted_and_resumed_by_its_token() -> None:
+    text = json.dumps({'type': 'interrupt_task_request', 'task_id': 't'})
+    assert request_of('r', text, FLEET) == Interrupt('r', 't')
+    resume = {'type': 'resume_task_request', 'for_task': 't', 'for_tokens': [TOKEN]}
+    assert request_of('r', json.dumps(resume), FLEET) == Interrupt('r', 't', False)
+    with pytest.raises(RequestError, match='only token'):
+        request_of('r', json.dumps({**resume, 'for_tokens': ['7']}), FLEET)
 
 
 FIELDS = (
@@ -210,7 +226,7 @@ def test_whatever_comes_is_translated_or_refused(
         assert str(error)
     else:
         assert isinstance(found, Submit)
-        assert found.spec.stops
+        assert found.spec.parameters
 
 
 LONE_SURROGATE = dispatch('patrol', {'places': ['\ud800']})

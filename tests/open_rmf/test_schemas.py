@@ -26,10 +26,11 @@ import referencing
 
 from muster.core.types import Pose2D, Response, Severity, TaskState
 from muster.open_rmf.desk import ApiDesk
+from muster.open_rmf.requests import TOKEN
 from muster.open_rmf.states import fleet_state, task_log, task_state
 
 from .published import FORMS
-from .test_states import asked_by_rmf, team_of_four
+from .test_states import asked_by_rmf, mission_of_three, team_of_four
 from .tools import FLEET, NOW, direct, dispatch
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / 'tools'))
@@ -72,6 +73,8 @@ def messages() -> Iterator[tuple[str, Any]]:
     for state in TaskState:
         shown = task_state(asked_by_rmf(state, robot='g1_1', detail='why'), 'warehouse')
         yield 'task_state_update', {'type': 'task_state_update', 'data': shown}
+        mission = task_state(mission_of_three(state, is_interrupted=True), 'warehouse', 'w.')
+        yield 'task_state_update', {'type': 'task_state_update', 'data': mission}
     log = task_log('task_0001', 7, NOW, Severity.WARNING, 'released')
     yield 'task_log_update', {'type': 'task_log_update', 'data': log}
     located = SimpleNamespace(pose=Pose2D(1.0, 2.0, 0.5))
@@ -79,11 +82,15 @@ def messages() -> Iterator[tuple[str, Any]]:
     yield 'fleet_state_update', {'type': 'fleet_state_update', 'data': fleet}
     patrol = dispatch('patrol', {'places': ['dock'], 'rounds': 1})
     cancel = json.dumps({'type': 'cancel_task_request', 'task_id': 'task_0001'})
-    for kind, asked in (('dispatch', patrol), ('robot', direct('g1_1')), ('cancel', cancel)):
+    interrupt = json.dumps({'type': 'interrupt_task_request', 'task_id': 'task_0001'})
+    resume = {'type': 'resume_task_request', 'for_task': 'task_0001', 'for_tokens': [TOKEN]}
+    requests = {'dispatch': patrol, 'robot': direct('g1_1'), 'cancel': cancel}
+    requests |= {'interrupt': interrupt, 'resume': json.dumps(resume)}
+    for kind, asked in requests.items():
         yield f'{kind}_task_request', json.loads(asked)
         for is_accepted in (True, False):
             desk = ApiDesk()
-            assert desk.hear('r', asked, FLEET, 0.0)
+            assert desk.hear('r', asked, FLEET)
             desk.answered(Response('open-rmf/r', is_accepted, 'task_0001', reason='why not'))
             yield f'{kind}_task_response', json.loads(desk.outbox[0][1])
 

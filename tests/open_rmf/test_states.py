@@ -11,8 +11,8 @@ import pytest
 
 from muster.core.coordinator.base.views import RobotSummary, TeamView
 from muster.core.ledger.task import Task
-from muster.core.types import Severity, Stop, Submit, TaskSpec, TaskState
-from muster.open_rmf.requests import request_of
+from muster.core.types import MISSION, Progress, Severity, Step, Stop, Submit, TaskSpec, TaskState
+from muster.open_rmf.requests import TOKEN, request_of
 from muster.open_rmf.states import fleet_state, task_log, task_state
 
 from .tools import FLEET, NOW, dispatch
@@ -65,6 +65,27 @@ def test_tasks_that_others_asked_for_are_shown_too() -> None:
     shown = task_state(task, 'warehouse')
     assert (shown['category'], shown['detail']) == ('inspect', {'places': ['shelf', '0,0']})
     assert shown['unix_millis_start_time'] == (NOW + 1) * 1000
+
+
+def mission_of_three(state: TaskState, **more: object) -> Task:
+    """Its robot has reached the second step."""
+    spec = TaskSpec(kind=MISSION, steps=tuple(Step(kind=one) for one in ('pick', 'hold', 'drop')))
+    progress = Progress(step=1, attempt=1, robot='a')
+    return Task(
+        id='t', request_id='r', spec=spec, state=state, attempt=1, progress=progress, **more
+    )
+
+
+def test_each_step_of_a_mission_is_a_phase() -> None:
+    shown = task_state(mission_of_three(TaskState.EXECUTING), 'warehouse')
+    assert (shown['completed'], shown['active'], shown['pending']) == ([1], 2, [3])
+    assert [one['category'] for one in shown['phases'].values()] == ['pick', 'hold', 'drop']
+    assert task_state(mission_of_three(TaskState.DONE), 'warehouse')['completed'] == [1, 2, 3]
+
+
+def test_an_interrupted_task_stands_by_and_shows_the_token_that_resumes_it() -> None:
+    shown = task_state(mission_of_three(TaskState.PENDING, is_interrupted=True), 'warehouse')
+    assert (shown['status'], [*shown['interruptions']]) == ('standby', [TOKEN])
 
 
 def team_of_four() -> TeamView:

@@ -16,7 +16,6 @@ FLEET = Fleet(
     now=NOW,
     wall=NOW,
     robots={'g1_1': ('walk', 'g1_1'), 'g1_2': ('walk',)},
-    tasks=('task_0001',),
 )
 
 

@@ -83,7 +83,7 @@ from .mangling import JSON, MSGPACK, YAML, Form
 
 SITES = Path(__file__).resolve().parents[2] / 'tests' / 'sites' / 'samples'
 NOW = 1_800_000_000.0
-FLEET = Fleet('warehouse', NOW, NOW, {'g1_1': ('walk', 'g1_1')}, ('task_0001',))
+FLEET = Fleet('warehouse', NOW, NOW, {'g1_1': ('walk', 'g1_1')})
 WAYPOINTS = {'places': ['a', {'waypoint': 'b'}], 'rounds': 2}
 ERRAND = {
     'category': 'sequence',

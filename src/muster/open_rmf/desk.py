@@ -4,20 +4,20 @@
 """The conversation with RMF's tools: each request gets one answer, in the time that they wait.
 
 It does no I/O and has no clock. Its owner hands in what is heard from both sides, asks the team
-for what `hear` returns, and sends what it finds in `outbox`.
+for what `hear` and `answered` return, and sends what it finds in `outbox`.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import msgspec
 
 from muster.core.ledger.task import Task
-from muster.core.types import Request, RequestId, Response, Submit
+from muster.core.types import Interrupt, Request, RequestId, Response, Submit
 from muster.open_rmf.errors import Fault, RequestError, error_of
-from muster.open_rmf.requests import Fleet, request_of
+from muster.open_rmf.requests import TOKEN, Fleet, request_of
 from muster.open_rmf.states import task_state
 
 PATIENCE_S = 4.5
@@ -31,8 +31,9 @@ REMEMBERED = 1000
 @dataclass(frozen=True)
 class _Open:
     request: Request
+    rmf_id: RequestId
+    text: str
     fleet: Fleet
-    deadline: float
 
 
 @dataclass
@@ -42,62 +43,67 @@ class ApiDesk:
     outbox: list[tuple[RequestId, str]] = field(default_factory=list)
     """Answers to be sent, as JSON."""
     _open: dict[RequestId, _Open] = field(default_factory=dict)
+    """By the id under which the team is asked."""
     _answers: dict[RequestId, str] = field(default_factory=dict)
 
-    def hear(self, request_id: RequestId, text: str, fleet: Fleet, now: float) -> Request | None:
-        """What the team is to be asked for because of a request, if anything.
-
-        Parameters
-        ----------
-        now : [s] steady time.
-        """
+    def hear(self, request_id: RequestId, text: str, fleet: Fleet) -> Request | None:
+        """What the team is to be asked for because of a request, if anything."""
         if request_id in self._answers:
             self.outbox.append((request_id, self._answers[request_id]))
             return None
-        if request_id in self._open:
+        if any(one.rmf_id == request_id for one in self._open.values()):
             return None
-        try:
-            request = request_of(f'{SENDER}{request_id}', text, fleet)
-        except RequestError as error:
-            self._settle(request_id, _failure(error.fault, str(error)))
-            return None
-        if request is not None:
-            self._open[request_id] = _Open(request, fleet, now + PATIENCE_S)
-        return request
+        return self._translate(f'{SENDER}{request_id}', request_id, text, fleet)
 
-    def answered(self, response: Response) -> None:
-        """The team has answered somebody's request, perhaps one from here."""
-        request_id = response.request_id.removeprefix(SENDER)
-        one = self._open.get(request_id)
-        if one is None or one.request.request_id != response.request_id:
-            return
-        del self._open[request_id]
+    def answered(self, response: Response) -> Request | None:
+        """Take the team's answer. If it refuses only the form of a task, return another form."""
+        one = self._open.pop(response.request_id, None)
+        if one is None:
+            return None
+        request, fleet = one.request, one.fleet
         if not response.accepted:
+            limits = fleet.limits.after(response.reason)
+            if isinstance(request, Submit) and limits != fleet.limits:
+                # The team remembers a refusal under its id. The next id follows from it, so a
+                # repeated request takes the same path, and makes no second task.
+                fleet = replace(fleet, limits=limits)
+                return self._translate(f'{request.request_id}+', one.rmf_id, one.text, fleet)
             answer = _failure(Fault.REFUSED, response.reason)
-        elif isinstance(one.request, Submit):
+        elif isinstance(request, Submit):
             task = Task(
                 id=response.task_id,
                 request_id=response.request_id,
-                spec=one.request.spec,
-                submitted_at=one.fleet.now,
+                spec=request.spec,
+                submitted_at=fleet.now,
             )
-            answer = {'success': True, 'state': task_state(task, one.fleet.name)}
+            answer = {'success': True, 'state': task_state(task, fleet.name, fleet.prefix)}
+        elif isinstance(request, Interrupt) and request.is_interrupted:
+            answer = {'success': True, 'token': TOKEN}
         else:
             answer = {'success': True}
-        self._settle(request_id, answer)
+        self._settle(one.rmf_id, answer)
+        return None
 
-    def overdue(self, now: float) -> list[RequestId]:
-        """Requests that the team has not answered in time. They are answered here, but not
-        remembered: asking again under the same id finds out, and does nothing twice."""
-        late = {key: one for key, one in self._open.items() if now > one.deadline}
-        for request_id in late:
-            del self._open[request_id]
-            self.turn_away(
-                request_id,
-                'the team has not answered: it may or may not have been done. Asking again with '
-                'the same request_id does not do it twice',
-            )
-        return [one.request.request_id for one in late.values()]
+    def unanswered(self, request_id: RequestId) -> None:
+        """The team has not answered in time. That is passed on, but not remembered: asking again
+        under the same id finds out, and does nothing twice."""
+        self.turn_away(
+            self._open.pop(request_id).rmf_id,
+            'the team has not answered: it may or may not have been done. Asking again with '
+            'the same request_id does not do it twice',
+        )
+
+    def _translate(
+        self, request_id: RequestId, rmf_id: RequestId, text: str, fleet: Fleet
+    ) -> Request | None:
+        try:
+            request = request_of(request_id, text, fleet)
+        except RequestError as error:
+            self._settle(rmf_id, _failure(error.fault, str(error)))
+            return None
+        if request is not None:
+            self._open[request_id] = _Open(request, rmf_id, text, fleet)
+        return request
 
     def turn_away(self, request_id: RequestId, why: str) -> None:
         """Answer that it cannot be told now; the next time it may."""

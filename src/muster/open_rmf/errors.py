@@ -16,6 +16,7 @@ class Fault(enum.Enum):
 
     UNSUPPORTED = (4, 'Unsupported type')
     MALFORMED = (5, 'Invalid request format')
+    UNKNOWN_TOKENS = (7, 'Unknown Tokens')
     REFUSED = (9, 'Not feasible')
     UNKNOWN = (255, 'unknown')
 

@@ -58,6 +58,10 @@ class Delivery(msgspec.Struct, frozen=True):
     dropoff: Transfer
 
 
+class Clean(msgspec.Struct, frozen=True):
+    zone: str
+
+
 class Activity(msgspec.Struct, frozen=True):
     category: str
     description: Any
@@ -71,7 +75,7 @@ class Action(msgspec.Struct, frozen=True):
     """What `perform_action` performs."""
 
     category: str
-    description: dict[str, Any] | None = None
+    description: Any = None
     unix_millis_action_duration_estimate: int | None = None
 
 
@@ -113,6 +117,11 @@ class RobotTask(msgspec.Struct, frozen=True):
 
 
 class EndTask(msgspec.Struct, frozen=True):
-    """To cancel a task, or to kill it."""
+    """To cancel, kill or interrupt a task."""
 
     task_id: str
+
+
+class ResumeTask(msgspec.Struct, frozen=True):
+    for_task: str
+    for_tokens: tuple[str, ...]

@@ -6,21 +6,37 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import msgspec
 
-from muster.core.types import Cancel, Request, RequestId, RobotId, Submit, TaskId, TaskSpec
+from muster.core.coordinator.requests.job_checks import MOST_LABELS, label_flaws
+from muster.core.types import (
+    MISSION,
+    Cancel,
+    Interrupt,
+    Request,
+    RequestId,
+    RobotId,
+    Submit,
+    TaskId,
+    TaskSpec,
+)
 from muster.open_rmf import messages as rmf
 from muster.open_rmf.errors import Fault, RequestError
-from muster.open_rmf.work import read, work_of
+from muster.open_rmf.packing import Limits, mission_steps, plain_work
+from muster.open_rmf.work import job_of, read
 
 KEPT = 'rmf'
 """The parameter of a task that holds what RMF asked for, word for word: so any adapter, at any
 time, can tell RMF's tools of the task in their own words."""
 NORMAL, HIGH = 100, 200
 """muster's priorities for RMF's 0 and 1."""
+TOKEN = 'interruption'
+"""Of every interruption: a task has at most one."""
+SAME_CLOCK_S = 86_400.0
+"""[s] within which the team's clock is taken for a wall clock, and not for simulated time."""
 
 
 @dataclass(frozen=True)
@@ -31,12 +47,22 @@ class Fleet:
     now: float
     """[s] the team's node clock."""
     wall: float
-    """[s] wall clock, which RMF's tools go by unless they are told to follow simulated time."""
+    """[s] the wall clock of whoever sent the request, by which RMF's tools state times unless they
+    follow simulated time."""
     robots: Mapping[RobotId, Collection[str]]
     """What each robot is capable of."""
-    tasks: Collection[TaskId] = ()
     is_alone: bool = True
     """Nobody else answers RMF's requests."""
+    limits: Limits = field(default_factory=Limits)
+
+    @property
+    def prefix(self) -> str:
+        """Precedes the ids of tasks among other fleets: every team has a `task_0001`."""
+        return '' if self.is_alone else f'{self.name}.'
+
+    def own_id(self, task_id: str) -> TaskId:
+        """The team's id for one that RMF's tools give."""
+        return task_id.removeprefix(f'{self.name}.')
 
 
 def request_of(request_id: RequestId, text: str, fleet: Fleet) -> Request | None:
@@ -66,10 +92,20 @@ def request_of(request_id: RequestId, text: str, fleet: Fleet) -> Request | None
         raise RequestError(Fault.MALFORMED, f'json_msg: {error}') from error
 
 
+def is_addressed(text: str, fleet: Fleet) -> bool:
+    """Whether this fleet is the one to answer a request."""
+    try:
+        return request_of('', text, fleet) is not None
+    except RequestError:
+        return True
+
+
 def _names(message: Mapping[str, Any], fleet: Fleet) -> bool:
     """Whether a request is for this fleet, or about a task of it. What is to be dispatched to the
     best fleet is the business of RMF's own dispatcher where there is one."""
-    return message.get('fleet') == fleet.name or message.get('task_id') in list(fleet.tasks)
+    task_id = message.get('task_id', message.get('for_task'))
+    owner = task_id.rpartition('.')[0] if isinstance(task_id, str) else None
+    return fleet.name in (message.get('fleet'), owner)
 
 
 def _dispatch(request_id: RequestId, message: Any, fleet: Fleet) -> Request:
@@ -79,28 +115,37 @@ def _dispatch(request_id: RequestId, message: Any, fleet: Fleet) -> Request:
 
 
 def _direct(request_id: RequestId, message: Any, fleet: Fleet) -> Request:
-    """A task for one robot is one that asks for a capability which only that robot has."""
     direct = read(message, rmf.RobotTask, '')
     _check_name(direct.fleet, fleet, 'fleet')
-    robot = direct.robot
+    robot = direct.robot.lower()  # RMF's names have capitals, and muster's cannot.
     if robot not in fleet.robots:
         raise RequestError(
             Fault.REFUSED,
             f'robot is {robot!r}, but fleet {fleet.name} has {", ".join(sorted(fleet.robots))}',
         )
-    if robot not in fleet.robots[robot]:
-        raise RequestError(
-            Fault.REFUSED,
-            f'no task can be for {robot} alone until the team file has {robot!r} among its '
-            'capabilities; add it there, or leave the choice to the team (dispatch_task_request)',
-        )
-    spec = _spec(message['request'], direct.request, fleet, capabilities=(robot,))
+    spec = _spec(message['request'], direct.request, fleet)
+    if not fleet.limits.has_missions and robot in fleet.robots[robot]:
+        # Earlier releases name a robot by a capability that only it has.
+        spec = msgspec.structs.replace(spec, capabilities=(robot,))
+    else:
+        spec = msgspec.structs.replace(spec, robot=robot)
     return Submit(request_id, spec)
 
 
 def _end(request_id: RequestId, message: Any, fleet: Fleet) -> Request:
     """RMF may kill what does not heed being cancelled; in muster cancelling is always enough."""
-    return Cancel(request_id, read(message, rmf.EndTask, '').task_id)
+    return Cancel(request_id, fleet.own_id(read(message, rmf.EndTask, '').task_id))
+
+
+def _interrupt(request_id: RequestId, message: Any, fleet: Fleet) -> Request:
+    return Interrupt(request_id, fleet.own_id(read(message, rmf.EndTask, '').task_id))
+
+
+def _resume(request_id: RequestId, message: Any, fleet: Fleet) -> Request:
+    resume = read(message, rmf.ResumeTask, '')
+    if TOKEN not in resume.for_tokens:
+        raise RequestError(Fault.UNKNOWN_TOKENS, f'for_tokens: the only token is {TOKEN!r}')
+    return Interrupt(request_id, fleet.own_id(resume.for_task), is_interrupted=False)
 
 
 def _check_name(name: str | None, fleet: Fleet, where: str) -> None:
@@ -110,27 +155,36 @@ def _check_name(name: str | None, fleet: Fleet, where: str) -> None:
         )
 
 
-def _spec(
-    given: Any, request: rmf.TaskRequest, fleet: Fleet, capabilities: tuple[str, ...] = ()
-) -> TaskSpec:
-    work = work_of(request.category, request.description)
+def _spec(given: Any, request: rmf.TaskRequest, fleet: Fleet) -> TaskSpec:
+    job, limits = job_of(request.category, request.description), fleet.limits
+    work = plain_work(job, limits)
     is_urgent = request.priority is not None and request.priority.value > 0
-    return TaskSpec(
-        kind=work.kind,
-        stops=work.stops,
-        capabilities=capabilities,
-        duration_s=work.duration_s,
+    spec = TaskSpec(
+        kind=work.kind if work else MISSION,
         priority=HIGH if is_urgent else NORMAL,
         earliest_start_s=_start(request.unix_millis_earliest_start_time, fleet),
-        parameters=msgspec.json.encode({**work.parameters, KEPT: given}).decode(),
+        parameters=msgspec.json.encode((work.parameters if work else {}) | {KEPT: given}).decode(),
         requester=request.requester or 'Open-RMF',
+        labels=_labels(request.labels) if limits.has_missions else {},
     )
+    if work:
+        return msgspec.structs.replace(spec, stops=work.stops, duration_s=work.duration_s)
+    steps, on_cancel = mission_steps(job.steps, limits), mission_steps(job.on_cancel, limits)
+    return msgspec.structs.replace(spec, steps=steps, on_cancel=on_cancel)
+
+
+def _labels(given: Collection[str]) -> dict[str, str]:
+    """Those that the team takes. RMF's tools are told of all, from `KEPT`."""
+    pairs = [{name: value} for name, _, value in (label.partition('=') for label in given)]
+    fitting = [one for one in pairs if not any(label_flaws(TaskSpec(kind='', labels=one)))]
+    return {name: value for one in fitting[:MOST_LABELS] for name, value in one.items()}
 
 
 def _start(unix_millis: int | None, fleet: Fleet) -> float:
     """[s] the team's node clock; 0 when it may begin at once."""
-    start = (unix_millis or 0) / 1000
-    if abs(start - fleet.wall) < abs(start - fleet.now):
+    start = min(max(unix_millis or 0, 0), 10**18) / 1000
+    is_wall = abs(fleet.now - fleet.wall) < SAME_CLOCK_S
+    if is_wall or abs(start - fleet.wall) < abs(start - fleet.now):
         start += fleet.now - fleet.wall
     return start if start > fleet.now else 0.0
 
@@ -140,5 +194,7 @@ TYPES: dict[str, Callable[[RequestId, Any, Fleet], Request]] = {
     'robot_task_request': _direct,
     'cancel_task_request': _end,
     'kill_task_request': _end,
+    'interrupt_task_request': _interrupt,
+    'resume_task_request': _resume,
 }
 """RMF's types of requests that muster takes."""

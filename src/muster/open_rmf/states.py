@@ -20,6 +20,7 @@ from muster.core.ledger.task import Task
 from muster.core.types import RobotId, Severity, TaskId, TaskState
 from muster.open_rmf.errors import Fault, error_of
 from muster.open_rmf.messages import TaskRequest
+from muster.open_rmf.requests import TOKEN
 
 STATUS = {
     TaskState.PENDING: 'queued',
@@ -36,8 +37,6 @@ UNASSIGNED = {
 }
 """RMF's words for the dispatch of a task that no robot has had."""
 TIERS: dict[int, str] = {Severity.WARNING: 'warning', Severity.ERROR: 'error'}
-PHASE = 1
-"""The number of the only phase that a muster task has."""
 
 
 class _Parameters(msgspec.Struct):
@@ -46,24 +45,46 @@ class _Parameters(msgspec.Struct):
     rmf: TaskRequest | None = None
 
 
-def task_state(task: Task, fleet: str) -> dict[str, Any]:
-    """A task, as `task_state_update` tells of it."""
+def task_state(task: Task, fleet: str, prefix: str = '') -> dict[str, Any]:
+    """A task, as `task_state_update` tells of it, with a phase for each step of a mission.
+
+    Parameters
+    ----------
+    prefix : of its id; see `Fleet.prefix`.
+    """
     asked = _asked(task)
     spec, status = task.spec, STATUS[task.state]
+    is_interrupted = task.is_interrupted and not task.state.is_final
+    if is_interrupted:
+        status = 'standby'
+    kinds = [step.kind for step in spec.steps] or [spec.kind]
+    done = len(kinds) if task.state is TaskState.DONE else _steps_done(task)
+    is_active = task.state is TaskState.EXECUTING
+    statuses = (['completed'] * done + [status] + ['queued'] * len(kinds))[: len(kinds)]
+    numbers = list(range(1, len(kinds) + 1))
     begins_at = task.started_at or spec.earliest_start_s or task.submitted_at
     state: dict[str, Any] = {
-        'booking': _booking(task, asked),
+        'booking': _booking(task, asked) | {'id': prefix + task.id},
         'category': asked.category if asked else spec.kind,
         'detail': asked.description if asked else {'places': _places(task)},
         'status': status,
         'unix_millis_start_time': _millis(begins_at),
         'dispatch': _dispatch(task, fleet),
-        'phases': {str(PHASE): _phase(task, status)},
-        'completed': [PHASE] if task.state is TaskState.DONE else [],
-        'pending': [PHASE] if status == 'queued' else [],
+        'phases': {
+            str(number): _phase(
+                number, kind, state, task if number == min(done + 1, len(kinds)) else None
+            )
+            for number, kind, state in zip(numbers, kinds, statuses, strict=True)
+        },
+        'completed': numbers[:done],
+        'pending': [] if task.state.is_final else numbers[done + is_active :],
     }
-    if task.state is TaskState.EXECUTING:
-        state['active'] = PHASE
+    if is_active:
+        state['active'] = done + 1
+    if is_interrupted:  # The ledger does not keep the time of an interruption.
+        state['interruptions'] = {
+            TOKEN: {'unix_millis_request_time': _millis(begins_at), 'labels': []}
+        }
     if task.robot:
         state['assigned_to'] = {'group': fleet, 'name': task.robot}
     if task.state.is_final:
@@ -94,7 +115,12 @@ def task_log(task_id: TaskId, number: int, at: float, severity: int, text: str) 
 
 
 def fleet_state(
-    team: TeamView, robots: Mapping[RobotId, RobotView], fleet: str, level: str, now: float
+    team: TeamView,
+    robots: Mapping[RobotId, RobotView],
+    fleet: str,
+    level: str,
+    now: float,
+    prefix: str = '',
 ) -> dict[str, Any]:
     """The robots, as `fleet_state_update` tells of them.
 
@@ -106,7 +132,7 @@ def fleet_state(
     return {
         'name': fleet,
         'robots': {
-            one.robot: _robot(one, robots.get(one.robot), level, now)
+            one.robot: _robot(one, robots.get(one.robot), level, now, prefix)
             for one in team.robots
             if one.robot
         },
@@ -124,7 +150,6 @@ def _asked(task: Task) -> TaskRequest | None:
 def _booking(task: Task, asked: TaskRequest | None) -> dict[str, Any]:
     """With the words of whoever asked, for RMF's tools look for them."""
     booking: dict[str, Any] = {
-        'id': task.id,
         'requester': task.spec.requester,
         'unix_millis_request_time': _millis(task.submitted_at),
         'unix_millis_earliest_start_time': _millis(
@@ -151,10 +176,18 @@ def _dispatch(task: Task, fleet: str) -> dict[str, Any]:
     return dispatch
 
 
-def _phase(task: Task, status: str) -> dict[str, Any]:
-    kind, detail = task.spec.kind, task.trouble or task.detail or task.award_reason
+def _steps_done(task: Task) -> int:
+    progress = task.progress
+    if progress is None or (progress.attempt != task.attempt and not task.state.is_final):
+        return task.spec.first_step
+    return progress.step if task.state is not TaskState.PENDING else task.spec.first_step
+
+
+def _phase(number: int, kind: str, status: str, task: Task | None) -> dict[str, Any]:
+    """The current phase has the detail of its `task`."""
+    detail = (task.trouble or task.detail or task.award_reason) if task else ''
     return {
-        'id': PHASE,
+        'id': number,
         'category': kind,
         'detail': detail,
         'final_event_id': 0,
@@ -167,13 +200,13 @@ def _places(task: Task) -> list[str]:
 
 
 def _robot(
-    summary: RobotSummary, view: RobotView | None, level: str, now: float
+    summary: RobotSummary, view: RobotView | None, level: str, now: float, prefix: str
 ) -> dict[str, Any]:
     flaw = summary.unfit_reason
     state: dict[str, Any] = {
         'name': summary.robot,
         'status': _robot_status(summary),
-        'task_id': summary.task_id,
+        'task_id': summary.task_id and prefix + summary.task_id,
         'unix_millis_time': _millis(now - summary.silent_s),
         'issues': [{'category': 'unfit', 'detail': flaw}] if flaw else [],
     }

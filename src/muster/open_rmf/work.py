@@ -1,20 +1,24 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What an RMF task asks for, as the one piece of work that a muster task is.
+"""Translates the description of an RMF task into steps.
 
-RMF composes tasks of activities, and a robot goes through them. A muster task is one skill at some
-stops, so what can be translated is what comes down to that.
+RMF walks and acts in separate activities, while a muster skill walks to its own stops. So a
+`go_to_place` and the action after it become one step.
 """
 
 from __future__ import annotations
 
+import math
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 import msgspec
 
+from muster.core.coordinator.requests.job_checks import MOST_STEPS
+from muster.core.missions import DROP, PICK
 from muster.core.types import Stop
 from muster.open_rmf import messages as rmf
 from muster.open_rmf.errors import Fault, RequestError
@@ -22,6 +26,13 @@ from muster.open_rmf.errors import Fault, RequestError
 GO = 'go_to'
 CARRY = 'carry_parcel'
 """The skills that stand for RMF's own activities."""
+ZONE = 'zone'
+"""The parameter in which RMF repeats the place of a cleaning task."""
+USUAL_STOPS = 8
+"""Of one `go_to`, until the team says that it takes fewer."""
+MOST_STOPS = MOST_STEPS * USUAL_STOPS
+PLACEHOLDER_MS = 60_000
+"""The estimate that RMF's scripts give for every action. It says nothing about the work."""
 
 Wanted = TypeVar('Wanted')
 
@@ -36,13 +47,21 @@ class Work:
     duration_s: float = 0.0
 
 
-def work_of(category: str, description: Any) -> Work:
-    """The work of a task request.
+@dataclass(frozen=True)
+class Job:
+    """All the work of one request."""
+
+    steps: tuple[Work, ...]
+    on_cancel: tuple[Work, ...] = ()
+
+
+def job_of(category: str, description: Any) -> Job:
+    """The steps of a task request.
 
     Raises
     ------
     RequestError
-        it cannot be read, or does not come down to one skill; the message says what would.
+        it cannot be read, or no robot could do it; the message says what would work.
     """
     translate = CATEGORIES.get(category)
     if translate is None:
@@ -64,7 +83,7 @@ def read(value: Any, kind: type[Wanted], where: str) -> Wanted:
         raise RequestError(Fault.MALFORMED, at) from error
 
 
-def _patrol(description: Any) -> Work:
+def _patrol(description: Any) -> Job:
     patrol = read(description, rmf.Patrol, 'request.description')
     if not patrol.places or patrol.rounds < 1:
         raise RequestError(
@@ -74,104 +93,175 @@ def _patrol(description: Any) -> Work:
         raise RequestError(
             Fault.REFUSED,
             f'request.description: {len(patrol.places)} places in {patrol.rounds} rounds, but '
-            f'a task has at most {MOST_STOPS} stops; send several tasks',
+            f'a mission has at most {MOST_STOPS} stops; send several tasks',
         )
-    return Work(GO, tuple(map(_stop, patrol.places)) * patrol.rounds)
+    return Job(tuple(map(_walk, patrol.places)) * patrol.rounds)
 
 
-def _delivery(description: Any) -> Work:
+def _delivery(description: Any) -> Job:
     delivery = read(description, rmf.Delivery, 'request.description')
-    return _carrying(delivery.pickup, delivery.dropoff)
+    return Job(_steps([_Pickup(delivery.pickup), _Dropoff(delivery.dropoff)]))
 
 
-def _carrying(pickup: rmf.Transfer, dropoff: rmf.Transfer) -> Work:
-    items = {(item.sku, item.quantity) for item in (*pickup.items, *dropoff.items)}
-    sku, quantity = items.pop() if items else ('', 1)
-    if items or quantity != 1:
-        raise RequestError(
-            Fault.REFUSED,
-            'payload: a robot carries one thing at a time; send a task for each, with quantity 1',
-        )
-    stops = (_stop(pickup.place), _stop(dropoff.place))
-    return Work(CARRY, stops, {'parcel': sku} if sku else {})
+def _clean(description: Any) -> Job:
+    clean = read(description, rmf.Clean, 'request.description')
+    return Job((Work('clean', (_stop(clean.zone),), dict(description)),))
 
 
-def _composed(description: Any) -> Work:
+def _composed(description: Any) -> Job:
     phases = read(description, rmf.Composition, 'request.description').phases
-    if any(phase.on_cancel for phase in phases):
+    steps = _steps(_parts(phase.activity for phase in phases))
+    if not steps:
+        raise RequestError(Fault.MALFORMED, 'request.description.phases: there is no activity')
+    if any(phase.on_cancel != phases[0].on_cancel for phase in phases):
         raise RequestError(
             Fault.UNSUPPORTED,
-            'on_cancel: a robot whose task is cancelled stops and is free for the next; leave '
-            'this out, and send what is to be done then as a task',
+            'on_cancel: a mission has one clean-up for all its steps; give every phase the same',
         )
-    activities = [one for phase in phases for one in _flat(phase.activity)]
-    unknown = [one.category for one in activities if one.category not in ACTIVITIES]
-    if unknown:
-        raise RequestError(
-            Fault.UNSUPPORTED,
-            f'activity {unknown[0]!r} is not supported; muster takes {", ".join(ACTIVITIES)}',
-        )
-    match [one.category for one in activities]:
-        case ['pickup', 'dropoff']:
-            return _carrying(
-                *(read(one.description, rmf.Transfer, one.category) for one in activities)
+    return Job(steps, _steps(_parts(phases[0].on_cancel)))
+
+
+@dataclass(frozen=True)
+class _Pickup:
+    transfer: rmf.Transfer
+
+
+@dataclass(frozen=True)
+class _Dropoff:
+    transfer: rmf.Transfer
+
+
+_Part = Work | _Pickup | _Dropoff
+
+
+def _parts(activities: Iterable[rmf.Activity]) -> Iterator[_Part]:
+    for activity in activities:
+        category, description = activity.category, activity.description
+        if category == 'sequence':
+            within = {'activities': description} if isinstance(description, list) else description
+            yield from _parts(read(within, rmf.Sequence, category).activities)
+        elif category == 'go_to_place':
+            yield _walk(_destination(description))
+        elif category == 'perform_action':
+            yield _action(read(description, rmf.Action, category))
+        elif category == 'clean':
+            yield from _clean(description).steps
+        elif category in ('pickup', 'dropoff'):
+            transfer = read(description, rmf.Transfer, category)
+            yield _Pickup(transfer) if category == 'pickup' else _Dropoff(transfer)
+        else:
+            raise RequestError(
+                Fault.UNSUPPORTED,
+                f'activity {category!r} is not supported; muster takes {", ".join(ACTIVITIES)}',
             )
-        case [*categories] if categories and set(categories) == {'go_to_place'}:
-            return Work(GO, tuple(_destination(one) for one in activities))
-        case [*categories] if categories and categories == PAIR * (len(categories) // 2):
-            return _acting(activities)
-    raise RequestError(
-        Fault.UNSUPPORTED,
-        'these activities do not make one muster task. One is: go_to_place, once or more; or '
-        'go_to_place and then perform_action, and the same action at further places; or one '
-        'pickup and one dropoff. Send the rest as tasks of their own',
-    )
 
 
-def _acting(activities: Sequence[rmf.Activity]) -> Work:
-    """The same action at one place after another."""
-    actions = [read(one.description, rmf.Action, one.category) for one in activities[1::2]]
-    first = actions[0]
-    if any(action != first for action in actions):
+def _action(action: rmf.Action) -> Work:
+    given, estimate = action.description, action.unix_millis_action_duration_estimate or 0
+    if not isinstance(given, dict):
+        given = {} if given is None else {'description': given}
+    duration_s = 0.0 if estimate == PLACEHOLDER_MS else min(max(estimate, 0), 10**15) / 1000
+    return Work(action.category, (), given, duration_s)
+
+
+def _steps(parts: Iterable[_Part]) -> tuple[Work, ...]:
+    """Give each action the place at which the robot is, and drop walks that a skill repeats."""
+    steps: list[Work] = []
+    for step in _with_parcels(list(parts)):
+        if steps and step.kind != GO:
+            last = steps[-1]
+            stops = step.stops or last.stops[-1:]
+            if last == Work(GO, stops[:1]):
+                steps.pop()
+            step = Work(step.kind, stops, step.parameters, step.duration_s)
+        steps.append(step)
+    return tuple(steps)
+
+
+def _with_parcels(parts: Sequence[_Part]) -> Iterator[Work]:
+    """A robot carries one parcel at a time, so several pickups in a row become several trips."""
+    pickups = [part.transfer for part in parts if isinstance(part, _Pickup)]
+    counts = Counter(sku for one in pickups for sku in _skus(one))
+    last_dropoff = next((one for one in reversed(parts) if isinstance(one, _Dropoff)), None)
+    due: list[tuple[Stop, str]] = []
+    is_holding = False
+    for part in parts:
+        if isinstance(part, _Pickup):
+            due += [(_stop(part.transfer.place), sku) for sku in _skus(part.transfer)]
+            if is_holding:
+                raise _too_many()
+        elif isinstance(part, _Dropoff):
+            goal = _stop(part.transfer.place)
+            takes_all = part is last_dropoff and not part.transfer.items and due
+            for sku in [''] * len(due) if takes_all else _skus(part.transfer):
+                source, name = _take(due, sku)
+                parcel = _parcel(name or sku, counts)
+                yield Work(DROP, (goal,)) if is_holding else Work(CARRY, (source, goal), parcel)
+                is_holding = False
+        else:
+            if len(due) > 1:
+                raise _too_many()
+            if due and not is_holding:
+                is_holding = True
+                yield Work(PICK, (due[0][0],), _parcel(due[0][1], counts))
+            yield part
+    if due:
         raise RequestError(
-            Fault.UNSUPPORTED,
-            'perform_action: the actions differ; send each as a task of its own',
+            Fault.REFUSED, f'pickup: nothing drops off what is taken at {due[0][0].place}; add it'
         )
-    return Work(
-        first.category,
-        tuple(_destination(one) for one in activities[::2]),
-        dict(first.description or {}),
-        max(first.unix_millis_action_duration_estimate or 0, 0) / 1000,
+
+
+def _skus(transfer: rmf.Transfer) -> list[str]:
+    """One entry for each thing; empty where the request does not say what it is."""
+    quantities = [item.quantity for item in transfer.items]
+    if min(quantities, default=1) < 1 or sum(quantities) > MOST_STEPS:
+        raise RequestError(
+            Fault.REFUSED, f'payload: quantities must be at least 1, and {MOST_STEPS} in all'
+        )
+    return [item.sku for item in transfer.items for _ in range(item.quantity)] or ['']
+
+
+def _take(due: list[tuple[Stop, str]], sku: str) -> tuple[Stop, str]:
+    fitting = [one for one in due if one[1] == sku] or [one for one in due if not (sku and one[1])]
+    if not fitting:
+        raise RequestError(
+            Fault.REFUSED, f'dropoff: no pickup before it takes {sku or "anything"}; add one'
+        )
+    due.remove(fitting[0])
+    return fitting[0]
+
+
+def _parcel(sku: str, counts: Counter[str]) -> dict[str, Any]:
+    """A SKU of several things is no parcel's name: the robot takes what lies at the place."""
+    return {'parcel': sku} if sku and counts[sku] <= 1 else {}
+
+
+def _too_many() -> RequestError:
+    return RequestError(
+        Fault.REFUSED,
+        'pickup: a robot carries one thing at a time; put no other activity between several '
+        'pickups and their dropoffs',
     )
 
 
-def _flat(activity: rmf.Activity) -> Iterator[rmf.Activity]:
-    """The activities of a sequence, sequences in it included."""
-    if activity.category != 'sequence':
-        yield activity
-        return
-    within = activity.description
-    if isinstance(within, list):
-        within = {'activities': within}
-    for one in read(within, rmf.Sequence, 'sequence').activities:
-        yield from _flat(one)
-
-
-def _destination(activity: rmf.Activity) -> Stop:
-    goal = activity.description
+def _destination(goal: Any) -> rmf.Place:
     if not isinstance(goal, dict):
-        return _stop(read(goal, str, activity.category))
-    there = read(goal, rmf.Destination, activity.category)
+        return read(goal, str, 'go_to_place')
+    there = read(goal, rmf.Destination, 'go_to_place')
     if len(there.one_of) > 1:
         raise RequestError(
             Fault.UNSUPPORTED,
             'one_of: the team needs to know where before it chooses a robot; give one place',
         )
-    places: Iterable[rmf.Place | None] = (*there.one_of, there.place)
-    for place in places:
+    for place in (*there.one_of, there.place):
         if place is not None:
-            return _stop(place)
-    return _stop(rmf.Waypoint(there.waypoint or '', there.orientation))
+            return place
+    return rmf.Waypoint(there.waypoint or '', there.orientation)
+
+
+def _walk(place: rmf.Place) -> Work:
+    yaw = place.orientation if isinstance(place, rmf.Waypoint) else None
+    return Work(GO, (_stop(place),), {} if yaw is None else {'yaw': math.remainder(yaw, math.tau)})
 
 
 def _stop(place: rmf.Place) -> Stop:
@@ -181,21 +271,14 @@ def _stop(place: rmf.Place) -> Stop:
             Fault.UNSUPPORTED,
             f'place {name!r}: muster knows places by the names in its world file, not by number',
         )
-    if isinstance(place, rmf.Waypoint) and place.orientation is not None:
-        raise RequestError(
-            Fault.UNSUPPORTED,
-            f"orientation: how a robot stands at {name} is in the team's world file; leave it out",
-        )
     return Stop(place=name)
 
 
-MOST_STOPS = 64
-"""More than any skill takes; keeps a patrol of a million rounds from being written out."""
-ACTIVITIES = ('go_to_place', 'perform_action', 'pickup', 'dropoff', 'sequence')
-PAIR = ['go_to_place', 'perform_action']
-CATEGORIES: dict[str, Callable[[Any], Work]] = {
+ACTIVITIES = ('go_to_place', 'perform_action', 'pickup', 'dropoff', 'clean', 'sequence')
+CATEGORIES: dict[str, Callable[[Any], Job]] = {
     'patrol': _patrol,
     'delivery': _delivery,
+    'clean': _clean,
     'compose': _composed,
 }
 """RMF's categories of tasks that muster takes."""

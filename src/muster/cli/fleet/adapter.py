@@ -6,7 +6,9 @@
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass
+from collections.abc import Callable
+from concurrent.futures import Future
+from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
 import msgspec
@@ -14,10 +16,10 @@ import msgspec
 from muster.cli.fleet.topics import FLEET_UPDATE, TASK_LOG, TASK_UPDATE, ApiRequest, RmfTopics
 from muster.client.ros.team_link import TeamLink
 from muster.core.ledger.task import Task
-from muster.core.types import Severity, TaskId
+from muster.core.types import Request, RequestId, Response, Severity, TaskId
 from muster.invariants.record import Record
 from muster.open_rmf.desk import PATIENCE_S, ApiDesk
-from muster.open_rmf.requests import Fleet
+from muster.open_rmf.requests import Fleet, is_addressed
 from muster.open_rmf.states import fleet_state, task_log, task_state
 
 FLEET_S = 1.0
@@ -43,92 +45,102 @@ class Terms:
 
 
 class FleetAdapter:
-    """Of one link to a team.
+    """A `Watcher` of the client's ROS transport: it runs on that thread, and outlives teams.
 
     Parameters
     ----------
-    desk : what has been answered; it outlives the link.
+    listen : has `topics` take in what has come.
+    ask : hands a request to the client; the result is None if the team has not answered.
     """
 
     def __init__(
         self,
-        link: TeamLink,
         topics: RmfTopics,
-        desk: ApiDesk,
+        listen: Callable[[], None],
+        ask: Callable[[Request], Future[Response | None]],
         terms: Terms,
         audience: Audience,
     ) -> None:
-        self._link = link
         self._topics = topics
-        self._desk = desk
+        self._listen = listen
+        self._ask = ask
         self._terms = terms
         self._audience = audience
+        self._desk = ApiDesk()
+        self._asked: dict[RequestId, Future[Response | None]] = {}
+        self._name = terms.fleet
+        """Of the fleet; without a given one, empty until a team has been heard."""
         self._told: dict[TaskId, Task] | None = None
         self._tasks: tuple[Task, ...] = ()
         self._looked_at = 0.0
         self._entry = 0
         """The number of the newest entry of a log. Numbers follow the time, so that those of the
         next adapter are greater."""
-        link.hear_responses(desk.answered)
+
+    def connected(self, link: TeamLink) -> None:
+        self._link, self._told, self._tasks = link, None, ()
         link.observer.hear_records(self._log)
 
-    def work(self) -> None:
-        """Call it several times a second."""
-        now = time.monotonic()
-        observer = self._link.observer
-        if observer.tasks_are_current and self._link.has_heard_all:
-            self._ask(now)
+    def turn(self, link: TeamLink) -> None:
+        link.want_tasks()
+        team, now = link.observer.team, time.monotonic()
+        if team is not None:
+            self._name = self._terms.fleet or team.team
+        is_led = link.observer.tasks_are_current and link.has_heard_all
+        if is_led:
             self._tell_of_tasks()
             if now - self._looked_at >= FLEET_S:
                 self._looked_at = now
                 self._tell_of_robots()
-        else:
-            self._turn_away(now)
-        for request_id in self._desk.overdue(now):
-            self._link.desk.give_up(request_id)
-        self._link.send_due()
-        while self._desk.outbox:
-            self._topics.respond(*self._desk.outbox.pop(0))
+        self._answer(now, is_led)
 
-    def _ask(self, now: float) -> None:
-        heard = self._take_heard()
-        if not heard:
-            return
-        fleet = self._fleet()
+    def not_found(self, reason: str) -> None:
+        self._answer(time.monotonic(), is_led=False)
+
+    def _answer(self, now: float, is_led: bool) -> None:
+        self._listen()
+        heard, self._topics.heard = self._topics.heard, []
         for one in heard:
-            request = self._desk.hear(one.request_id, one.text, fleet, now)
-            if request is not None:
-                self._link.desk.ask(request)
-
-    def _turn_away(self, now: float) -> None:
-        """Requests wait for a leader, but no longer than those who made them."""
-        for one in self._take_heard():
-            if now - one.at < PATIENCE_S:
+            if one.stale_s:
+                why = f'by its stamp it was sent {one.stale_s:.0f} s ago, so it is not taken now'
+                self._turn_away(one, f"{why}; set the sender's clock, and send it again")
+            elif is_led:
+                self._send(self._desk.hear(one.request_id, one.text, self._fleet(one)))
+            elif now - one.at < PATIENCE_S:  # It waits for a leader as long as its sender does.
                 self._topics.heard.append(one)
             else:
                 why = 'nobody leads the team at present: nothing was changed; try again'
-                self._desk.turn_away(one.request_id, why)
+                self._turn_away(one, why)
+        for request_id in [key for key, future in self._asked.items() if future.done()]:
+            response = self._asked.pop(request_id).result()
+            if response is None:
+                self._desk.unanswered(request_id)
+            else:
+                self._send(self._desk.answered(response))
+        while self._desk.outbox:
+            self._topics.respond(*self._desk.outbox.pop(0))
 
-    def _take_heard(self) -> list[ApiRequest]:
-        heard, self._topics.heard = self._topics.heard, []
-        return heard
+    def _send(self, request: Request | None) -> None:
+        if request is not None:
+            self._asked[request.request_id] = self._ask(request)
 
-    def _fleet(self) -> Fleet:
-        observer = self._link.observer
-        return Fleet(
-            name=self._name,
-            now=self._link.now,
-            wall=time.time(),
-            robots={name: robot.capabilities for name, robot in observer.robots.items()},
-            tasks={task.id for task in observer.tasks},
-            is_alone=self._terms.is_alone,
-        )
+    def _turn_away(self, request: ApiRequest, why: str) -> None:
+        if self._terms.is_alone or (self._name and is_addressed(request.text, self._bare_fleet)):
+            self._desk.turn_away(request.request_id, why)
 
     @property
-    def _name(self) -> str:
-        team = self._link.observer.team
-        assert team is not None
-        return self._terms.fleet or team.team
+    def _bare_fleet(self) -> Fleet:
+        return Fleet(self._name, 0.0, 0.0, {}, is_alone=self._terms.is_alone)
+
+    def _fleet(self, request: ApiRequest) -> Fleet:
+        return replace(
+            self._bare_fleet,
+            now=self._link.now,
+            wall=request.sent_at + time.monotonic() - request.at,
+            robots={
+                name: robot.capabilities for name, robot in self._link.observer.robots.items()
+            },
+        )
 
     def _tell_of_tasks(self) -> None:
         """What is new since the last time. Tasks that were over before this adapter began are old
@@ -140,23 +152,31 @@ class FleetAdapter:
         for task in tasks:
             is_old = self._told is None and task.state.is_final
             if not is_old and (self._told or {}).get(task.id) != task:
-                self._tell(TASK_UPDATE, task.id, task_state(task, self._name), task.state.is_final)
+                state = task_state(task, self._name, self._bare_fleet.prefix)
+                self._tell(TASK_UPDATE, task.id, state, task.state.is_final)
         self._told = {task.id: task for task in tasks}
 
     def _log(self, record: Record) -> None:
-        if record.task_id and record.severity > Severity.DEBUG:
+        if self._name and record.task_id and record.severity > Severity.DEBUG:
             self._entry = max(self._entry + 1, round(1000 * record.at))
             what = record.kind.replace('_', ' ')
             text = ': '.join(filter(None, (record.robot, what, record.detail)))
-            log = task_log(record.task_id, self._entry, record.at, record.severity, text)
+            task_id = self._bare_fleet.prefix + record.task_id
+            log = task_log(task_id, self._entry, record.at, record.severity, text)
             self._tell(TASK_LOG, f'{record.task_id} {self._entry}', log, is_last=True)
 
     def _tell_of_robots(self) -> None:
         observer = self._link.observer
         assert observer.team is not None
         state = fleet_state(
-            observer.team, observer.robots, self._name, self._terms.level, self._link.now
+            observer.team,
+            observer.robots,
+            self._name,
+            self._terms.level,
+            self._link.now,
+            self._bare_fleet.prefix,
         )
+        self._topics.tell_of_fleet(state)
         self._tell(FLEET_UPDATE, '', state)
 
     def _tell(self, what: str, key: str, data: dict[str, Any], is_last: bool = False) -> None:

@@ -36,3 +36,11 @@ def task_messages() -> TaskMessages:
             '(`apt install ros-$ROS_DISTRO-rmf-task-msgs`), or build it from '
             'github.com/open-rmf/rmf_internal_msgs, and source its setup file'
         ) from error
+
+
+def fleet_messages() -> Any:
+    """The module `rmf_fleet_msgs.msg`, or None: without it, /fleet_states is not published."""
+    try:
+        return importlib.import_module('rmf_fleet_msgs.msg')
+    except ImportError:
+        return None

@@ -5,23 +5,28 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 from collections.abc import Callable, Mapping
+from concurrent.futures import Future
+from functools import partial
 
 from rclpy.executors import Executor
 
 from muster.cli.fleet.adapter import Audience, FleetAdapter, Terms
-from muster.cli.fleet.interfaces import TaskMessages
+from muster.cli.fleet.interfaces import TaskMessages, fleet_messages
 from muster.cli.fleet.server_link import ServerLink
 from muster.cli.fleet.topics import RmfTopics, open_node
-from muster.client.ros.team_link import TeamLink
-from muster.open_rmf.desk import ApiDesk
+from muster.client.asynchronous import AsyncClient
+from muster.client.errors import NoTeamError
+from muster.client.ros.ros_session import RosSession
+from muster.client.ros.transport import RosTransport
+from muster.core.types import Request, Response
+from muster.open_rmf.desk import PATIENCE_S
 from muster.runtime.processes.stop_signals import StopSignals
 
-TURN_S = 0.05
-"""[s] within which news is passed on."""
-LOST_S = 10.0
-"""[s] of silence after which a team may have ended, and another one begun in its place."""
+LOOK_S = 0.1
+"""[s] within which a signal is noticed."""
 
 
 class _Nobody:
@@ -45,22 +50,44 @@ def serve(
     environment : ROS variables that lead to the team.
     server : URI of RMF's api-server; empty: nobody is told but those on the topics.
     """
-    desk = ApiDesk()
     with StopSignals() as stop, contextlib.ExitStack() as stack:
         audience: Audience = _Nobody()
         if server:
             audience = stack.enter_context(ServerLink(server, report))
-        while not stop.is_set:
-            with (
-                TeamLink(environment) as link,
-                open_node(link.session.node.context) as (node, ear),
-            ):
-                topics = RmfTopics(node, messages)
-                adapter = FleetAdapter(link, topics, desk, terms, audience)
-                while not stop.is_set and not _is_lost(link):
-                    link.session.spin(TURN_S)
-                    _listen(topics, ear)
-                    adapter.work()
+        # A context of its own: the client makes a new one whenever it loses the team.
+        session = stack.enter_context(RosSession('muster_open_rmf', environment))
+        node, ear = stack.enter_context(open_node(session.node.context))
+        topics = RmfTopics(node, messages, fleet_messages())
+        listen = partial(_listen, topics, ear)
+        asyncio.run(relay(environment, topics, listen, terms, audience, lambda: stop.is_set))
+
+
+async def relay(
+    environment: Mapping[str, str],
+    topics: RmfTopics,
+    listen: Callable[[], None],
+    terms: Terms,
+    audience: Audience,
+    is_over: Callable[[], bool],
+) -> None:
+    """Connect RMF's topics to a client of the team, until `is_over`."""
+    loop = asyncio.get_running_loop()
+
+    async def answer_to(request: Request) -> Response | None:
+        try:
+            return (await client.request_all([request]))[0]
+        except NoTeamError:
+            return None
+
+    def ask(request: Request) -> Future[Response | None]:
+        return asyncio.run_coroutine_threadsafe(answer_to(request), loop)
+
+    transport = RosTransport(environment, FleetAdapter(topics, listen, ask, terms, audience))
+    client = AsyncClient(transport=transport, timeout=PATIENCE_S)
+    async with client:
+        while not is_over() and not transport.ended.done():
+            await asyncio.sleep(LOOK_S)
+    transport.ended.result()
 
 
 def _listen(topics: RmfTopics, ear: Executor) -> None:
@@ -69,7 +96,3 @@ def _listen(topics: RmfTopics, ear: Executor) -> None:
     while len(topics.heard) != count:
         count = len(topics.heard)
         ear.spin_once(timeout_sec=0.0)
-
-
-def _is_lost(link: TeamLink) -> bool:
-    return link.observer.team is not None and link.silence > LOST_S

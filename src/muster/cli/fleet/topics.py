@@ -35,9 +35,13 @@ QUALITY = QoSProfile(
     durability=DurabilityPolicy.TRANSIENT_LOCAL,
 )
 """As RMF's own nodes have it."""
-HISTORY_S = 30.0
-"""[s] after which nobody waits for an answer any more. RMF's tools leave their requests latched:
-an adapter that starts anew hears old ones too, and must not send robots on yesterday's errands."""
+FLEET_STATES = 'fleet_states'
+SKEW_S = 600.0
+"""[s] by which a request's stamp may lie in the past, because its sender's clock is behind."""
+STARTING_S, HISTORY_S = 10.0, 60.0
+"""[s] RMF's tools leave their requests latched, so a new subscription hears old ones too. For
+`STARTING_S` it allows only `HISTORY_S`, and ignores what is older than `SKEW_S`."""
+MODES = {'idle': 'MODE_IDLE', 'working': 'MODE_MOVING'}
 
 
 @dataclass(frozen=True)
@@ -48,12 +52,20 @@ class ApiRequest:
     text: str
     at: float
     """[s] steady time."""
+    sent_at: float
+    """[s] by the wall clock of its sender."""
+    stale_s: float = 0.0
+    """[s] its apparent age, if that is too great for robots to set out."""
 
 
 class RmfTopics:
     """RMF's side of the adapter; its owner spins the node."""
 
-    def __init__(self, node: Node, messages: TaskMessages) -> None:
+    def __init__(self, node: Node, messages: TaskMessages, fleet_messages: Any = None) -> None:
+        self._opened_at = time.monotonic()
+        self._fleet_messages = fleet_messages
+        if fleet_messages is not None:
+            self._fleet_states = node.create_publisher(fleet_messages.FleetState, FLEET_STATES, 10)
         self.heard: list[ApiRequest] = []
         """Requests, for whoever takes them out."""
         self._response = messages.ApiResponse
@@ -78,12 +90,38 @@ class RmfTopics:
         """Publish an update on the topic of its name."""
         self._updates[what].publish(String(data=text))
 
+    def tell_of_fleet(self, state: Mapping[str, Any]) -> None:
+        """Publish the robots of a `fleet_state_update` as a ROS message, if its type is there."""
+        kinds = self._fleet_messages
+        if kinds is None:
+            return
+        message = kinds.FleetState(name=state['name'])
+        for name, robot in state['robots'].items():
+            one = kinds.RobotState(name=name, task_id=robot['task_id'])
+            one.battery_percent = 100.0 * robot.get('battery', 0.0)
+            one.mode.mode = getattr(
+                kinds.RobotMode, MODES.get(robot['status'], 'MODE_ADAPTER_ERROR')
+            )
+            if at := robot.get('location'):
+                one.location = kinds.Location(
+                    x=at['x'], y=at['y'], yaw=at['yaw'], level_name=at['map']
+                )
+            seconds, millis = divmod(max(robot['unix_millis_time'], 0), 1000)
+            one.location.t.sec, one.location.t.nanosec = seconds, millis * 10**6
+            message.robots.append(one)
+        self._fleet_states.publish(message)
+
     def _hear(self, message: Any, info: Mapping[str, Any]) -> None:
-        if time.time() - info['source_timestamp'] * 1e-9 < HISTORY_S:
-            self._take(message)
+        sent_at, now = info['source_timestamp'] * 1e-9, time.monotonic()
+        age_s, is_starting = time.time() - sent_at, now - self._opened_at < STARTING_S
+        if not is_starting or age_s < SKEW_S:
+            stale_s = age_s if age_s > (HISTORY_S if is_starting else SKEW_S) else 0.0
+            self.heard.append(
+                ApiRequest(message.request_id, message.json_msg, now, sent_at, stale_s)
+            )
 
     def _take(self, message: Any) -> None:
-        self.heard.append(ApiRequest(message.request_id, message.json_msg, time.monotonic()))
+        self._hear(message, {'source_timestamp': time.time_ns()})
 
 
 @contextmanager

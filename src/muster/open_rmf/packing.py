@@ -1,0 +1,93 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Packs the steps of a job into a plain task or a mission, within the team's limits.
+
+The adapter has no team file. It learns the limits from the team's refusals, and asks again.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+import msgspec
+
+from muster.core.coordinator.requests.job_checks import MOST_STEPS, NOT_UPGRADED
+from muster.core.types import CONFIRM, Step
+from muster.open_rmf.errors import Fault, RequestError
+from muster.open_rmf.work import GO, USUAL_STOPS, Job, Work
+
+_TOO_MANY_STOPS = re.compile(r'stops: (\S+) takes \d+ to (\d+), not (\d+)$')
+
+
+@dataclass(frozen=True)
+class Limits:
+    """What a team has turned out not to take."""
+
+    has_missions: bool = True
+    """False while one of its robots runs a release without missions, labels and named robots."""
+    most_stops: Mapping[str, int] = field(default_factory=dict)
+    """By skill."""
+
+    def after(self, reason: str) -> Limits:
+        """With what a refusal teaches; equal to these if it is not about the form of a task."""
+        if reason == NOT_UPGRADED:
+            return replace(self, has_missions=False)
+        found = _TOO_MANY_STOPS.search(reason)
+        if found is None or int(found[3]) <= int(found[2]):
+            return self
+        return replace(self, most_stops={**self.most_stops, found[1]: int(found[2])})
+
+
+def plain_work(job: Job, limits: Limits) -> Work | None:
+    """The job as one task without steps; None if it has to be a mission."""
+    first = job.steps[0]
+    whole = replace(first, stops=tuple(stop for step in job.steps for stop in step.stops))
+    is_uniform = all(replace(step, stops=()) == replace(first, stops=()) for step in job.steps)
+    # Robots without missions would ignore the heading of a walk.
+    needs_steps = job.on_cancel or first.kind == CONFIRM or (first.kind == GO and first.parameters)
+    can_join = len(job.steps) == 1 or (is_uniform and len(whole.stops) == len(job.steps))
+    if not limits.has_missions:
+        if needs_steps or not can_join:
+            raise RequestError(Fault.REFUSED, NOT_UPGRADED)
+        return whole
+    most = limits.most_stops.get(first.kind, USUAL_STOPS if first.kind == GO else len(first.stops))
+    return whole if can_join and not needs_steps and len(whole.stops) <= most else None
+
+
+def mission_steps(works: Sequence[Work], limits: Limits) -> tuple[Step, ...]:
+    """One step for each place, so that a takeover goes on from there. Walks share steps only
+    where there would be too many."""
+    walks = sum(_is_walk(work) for work in works)
+    share = math.ceil(walks / max(MOST_STEPS - (len(works) - walks), 1))
+    share = min(share, limits.most_stops.get(GO, USUAL_STOPS))
+    packed: list[Work] = []
+    for work in _placed(works, limits):
+        if packed and _is_walk(work) and _is_walk(packed[-1]) and len(packed[-1].stops) < share:
+            work = replace(work, stops=packed.pop().stops + work.stops)
+        packed.append(work)
+    return tuple(
+        Step(
+            kind=work.kind,
+            stops=work.stops,
+            parameters=msgspec.json.encode(work.parameters).decode() if work.parameters else '',
+            duration_s=work.duration_s,
+        )
+        for work in packed
+    )
+
+
+def _placed(works: Sequence[Work], limits: Limits) -> Iterator[Work]:
+    """A skill that takes no stop gets a walk before it."""
+    for work in works:
+        if work.stops and (work.kind == CONFIRM or limits.most_stops.get(work.kind) == 0):
+            yield Work(GO, work.stops)
+            work = replace(work, stops=())
+        yield work
+
+
+def _is_walk(work: Work) -> bool:
+    return work == Work(GO, work.stops)
