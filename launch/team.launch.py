@@ -8,6 +8,7 @@ started is decided by `muster.runtime.processes.process_specs`, as it is for `mu
 """
 
 import os
+import shlex
 import sys
 from pathlib import Path
 
@@ -81,8 +82,13 @@ ARGUMENTS = (
     DeclareLaunchArgument(
         'dashboard',
         default_value='false',
-        description="Serve the operators' web page on this computer too.",
+        description="Serve the operators' web page and the HTTP API on this computer too.",
         choices=['true', 'false'],
+    ),
+    DeclareLaunchArgument(
+        'dashboard_options',
+        default_value='',
+        description='Options of `muster dashboard`, such as --host and --certificate.',
     ),
     DeclareLaunchArgument(
         'allow_network',
@@ -114,6 +120,7 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
         parameter_file=parameter_file,
         inherited=os.environ,
         allows_network=given['allow_network'] == 'true',
+        dashboard_options=shlex.split(given['dashboard_options']),
     )
     if given['body'] != 'none':
         if given['use_sim_time'] == 'true':

@@ -83,6 +83,7 @@ MOVES = {
     ('muster.cli', 'muster.client.ros'): (
         'brakes inquiry live_runs request_desk requester team_link'
     ),
+    ('muster.dashboard.web', 'muster.api'): 'pace',
     ('muster.dashboard', 'muster.client.ros'): 'observer readings ros_session squads told_tasks',
     ('muster.cli', 'muster.cli.commands'): (
         'amend cancel completion dashboard demo doctor estop explain home inject keys lane leave '

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+import os
 import time
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -130,7 +131,11 @@ class AsyncClient:
     ) -> None:
         self._timeout = timeout
         if transport is None and url:
-            raise types.ConfigurationError('this release has no HTTP transport')
+            from muster.client.http import HttpTransport
+
+            urls = [url] if isinstance(url, str) else url
+            token = token or os.environ.get(TOKEN_VARIABLE, '')
+            transport = HttpTransport(urls, token, timeout, tls)
         if transport is None:
             transport = _ros_transport(domain_id, namespace)
         self._transport = transport

@@ -45,7 +45,7 @@ def dashboard(
     private_key: Path | None,
     as_json: bool,
 ) -> None:
-    """Serve a web page that shows a running team, and steers it.
+    """Serve a web page that shows a running team, and steers it; and the HTTP API.
 
     It may run on any robot or on a laptop, before the team does or after, and any number of times:
     the team knows nothing of it. Only this computer can open the page unless --host says

@@ -14,6 +14,8 @@ from pathlib import Path
 
 from aiohttp import web
 
+from muster.api.server import add_api
+from muster.api.tokens import Tokens
 from muster.cli.arguments.options import account
 from muster.cli.lookout.address import is_loopback, shown_address
 from muster.cli.lookout.certificate import Certificate
@@ -56,8 +58,10 @@ async def serve(
     folder = own_folder()
     operators = OperatorsFile(folder / OPERATORS)
     operators.all()
-    access = Access(operators, house_key(folder), account(), host)
+    key = house_key(folder)
+    access = Access(operators, key, account(), host)
     app = application(audience, follower, access, _deeds(folder))
+    add_api(app, follower.transport, Tokens(operators, key, account()))
     patience = Patience()
     patience.attend(app)
     make_room()

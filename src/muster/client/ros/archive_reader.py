@@ -64,7 +64,7 @@ def read_tasks(link: TeamLink, wanted: TaskFilter, limit: int) -> Job[list[Task]
         merged[task_id] = msgspec.structs.replace(
             merged[task_id], robot=there.robot, crew=there.crew
         )
-    ordered = sorted(filter(wanted.matches, merged.values()), key=lambda one: task_number(one.id))
+    ordered = sorted(wanted.select(merged.values()), key=lambda one: task_number(one.id))
     return ordered[max(len(ordered) - limit, 0) :]
 
 

@@ -61,7 +61,7 @@ def schedules(link: TeamLink) -> Job[list[ScheduleStatus]]:
 def tasks(link: TeamLink, wanted: TaskFilter, limit: int, is_archived: bool) -> Job[list[Task]]:
     """The newest tasks that match, oldest first."""
     listed = yield from link.current_tasks()
-    numbered = {task.id: task for task in listed if wanted.matches(task)}
+    numbered = {task.id: task for task in wanted.select(listed)}
     if wanted.task_ids:
         gone = {one for one in wanted.task_ids if task_number(one)} - {one.id for one in listed}
         newest = max((task_number(one.id) for one in listed), default=0)

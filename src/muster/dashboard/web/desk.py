@@ -16,6 +16,7 @@ from collections.abc import Callable
 import msgspec
 from aiohttp import web
 
+from muster.api.pace import Pace
 from muster.core.types import ConfigurationError, Request, RobotId, Submit
 from muster.dashboard.web.access import (
     COOKIE,
@@ -27,7 +28,6 @@ from muster.dashboard.web.access import (
 from muster.dashboard.web.answers import RefusalError, TooOftenError, answer, understood
 from muster.dashboard.web.contact import Contact
 from muster.dashboard.web.deeds import Deeds
-from muster.dashboard.web.pace import Pace
 from muster.dashboard.web.visitor import VISITOR, Visitor
 from muster.runtime.faults.failures import Failure, offences
 

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from aiohttp import WSMsgType, web
 
+from muster.api.pace import Pace
 from muster.core.types import MusterError
 from muster.dashboard.web.access import (
     Access,
@@ -26,7 +27,6 @@ from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.contact import Contact
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.desk import BODY_BYTES, Desk
-from muster.dashboard.web.pace import Pace
 from muster.dashboard.web.visitor import VISITOR
 
 PAGE = Path(__file__).parent / 'page'
@@ -81,6 +81,8 @@ class _Server:
     @web.middleware
     async def guard(self, request: web.Request, handler: Handler) -> web.StreamResponse:
         """See who is there, turn away other web sites, and put errors into words."""
+        if request.match_info.apps[-1] is not request.match_info.apps[0]:
+            return await handler(request)  # the API takes only tokens, which no browser adds
         reason = self._access.reason_not_to_look(request)
         if reason:
             return _dressed(answer({'error': reason}, 403))

@@ -100,6 +100,7 @@ def process_specs(
     restart: RestartPolicy = RestartPolicy(),
     inherited: Mapping[str, str] | None = None,
     allows_network: bool = False,
+    dashboard_options: Sequence[str] = (),
 ) -> tuple[ProcessSpec, ...]:
     """The processes of a team, the simulator first.
 
@@ -121,6 +122,7 @@ def process_specs(
         the team file's `network`, except in a simulation.
     allows_network : a simulation may discover other computers. Any team that follows `/clock`
         counts as a simulation.
+    dashboard_options : further arguments of `muster dashboard`.
 
     Raises
     ------
@@ -155,9 +157,8 @@ def process_specs(
     if dashboard_port is not None:
         # It looks for teams of this machine unless it is told a domain.
         domain = (inherited or {}).get('ROS_DOMAIN_ID') or '0'
-        specs.append(
-            dashboard_spec(team_file, dashboard_port, {'ROS_DOMAIN_ID': domain, **environment})
-        )
+        variables = {'ROS_DOMAIN_ID': domain, **environment}
+        specs.append(dashboard_spec(team_file, dashboard_port, variables, dashboard_options))
     return tuple(specs)
 
 
@@ -241,7 +242,7 @@ def body_spec(
 
 
 def dashboard_spec(
-    team_file: Path | None, port: int, environment: Mapping[str, str]
+    team_file: Path | None, port: int, environment: Mapping[str, str], options: Sequence[str] = ()
 ) -> ProcessSpec:
     """The process that serves the operators' page; without a team file it looks for the map
     itself."""
@@ -250,7 +251,7 @@ def dashboard_spec(
         name=DASHBOARD,
         package='muster',
         executable='muster',
-        arguments=('dashboard', '--port', str(port), *team),
+        arguments=('dashboard', '--port', str(port), *team, *options),
         environment=environment,
         is_node=False,
     )

@@ -70,15 +70,18 @@ class TaskFilter(msgspec.Struct, frozen=True):
     before: int = 0
     """Only tasks with a lower number."""
 
-    def matches(self, task: Task) -> bool:
-        """Whether a task meets every condition."""
+    def select(self, tasks: Iterable[Task]) -> list[Task]:
+        """The tasks that meet every condition."""
+        ids = set(self.task_ids)
+        return [task for task in tasks if (not ids or task.id in ids) and self._matches(task)]
+
+    def _matches(self, task: Task) -> bool:
         return (
             (not self.states or task.state in self.states)
             and (not self.robot or self.robot in (task.robot, task.spec.robot, *task.crew))
             and self.kind in ('', task.spec.kind)
             and self.labels.items() <= task.spec.labels.items()
             and (not self.before or task_number(task.id) < self.before)
-            and (not self.task_ids or task.id in self.task_ids)
         )
 
 

@@ -25,11 +25,11 @@ class Pace:
         self._free_at: dict[Hashable, float] = {}
         """When each will have all of its burst again."""
 
-    def wait_s(self, who: Hashable) -> float:
-        """[s] until `who` may; 0: now, and it counts."""
+    def wait_s(self, who: Hashable, times: int = 1) -> float:
+        """[s] until `who` may, so many times; 0: now, and it counts."""
         now = self._clock()
         self._free_at = {one: at for one, at in self._free_at.items() if at > now}
-        free_at = max(self._free_at.get(who, now), now) + self._interval_s
+        free_at = max(self._free_at.get(who, now), now) + times * self._interval_s
         wait_s = free_at - now - self._burst * self._interval_s
         if wait_s > 0:
             return wait_s

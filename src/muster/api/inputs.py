@@ -1,0 +1,127 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The query parameters of the API, and the bodies that `muster.client.models` does not have."""
+
+from __future__ import annotations
+
+from typing import Annotated, Literal
+
+import msgspec
+from pydantic import BeforeValidator, ConfigDict, Field
+
+from muster.client import wire
+from muster.client.models import Model, Name, Text
+from muster.client.transport import ANSWER_S
+from muster.core.types import Request
+from muster.runtime.storage.archive import MOST_ROWS
+
+MOST_ACTIONS = 10_000
+Cursor = Annotated[str, Field(pattern=r'^[0-9]{1,18}(\.[0-9]{1,9})?$')]
+Ids = Annotated[list[Name], Field(max_length=wire.MOST_IDS)]
+State = Annotated[
+    Literal['PENDING', 'AWARDED', 'EXECUTING', 'DONE', 'FAILED', 'CANCELLED'],
+    BeforeValidator(str.upper),
+]
+
+
+class Query(Model):
+    """Query parameters, which arrive as text."""
+
+    model_config = ConfigDict(strict=False)
+
+
+class AnswerQuery(Query):
+    """Of every request to the leader."""
+
+    timeout_s: Annotated[float, Field(ge=0.1, le=wire.MOST_WAIT_S)] = ANSWER_S
+    """How long to wait for the team's answer."""
+
+
+class TaskQuery(Query):
+    """Of one task."""
+
+    wait_s: Annotated[float, Field(ge=0, le=wire.MOST_WAIT_S)] = 0.0
+    """Wait up to this long for the task to end."""
+
+
+class TasksQuery(Query):
+    """A task must match all filters."""
+
+    state: Annotated[list[State], Field(max_length=6)] = Field(default=[])
+    """Any of these states."""
+    label: Annotated[list[Annotated[str, Field(pattern='^[^=]+=')]], Field(max_length=32)] = Field(
+        default=[]
+    )
+    """NAME=VALUE; all of these labels."""
+    robot: Text = ''
+    """It has the task, had it last, or is named by it."""
+    kind: Text = ''
+    id: Ids = Field(default=[])
+    """Any of these tasks."""
+    archived: bool = True
+    """Include tasks that have left the ledger."""
+    limit: Annotated[int, Field(ge=1, le=MOST_ROWS)] = 100
+    cursor: Annotated[str, Field(pattern='^[0-9]{1,10}$')] = '0'
+    """The `next_cursor` of the page before."""
+
+
+class ActionsQuery(Query):
+    """Of the list of answered requests."""
+
+    id: Ids = Field(default=[])
+    """Only requests about these tasks."""
+    limit: Annotated[int, Field(ge=1, le=MOST_ACTIONS)] = 100
+
+
+class StreamQuery(Query):
+    """Of events."""
+
+    cursor: Cursor | None = None
+    """The id of the last event received, or 0 for the oldest that is kept; by default, now."""
+
+
+class EventsQuery(StreamQuery):
+    """Of a page of events."""
+
+    wait_s: Annotated[float, Field(ge=0, le=wire.MOST_WAIT_S)] = 0.0
+    """Wait up to this long for an event."""
+
+
+class PauseModel(Model):
+    """FINISHING: robots begin nothing new. HOLDING: they also stop. NONE: they go on."""
+
+    pause: Literal['NONE', 'FINISHING', 'HOLDING']
+
+
+class LaneModel(Model):
+    """The state of a lane."""
+
+    is_closed: bool
+
+
+class HomeModel(Model):
+    """A robot that is sent home takes no work."""
+
+    is_home: bool
+
+
+class PinModel(Model):
+    """A pinned robot or squad is not moved to other squads."""
+
+    is_pinned: bool = True
+    squad: Text = ''
+    """To which a robot is to belong; by default its present one."""
+
+
+class EstopModel(Model):
+    """The robots of a stop or release."""
+
+    robots: Annotated[list[Name], Field(max_length=1000)] = Field(default=[])
+    """Empty: all."""
+
+
+class Batch(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """Requests in the ledger's own form. Each `request_id` is an idempotency key."""
+
+    requests: Annotated[tuple[Request, ...], msgspec.Meta(max_length=wire.MOST_REQUESTS)]

@@ -1,0 +1,163 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Generates the OpenAPI 3.1 document from the routes and the types that they validate with."""
+
+from __future__ import annotations
+
+import functools
+import re
+from typing import Any
+
+import msgspec
+import pydantic
+from pydantic.json_schema import models_json_schema
+
+from muster import __version__
+from muster.api import inputs
+from muster.api.problems import MEDIA_TYPE, PROBLEMS
+from muster.api.routes import KEY_HEADER, KEY_PATTERN, ROUTES, Route
+from muster.client import wire
+from muster.core.coordinator.base.views import Role
+from muster.core.ledger.history import Event
+from muster.core.types import Pause, TaskState
+
+Schema = dict[str, Any]
+_SCHEMAS = '#/components/schemas/'
+_LEDGER = 'Ledger'
+"""Precedes the names of the types in a batch, whose JSON differs from that of answers."""
+_ALWAYS = (400, 401, 429, 500, 503)
+
+
+@functools.cache
+def document() -> Schema:
+    """The whole document."""
+    paths: dict[str, Schema] = {}
+    for route in ROUTES:
+        paths.setdefault(route.path, {})[route.method.lower()] = _operation(route)
+    paths['/events'] = {'get': _stream()}
+    return {
+        'openapi': '3.1.0',
+        'info': {
+            'title': 'muster',
+            'version': __version__,
+            'description': 'Gives a team of robots work. Every robot serves the same API.',
+            'license': {'name': 'Apache-2.0', 'identifier': 'Apache-2.0'},
+        },
+        'servers': [{'url': wire.PREFIX}],
+        'security': [{'token': []}],
+        'paths': paths,
+        'components': {
+            'securitySchemes': {'token': {'type': 'http', 'scheme': 'bearer'}},
+            'schemas': _schemas(),
+        },
+    }
+
+
+def _operation(route: Route) -> Schema:
+    names = re.findall(r'{(\w+)}', route.path)
+    text = {'type': 'string', 'minLength': 1}
+    parameters = [{'name': one, 'in': 'path', 'required': True, 'schema': text} for one in names]
+    statuses = {*_ALWAYS, 404} if names else {*_ALWAYS}
+    if route.method == 'GET':
+        statuses |= {410, 424} if route.query is inputs.EventsQuery else {424}
+    else:
+        statuses |= {403}
+    if route.is_idempotent:
+        statuses |= {404, 409, 422, 424, 504}
+        described = 'Requests of one operator with one key take effect once, on any robot.'
+        parameters.append(
+            _header(KEY_HEADER, described, {'type': 'string', 'pattern': KEY_PATTERN})
+        )
+    operation: Schema = {
+        'operationId': route.handler.__name__,
+        'summary': route.handler.__doc__,
+        'description': f'Role: {route.right.value}.',
+        'parameters': parameters + _query(route.query),
+    }
+    if route.body is not None:
+        statuses |= {408, 413, 415}
+        prefix = _LEDGER if route.body is inputs.Batch else ''
+        operation['requestBody'] = {
+            'required': route.body is not inputs.EstopModel,
+            'content': _content('application/json', prefix + route.body.__name__),
+        }
+    done = {'description': 'Done', 'content': _content('application/json', route.result.__name__)}
+    return operation | {'responses': {str(route.status): done, **_problems(statuses)}}
+
+
+def _stream() -> Schema:
+    resume = _header('Last-Event-ID', 'Takes the place of `cursor`.', {'type': 'string'})
+    stream = {
+        'description': "Each message has an event's id, and an Event as its JSON data.",
+        'content': {'text/event-stream': {'schema': {'type': 'string'}}},
+    }
+    return {
+        'operationId': 'stream_events',
+        'summary': "Follow the ledger's events. A stream resumes on any robot.",
+        'description': 'Role: observer.',
+        'parameters': [resume, *_query(inputs.StreamQuery)],
+        'responses': {'200': stream, **_problems({*_ALWAYS, 410, 424})},
+    }
+
+
+def _header(name: str, description: str, schema: Schema) -> Schema:
+    return {'name': name, 'in': 'header', 'description': description, 'schema': schema}
+
+
+def _query(model: type[inputs.Query]) -> list[Schema]:
+    parameters = []
+    for name, schema in model.model_json_schema()['properties'].items():
+        described = {'description': schema.pop('description')} if 'description' in schema else {}
+        given = schema['anyOf'][0] if 'anyOf' in schema else schema  # a query has no null
+        parameters.append({'name': name, 'in': 'query', 'schema': given, **described})
+    return parameters
+
+
+def _content(media_type: str, name: str) -> Schema:
+    return {media_type: {'schema': {'$ref': _SCHEMAS + name}}}
+
+
+def _problems(statuses: set[int]) -> Schema:
+    return {
+        str(status): {'description': title, 'content': _content(MEDIA_TYPE, 'Problem')}
+        for status, title in PROBLEMS.values()
+        if status in statuses
+    }
+
+
+def _schemas() -> Schema:
+    bodies = dict.fromkeys(route.body for route in ROUTES)
+    _, taken = models_json_schema(
+        [(one, 'validation') for one in bodies if one and issubclass(one, pydantic.BaseModel)],
+        ref_template=_SCHEMAS + '{model}',
+    )
+    _, batch = msgspec.json.schema_components(
+        [inputs.Batch], ref_template=f'{_SCHEMAS}{_LEDGER}{{name}}'
+    )
+    results = [*dict.fromkeys(route.result for route in ROUTES), wire.Problem, Event]
+    _, given = msgspec.json.schema_components(results, ref_template=_SCHEMAS + '{name}')
+    given = _as_answered(given)
+    for kind in (TaskState, Pause, Role):
+        given[kind.__name__] = {'type': 'string', 'enum': list(kind.__members__)}
+    models = taken['$defs']
+    work = {
+        'description': 'A task or mission as it was asked for; most defaults are left out.',
+        'type': 'object',
+        'required': ['kind'],
+        'properties': models['MissionModel']['properties'] | models['TaskModel']['properties'],
+    }
+    return {**models, **given, 'Work': work} | {_LEDGER + name: one for name, one in batch.items()}
+
+
+def _as_answered(schema: Any) -> Any:
+    """As `wire.encode` writes it: a number may be null, and an enumeration has no default."""
+    if isinstance(schema, list):
+        return [_as_answered(one) for one in schema]
+    if not isinstance(schema, dict):
+        return schema
+    if schema.get('type') == 'number':
+        return {'type': ['number', 'null']}
+    if '$ref' in schema:
+        return {'$ref': schema['$ref']}
+    return {key: _as_answered(one) for key, one in schema.items()}

@@ -1,0 +1,320 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Every operation of the API: its path, types and role, and the client call that it makes."""
+
+from __future__ import annotations
+
+import re
+import uuid
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+import msgspec
+
+from muster.api import inputs
+from muster.api.problems import ProblemError
+from muster.client import models, wire
+from muster.client.transport import EventPage, Status, StopReport, Transport
+from muster.core import types
+from muster.core.coordinator.status.explanation import Explanation
+from muster.core.ledger.receipts import REUSED, task_number
+from muster.core.types import Request, Response
+from muster.runtime.access.operators import Right
+from muster.runtime.storage.archive import TaskFilter
+
+KEY_HEADER = 'Idempotency-Key'
+KEY_PATTERN = r'^[!#-~][ !#-~]{0,63}$|^"[ !#-~]{1,64}"$'
+"""Printable ASCII, bare or in the quotes of a structured field."""
+_NOT_FOUND = ('there is no task', 'there is no schedule')
+
+
+@dataclass(frozen=True)
+class Call:
+    """One validated call."""
+
+    team: Transport
+    operator: str
+    path: Mapping[str, str]
+    query: Any
+    body: Any
+    key: str | None
+    """The idempotency key, as it was sent."""
+
+
+@dataclass(frozen=True)
+class Route:
+    """One operation. Its handler's name and docstring go into the OpenAPI document."""
+
+    method: str
+    path: str
+    handler: Callable[[Call], Awaitable[Any]]
+    result: type
+    query: type[inputs.Query]
+    body: type | None
+    right: Right
+    status: int
+    is_idempotent: bool
+    """It takes an idempotency key."""
+    is_urgent: bool
+    """No rate limit applies."""
+
+
+ROUTES: list[Route] = []
+Handler = Callable[[Call], Awaitable[Any]]
+Maker = Callable[[Call, types.RequestId], Awaitable[Request]]
+
+
+def _route(
+    method: str,
+    path: str,
+    result: type,
+    query: type[inputs.Query] = inputs.Query,
+    body: type | None = None,
+    right: Right = Right.OBSERVER,
+    *,
+    is_urgent: bool = False,
+) -> Callable[[Handler], None]:
+    def register(handler: Handler) -> None:
+        ROUTES.append(
+            Route(method, path, handler, result, query, body, right, 200, False, is_urgent)
+        )
+
+    return register
+
+
+def _request(
+    method: str, path: str, body: type | None = None, status: int = 200
+) -> Callable[[Maker], None]:
+    """Register an operation that sends the leader one request."""
+
+    def register(make: Maker) -> None:
+        async def handler(call: Call) -> Response:
+            return await _send(call, make)
+
+        handler.__name__, handler.__doc__ = make.__name__, make.__doc__
+        query, right = inputs.AnswerQuery, Right.OPERATOR
+        ROUTES.append(
+            Route(method, path, handler, Response, query, body, right, status, True, False)
+        )
+
+    return register
+
+
+async def _send(call: Call, make: Maker) -> Response:
+    key = uuid.uuid4().hex if call.key is None else call.key
+    if not re.fullmatch(KEY_PATTERN, key):
+        raise ProblemError(
+            'invalid-request', f'{KEY_HEADER} must have 1 to 64 printable ASCII characters'
+        )
+    key = key.strip('"')
+    request = await make(call, key)
+    (response,) = await _ask(call, [request])
+    if response is None:
+        detail = f'no answer within {call.query.timeout_s:g} s: repeat it with {KEY_HEADER}: {key}'
+        raise ProblemError('outcome-unknown', detail, idempotency_key=key)
+    if response.accepted:
+        return response
+    if response.reason.startswith(REUSED):
+        raise ProblemError('idempotency-key-reused', response.reason)
+    is_missing = response.reason.startswith(_NOT_FOUND)
+    raise ProblemError('not-found' if is_missing else 'refused', response.reason)
+
+
+async def _ask(call: Call, requests: list[Request]) -> list[Response | None]:
+    """Send requests under the operator's name, so that two operators' keys never collide."""
+    named = []
+    for request in requests:
+        key = request.request_id.removeprefix(f'{call.operator}/')
+        fields: dict[str, Any] = {'request_id': key and f'{call.operator}/{key}'}
+        if isinstance(request, types.Submit) and not request.spec.requester:
+            fields['spec'] = msgspec.structs.replace(request.spec, requester=call.operator)
+        named.append(msgspec.structs.replace(request, **fields))
+    return await call.team.request_all(named, lambda response: None, call.query.timeout_s)
+
+
+async def _now(call: Call) -> float:
+    return await call.team.now() if call.body.needs_time else 0.0
+
+
+# Tasks
+
+
+@_route('GET', '/tasks', wire.TaskPage, inputs.TasksQuery)
+async def list_tasks(call: Call) -> wire.TaskPage:
+    """List tasks of the ledger and the archives, newest first."""
+    query = call.query
+    wanted = TaskFilter(
+        task_ids=tuple(query.id),
+        states=tuple(types.TaskState[name] for name in query.state),
+        labels=dict(label.split('=', 1) for label in query.label),
+        robot=query.robot,
+        kind=query.kind,
+        before=int(query.cursor),
+    )
+    tasks = (await call.team.tasks(wanted, query.limit + 1, query.archived))[::-1]
+    page = tasks[: query.limit]
+    cursor = str(task_number(page[-1].id)) if len(tasks) > len(page) else None
+    return wire.TaskPage(tuple(map(wire.record_of_task, page)), cursor)
+
+
+@_request('POST', '/tasks', models.TaskModel, 201)
+async def submit_task(call: Call, key: str) -> Request:
+    """Ask for a task."""
+    return types.Submit(key, call.body.to_spec(await _now(call)))
+
+
+@_request('POST', '/missions', models.MissionModel, 201)
+async def submit_mission(call: Call, key: str) -> Request:
+    """Ask for a mission, which is a task with steps."""
+    return types.Submit(key, call.body.to_spec(await _now(call)))
+
+
+@_route('GET', '/tasks/{task_id}', wire.TaskRecord, inputs.TaskQuery)
+async def get_task(call: Call) -> wire.TaskRecord:
+    """Read a task, or wait for its end."""
+    return wire.record_of_task(await call.team.task(call.path['task_id'], call.query.wait_s))
+
+
+@_request('PATCH', '/tasks/{task_id}', models.AmendmentModel)
+async def amend_task(call: Call, key: str) -> Request:
+    """Replace fields of a task. Its robots stop, and it is awarded anew."""
+    task = await call.team.task(call.path['task_id'], 0.0)
+    fields = call.body.spec_fields(await _now(call))
+    return types.Amend(key, task.id, msgspec.structs.replace(task.amended or task.spec, **fields))
+
+
+@_route('GET', '/tasks/{task_id}/explanation', Explanation)
+async def explain_task(call: Call) -> Explanation:
+    """Say why a task has its robot, or none."""
+    return await call.team.explain(call.path['task_id'])
+
+
+@_request('POST', '/tasks/{task_id}/cancel')
+async def cancel_task(call: Call, key: str) -> Request:
+    """End a task, wherever it is in its life."""
+    return types.Cancel(key, call.path['task_id'])
+
+
+@_request('POST', '/tasks/{task_id}/take-back')
+async def take_back_task(call: Call, key: str) -> Request:
+    """Take a task from its robots, so that others do it."""
+    return types.TakeBack(key, call.path['task_id'])
+
+
+@_request('POST', '/tasks/{task_id}/confirm')
+async def confirm_task(call: Call, key: str) -> Request:
+    """Let a mission go on that waits at a `confirm` step."""
+    return types.Confirm(key, call.path['task_id'])
+
+
+@_request('POST', '/tasks/{task_id}/interrupt')
+async def interrupt_task(call: Call, key: str) -> Request:
+    """Stop a task, and keep it waiting until it is resumed."""
+    return types.Interrupt(key, call.path['task_id'])
+
+
+@_request('POST', '/tasks/{task_id}/resume')
+async def resume_task(call: Call, key: str) -> Request:
+    """Let an interrupted task go on."""
+    return types.Interrupt(key, call.path['task_id'], False)
+
+
+@_route('POST', '/requests', wire.Answers, inputs.AnswerQuery, inputs.Batch, Right.OPERATOR)
+async def send_batch(call: Call) -> wire.Answers:
+    """Send several requests of any kind, in order. Each is answered by itself."""
+    return wire.Answers(tuple(await _ask(call, call.body.requests)))
+
+
+# Schedules
+
+
+@_route('GET', '/schedules', wire.Schedules)
+async def list_schedules(call: Call) -> wire.Schedules:
+    """List the recurring tasks."""
+    return wire.Schedules(tuple(map(wire.record_of_schedule, await call.team.schedules())))
+
+
+@_request('PUT', '/schedules/{name}', models.RecurrenceModel)
+async def set_schedule(call: Call, key: str) -> Request:
+    """Add or replace a recurring task."""
+    return types.SetSchedule(key, call.body.named(call.path['name']))
+
+
+@_request('DELETE', '/schedules/{name}')
+async def remove_schedule(call: Call, key: str) -> Request:
+    """End a schedule; the tasks that it has made stay."""
+    return types.RemoveSchedule(key, call.path['name'])
+
+
+# The team
+
+
+@_route('GET', '/team', Status)
+async def get_team(call: Call) -> Status:
+    """Read the state of the team, its robots and their alerts."""
+    return await call.team.status()
+
+
+@_route('GET', '/time', wire.Time)
+async def get_time(call: Call) -> wire.Time:
+    """Read the team's time."""
+    return wire.Time(await call.team.now())
+
+
+@_request('PUT', '/pause', inputs.PauseModel)
+async def set_pause(call: Call, key: str) -> Request:
+    """Pause the team, or let it go on."""
+    return types.SetPause(key, types.Pause[call.body.pause])
+
+
+@_request('PUT', '/lanes/{a}/{b}', inputs.LaneModel)
+async def set_lane(call: Call, key: str) -> Request:
+    """Close or open the lane between two neighbouring places."""
+    return types.SetLane(key, call.path['a'], call.path['b'], call.body.is_closed)
+
+
+@_request('PUT', '/robots/{robot}/home', inputs.HomeModel)
+async def set_home(call: Call, key: str) -> Request:
+    """Send a robot home, or call it back."""
+    return types.SetHome(key, call.path['robot'], call.body.is_home)
+
+
+@_request('POST', '/robots/{robot}/leave')
+async def dismiss_robot(call: Call, key: str) -> Request:
+    """Have a robot leave the team."""
+    return types.Leave(key, call.path['robot'])
+
+
+@_request('PUT', '/pins/{name}', inputs.PinModel)
+async def set_pin(call: Call, key: str) -> Request:
+    """Pin a robot or a squad, or unpin it."""
+    return types.Pin(key, call.path['name'], call.body.squad, call.body.is_pinned)
+
+
+@_route('POST', '/estop', StopReport, body=inputs.EstopModel, is_urgent=True)
+async def stop_robots(call: Call) -> StopReport:
+    """Stop robots at once, without a leader. Those listed as `silent` may still move."""
+    return await call.team.estop(call.body.robots, True, call.operator)
+
+
+@_route('POST', '/estop/release', StopReport, body=inputs.EstopModel, right=Right.OPERATOR)
+async def release_robots(call: Call) -> StopReport:
+    """Let stopped robots go on."""
+    return await call.team.estop(call.body.robots, False, call.operator)
+
+
+# History
+
+
+@_route('GET', '/actions', wire.Actions, inputs.ActionsQuery)
+async def list_actions(call: Call) -> wire.Actions:
+    """List the newest requests: who asked for what, and the answer."""
+    return wire.Actions(tuple(await call.team.actions(call.query.id, call.query.limit)))
+
+
+@_route('GET', '/events/page', EventPage, inputs.EventsQuery)
+async def list_events(call: Call) -> EventPage:
+    """Read the next events after a cursor. Without one, get the present cursor."""
+    return await call.team.events(call.query.cursor, call.query.wait_s)

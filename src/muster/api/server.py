@@ -1,0 +1,197 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Serves the routes: checks the token, the limits and the input, and turns errors into
+problems."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import functools
+import logging
+import time
+import typing
+from collections.abc import Awaitable, Callable, Iterator
+from typing import Any
+
+import msgspec
+import pydantic
+from aiohttp import web
+
+from muster.api import inputs
+from muster.api.openapi import document
+from muster.api.pace import Pace
+from muster.api.problems import ProblemError, invalid, problem_of, too_many
+from muster.api.routes import KEY_HEADER, ROUTES, Call, Route
+from muster.api.tokens import Caller, Tokens
+from muster.client import wire
+from muster.client.transport import Transport
+from muster.core.types import UNREADABLE, MusterError
+from muster.runtime.access.operators import Right
+
+RATE_PER_S = 1000
+BURST = 2000
+"""Of calls of one operator; each request of a batch counts as one."""
+MOST_OPEN = 256
+"""Calls and streams of one operator that are under way at a time."""
+BODY_S = 10.0
+"""[s] in which a body must arrive."""
+KEEP_ALIVE_S = 5.0
+"""[s] between comments on a quiet stream."""
+Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
+_HEADERS = {'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff'}
+_LOGGER = logging.getLogger(__name__)
+
+
+def add_api(app: web.Application, team: Transport, tokens: Tokens) -> None:
+    """Mount the API under /api/v1. The caller opens and closes the transport."""
+    server = _Server(team, tokens)
+    api = web.Application(middlewares=[_problems])
+    for route in ROUTES:
+        api.router.add_route(route.method, route.path, functools.partial(server.call, route))
+    api.router.add_route('GET', '/events', server.stream)
+    api.router.add_route('GET', '/openapi.json', _openapi)
+    app.add_subapp(wire.PREFIX, api)
+
+
+@web.middleware
+async def _problems(request: web.Request, handler: Handler) -> web.StreamResponse:
+    try:
+        return await handler(request)
+    except ProblemError as error:
+        problem = error
+    except MusterError as error:
+        problem = problem_of(error)
+    except pydantic.ValidationError as error:
+        problem = invalid(error)
+    except web.HTTPMethodNotAllowed as error:
+        allowed = error.headers['Allow']
+        problem = ProblemError('method-not-allowed', f'use {allowed}', {'Allow': allowed})
+    except web.HTTPNotFound:
+        problem = ProblemError('not-found', f'{wire.PREFIX}/openapi.json lists the paths')
+    except Exception:
+        _LOGGER.exception('%s %s failed', request.method, request.rel_url.raw_path)
+        problem = ProblemError('internal-error', "see the server's log")
+    response = problem.response()
+    response.headers.update(_HEADERS)
+    return response
+
+
+async def _openapi(request: web.Request) -> web.StreamResponse:
+    return web.json_response(document(), headers=_HEADERS)
+
+
+class _Server:
+    def __init__(self, team: Transport, tokens: Tokens) -> None:
+        self._team = team
+        self._tokens = tokens
+        self._pace = Pace(1 / RATE_PER_S, BURST, time.monotonic)
+        self._open: dict[str, int] = {}
+
+    async def call(self, route: Route, request: web.Request) -> web.StreamResponse:
+        caller = await self._tokens.caller(request)
+        if route.right is Right.OPERATOR and caller.right is not Right.OPERATOR:
+            raise ProblemError(
+                'forbidden', f'{caller.name} is an observer, who may read, and stop robots'
+            )
+        with contextlib.nullcontext() if route.is_urgent else self._admitted(caller):
+            query = _query(request, route.query)
+            body = await _body(request, route.body) if route.body is not None else None
+            if isinstance(body, inputs.Batch):
+                self._count(caller, len(body.requests))
+            key = request.headers.get(KEY_HEADER)
+            call = Call(self._team, caller.name, request.match_info, query, body, key)
+            result = await route.handler(call)
+        headers = _HEADERS
+        if route.status == 201:
+            headers = {**headers, 'Location': f'{wire.PREFIX}/tasks/{result.task_id}'}
+        return web.Response(
+            body=wire.encode(result),
+            status=route.status,
+            content_type='application/json',
+            headers=headers,
+        )
+
+    async def stream(self, request: web.Request) -> web.StreamResponse:
+        """Server-sent events. The first message has only an id, so that a reader can resume even
+        before the first event."""
+        with self._admitted(await self._tokens.caller(request)):
+            cursor = _query(request, inputs.StreamQuery).cursor
+            cursor = request.headers.get('Last-Event-ID') or cursor
+            page = await self._team.events(cursor, 0.0)
+            headers = {**_HEADERS, 'Content-Type': 'text/event-stream', 'X-Accel-Buffering': 'no'}
+            response = web.StreamResponse(headers=headers)
+            # After an error the stream just ends: the reader's next call is told the reason.
+            with contextlib.suppress(ConnectionError, MusterError, ProblemError):
+                await response.prepare(request)
+                await response.write(f'retry: 1000\nid: {cursor or page.cursor}\n\n'.encode())
+                while True:
+                    messages = (
+                        b'id: %s\ndata: %s\n\n' % (event.id.encode(), wire.encode(event))
+                        for event in page.events
+                    )
+                    await response.write(b''.join(messages) or b':\n\n')
+                    page = await self._team.events(page.cursor, KEEP_ALIVE_S)
+                    await self._tokens.caller(request)
+            return response
+
+    @contextlib.contextmanager
+    def _admitted(self, caller: Caller) -> Iterator[None]:
+        self._count(caller, 1)
+        if self._open.get(caller.name, 0) >= MOST_OPEN:
+            raise too_many('open calls', 1.0)
+        self._open[caller.name] = self._open.get(caller.name, 0) + 1
+        try:
+            yield
+        finally:
+            self._open[caller.name] -= 1
+
+    def _count(self, caller: Caller, calls: int) -> None:
+        if wait_s := self._pace.wait_s(caller.name, calls):
+            raise too_many('requests', wait_s)
+
+
+def _query(request: web.Request, model: type[inputs.Query]) -> Any:
+    given: dict[str, Any] = {}
+    for name in request.query:
+        field, values = model.model_fields.get(name), request.query.getall(name)
+        is_list = field is not None and typing.get_origin(field.annotation) is list
+        given[name] = values if is_list or len(values) > 1 else values[0]
+    return model.model_validate(given)
+
+
+async def _body(request: web.Request, kind: Any) -> Any:
+    if not request.body_exists:
+        data = b'{}'
+    elif request.content_type != 'application/json':
+        raise ProblemError('unsupported-media-type', 'send "Content-Type: application/json"')
+    else:
+        data = await _read(request)
+    try:
+        if issubclass(kind, msgspec.Struct):
+            return msgspec.json.decode(data, type=kind)
+        return kind.model_validate(msgspec.json.decode(data))
+    except UNREADABLE as error:
+        raise ProblemError('invalid-request', f'the body cannot be read: {error}') from error
+
+
+async def _read(request: web.Request) -> bytes:
+    too_large = ProblemError('too-large', f'a body has at most {wire.MOST_BODY_BYTES:,} bytes')
+    if (request.content_length or 0) > wire.MOST_BODY_BYTES:
+        raise too_large
+
+    async def whole() -> bytes:
+        data = bytearray()
+        while chunk := await request.content.readany():
+            data += chunk
+            if len(data) > wire.MOST_BODY_BYTES:
+                raise too_large
+        return bytes(data)
+
+    try:
+        return await (whole() if request.content.is_eof() else asyncio.wait_for(whole(), BODY_S))
+    except asyncio.TimeoutError:
+        raise ProblemError('request-timeout', f'send the body within {BODY_S:g} s') from None
+    except (web.RequestPayloadError, ConnectionError) as error:
+        raise ProblemError('invalid-request', f'the body cannot be read: {error}') from error

@@ -1,0 +1,271 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The JSON that the HTTP API answers with. The server writes it, and the client reads it back.
+
+Enumerations are given by name, and a number that was not measured is null.
+"""
+
+from __future__ import annotations
+
+import enum
+import functools
+import json
+import math
+from collections.abc import Mapping
+from typing import Annotated, Any, TypeVar
+
+import msgspec
+from msgspec import inspect
+
+from muster.core.ledger.history import Action
+from muster.core.ledger.task import Task
+from muster.core.types import (
+    Progress,
+    RequestId,
+    Response,
+    RobotId,
+    Schedule,
+    ScheduleStatus,
+    TaskId,
+    TaskSpec,
+    TaskState,
+)
+
+PREFIX = '/api/v1'
+MOST_BODY_BYTES = 1024 * 1024
+MOST_REQUESTS = 500
+"""In one batch."""
+MOST_IDS = 100
+"""In one query."""
+MOST_WAIT_S = 30.0
+"""[s] that a call may wait for an answer, a task's end or an event."""
+PROBLEM_TYPE = 'urn:muster:problem:'
+Value = TypeVar('Value')
+Work = Annotated[
+    dict[str, Any], msgspec.Meta(extra_json_schema={'$ref': '#/components/schemas/Work'})
+]
+_STEP_LISTS = ('steps', 'on_cancel', 'on_failure')
+
+
+class Flaw(msgspec.Struct, frozen=True):
+    """One wrong field of a request."""
+
+    pointer: str
+    """A JSON pointer into the body, or into the parameters."""
+    detail: str
+
+
+class Problem(msgspec.Struct, frozen=True, omit_defaults=True):
+    """An error, by RFC 9457."""
+
+    type: str
+    title: str
+    status: int
+    detail: str
+    errors: tuple[Flaw, ...] = ()
+    idempotency_key: str = ''
+    """Of a request whose outcome is unknown: repeat it with this key."""
+    cursor: str = ''
+    """Where events go on after some were lost."""
+
+
+class TaskRecord(msgspec.Struct, frozen=True, kw_only=True):
+    """A task. Times are team time in seconds; 0 means never."""
+
+    id: TaskId
+    request_id: RequestId
+    state: TaskState
+    spec: Work
+    amended: Work | None
+    robot: RobotId
+    crew: tuple[RobotId, ...]
+    backup: RobotId
+    attempt: int
+    failures: int
+    progress: Progress | None
+    is_interrupted: bool
+    detail: str
+    trouble: str
+    award_reason: str
+    award_cost: float
+    submitted_at: float
+    awarded_at: float
+    started_at: float
+    ended_at: float
+
+
+class TaskPage(msgspec.Struct, frozen=True):
+    """Tasks, newest first, and the cursor of the next page if there is one."""
+
+    tasks: tuple[TaskRecord, ...]
+    next_cursor: str | None
+
+
+class ScheduleRecord(msgspec.Struct, frozen=True, kw_only=True):
+    """A recurring task. `next_at` is team time in seconds; 0 means never."""
+
+    name: str
+    task: Work
+    every_s: float | None
+    cron: str | None
+    time_zone: str
+    skips_missed: bool
+    next_at: float
+    last_task: TaskId
+    tasks_made: int
+
+
+class Schedules(msgspec.Struct, frozen=True):
+    """All recurring tasks."""
+
+    schedules: tuple[ScheduleRecord, ...]
+
+
+class Actions(msgspec.Struct, frozen=True):
+    """Requests that the team has answered, oldest first."""
+
+    actions: tuple[Action, ...]
+
+
+class Answers(msgspec.Struct, frozen=True):
+    """The answers to a batch, in its order; null where the outcome is unknown."""
+
+    responses: tuple[Response | None, ...]
+
+
+class Time(msgspec.Struct, frozen=True):
+    """Team time in seconds."""
+
+    now: float
+
+
+def record_of_task(task: Task) -> TaskRecord:
+    """A task as the API shows it."""
+    fields = {name: getattr(task, name) for name in TaskRecord.__struct_fields__}
+    fields['spec'], fields['amended'] = _work(task.spec), task.amended and _work(task.amended)
+    return TaskRecord(**fields)
+
+
+def task_of_record(record: TaskRecord) -> Task:
+    """The inverse of `record_of_task`."""
+    fields = msgspec.structs.asdict(record)
+    fields['spec'], fields['amended'] = (
+        _spec(record.spec),
+        record.amended and _spec(record.amended),
+    )
+    return Task(**fields)
+
+
+def record_of_schedule(status: ScheduleStatus) -> ScheduleRecord:
+    """A schedule as the API shows it."""
+    one = status.schedule
+    return ScheduleRecord(
+        name=one.name,
+        task=_work(one.spec, '_in_s'),
+        every_s=one.every_s or None,
+        cron=one.cron or None,
+        time_zone=one.time_zone,
+        skips_missed=one.skips_missed,
+        next_at=status.next_at,
+        last_task=status.last_task,
+        tasks_made=status.tasks_made,
+    )
+
+
+def schedule_of_record(record: ScheduleRecord) -> ScheduleStatus:
+    """The inverse of `record_of_schedule`."""
+    schedule = Schedule(
+        name=record.name,
+        spec=_spec(record.task, '_in_s'),
+        every_s=record.every_s or 0.0,
+        cron=record.cron or '',
+        time_zone=record.time_zone,
+        skips_missed=record.skips_missed,
+    )
+    return ScheduleStatus(
+        schedule=schedule,
+        next_at=record.next_at,
+        last_task=record.last_task,
+        tasks_made=record.tasks_made,
+    )
+
+
+def _work(spec: TaskSpec, suffix: str = '') -> dict[str, Any]:
+    """A specification in the form of `models`, without most fields that are at their default."""
+    fields = {'labels': {}, 'priority': spec.priority, **_readable(msgspec.to_builtins(spec))}
+    for name in ('deadline', 'earliest_start'):
+        if f'{name}_s' in fields:
+            fields[name + suffix] = fields.pop(f'{name}_s')
+    for name in fields.keys() & _STEP_LISTS:
+        fields[name] = [_readable(step) for step in fields[name]]
+    return fields
+
+
+def _readable(fields: dict[str, Any]) -> dict[str, Any]:
+    if 'stops' in fields:
+        fields['stops'] = [
+            {'place': stop['place']} if 'place' in stop else stop.get('pose', {'x': 0.0, 'y': 0.0})
+            for stop in fields['stops']
+        ]
+    if 'parameters' in fields:
+        fields['parameters'] = json.loads(fields['parameters'])
+    return fields
+
+
+def _spec(work: Mapping[str, Any], suffix: str = '') -> TaskSpec:
+    fields = _stored(work)
+    for name in ('deadline', 'earliest_start'):
+        fields[f'{name}_s'] = fields.pop(name + suffix, 0.0)
+    for name in fields.keys() & _STEP_LISTS:
+        fields[name] = [_stored(step) for step in fields[name]]
+    return msgspec.convert(fields, TaskSpec)
+
+
+def _stored(fields: Mapping[str, Any]) -> dict[str, Any]:
+    stops = [stop if 'place' in stop else {'pose': stop} for stop in fields.get('stops', ())]
+    parameters = json.dumps(fields['parameters']) if 'parameters' in fields else ''
+    return {**fields, 'stops': stops, 'parameters': parameters}
+
+
+def encode(value: Any) -> bytes:
+    """A struct as the API's JSON."""
+    return msgspec.json.encode(_with_names(value))
+
+
+def _with_names(value: Any) -> Any:
+    if isinstance(value, enum.Enum):
+        return value.name
+    if isinstance(value, Problem):
+        return value
+    if isinstance(value, msgspec.Struct):
+        return {name: _with_names(getattr(value, name)) for name in value.__struct_fields__}
+    if isinstance(value, tuple):
+        return [_with_names(one) for one in value]
+    if isinstance(value, dict):
+        return {key: _with_names(one) for key, one in value.items()}
+    return value
+
+
+def decode(data: bytes, kind: type[Value]) -> Value:
+    """The inverse of `encode`; it raises one of `UNREADABLE`."""
+    return msgspec.convert(_with_values(msgspec.json.decode(data), _type_info(kind)), kind)
+
+
+_type_info: Any = functools.cache(inspect.type_info)
+
+
+def _with_values(value: Any, kind: inspect.Type) -> Any:
+    match kind, value:
+        case inspect.FloatType(), None:
+            return math.nan
+        case inspect.EnumType(), str():
+            return kind.cls.__members__.get(value, value)
+        case inspect.StructType(), dict():
+            known = (field for field in kind.fields if field.name in value)
+            return {field.name: _with_values(value[field.name], field.type) for field in known}
+        case inspect.VarTupleType(), list():
+            return [_with_values(one, kind.item_type) for one in value]
+        case inspect.DictType(), dict():
+            return {key: _with_values(one, kind.value_type) for key, one in value.items()}
+    return value
