@@ -16,6 +16,7 @@ from typing import Any
 import msgspec
 
 from muster.core.coordinator.base.views import RobotSummary, RobotView, TeamView
+from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, Severity, TaskId, TaskState
 from muster.open_rmf.errors import Fault, error_of
@@ -58,7 +59,7 @@ def task_state(task: Task, fleet: str, prefix: str = '') -> dict[str, Any]:
     if is_interrupted:
         status = 'standby'
     kinds = [step.kind for step in spec.steps] or [spec.kind]
-    done = len(kinds) if task.state is TaskState.DONE else _steps_done(task)
+    done = len(kinds) if task.state is TaskState.DONE else steps_done(task)
     is_active = task.state is TaskState.EXECUTING
     statuses = (['completed'] * done + [status] + ['queued'] * len(kinds))[: len(kinds)]
     numbers = list(range(1, len(kinds) + 1))
@@ -174,13 +175,6 @@ def _dispatch(task: Task, fleet: str) -> dict[str, Any]:
     if task.robot:
         dispatch['assignment'] = {'fleet_name': fleet, 'expected_robot_name': task.robot}
     return dispatch
-
-
-def _steps_done(task: Task) -> int:
-    progress = task.progress
-    if progress is None or (progress.attempt != task.attempt and not task.state.is_final):
-        return task.spec.first_step
-    return progress.step if task.state is not TaskState.PENDING else task.spec.first_step
 
 
 def _phase(number: int, kind: str, status: str, task: Task | None) -> dict[str, Any]:

@@ -80,6 +80,14 @@ def awaits_confirmation(task: Task) -> bool:
     return is_at_work and task.progress is not None and not task.progress.is_cleared
 
 
+def steps_done(task: Task) -> int:
+    """How many steps of a mission are done and stay so: the index of the current or next one."""
+    if task.state is TaskState.DONE:
+        return len(task.spec.steps)
+    is_current = task.state is TaskState.EXECUTING or task.state.is_final
+    return task.progress.step if task.progress and is_current else task.spec.first_step
+
+
 def next_attempt(task: Task, amended: TaskSpec | None) -> tuple[TaskSpec, Progress | None]:
     """The specification and progress with which a task waits for its next attempt. An amended
     mission keeps its progress if the steps that are done stay as they were."""
