@@ -79,6 +79,7 @@ nav:
       - reference/topics.md
       - reference/services.md
       - reference/events.md
+      - reference/metrics.md
       - reference/parameters.md
       - reference/simulation.md
       - reference/allocation.md

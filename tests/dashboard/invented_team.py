@@ -91,6 +91,10 @@ class InventedTeam:
         """Have a robot say something else of itself from now on."""
         self.robots[name] = msgspec.structs.replace(self.robots[name], **fields)
 
+    def put(self, task: Task) -> None:
+        """Add a task to the ledger, or replace the one of its id."""
+        self._ledger[task.id] = task
+
     def say(self, kind: str, severity: Severity = Severity.INFO, **fields: object) -> None:
         """An event."""
         values = {'robot': 'g1_1', **fields}

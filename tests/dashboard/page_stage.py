@@ -25,6 +25,7 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
+from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.deeds import Deeds
@@ -52,6 +53,9 @@ class MadeUpContact:
         if task_id == 'task_9999':
             raise MusterError(f'there is no task {task_id!r}')
         return TaskSpec(kind='inspect', stops=(Stop(place='shelf_a_north'),), deadline_s=90.0)
+
+    def metrics(self) -> bytes:
+        return TeamMetrics().text()
 
     async def explain(self, task_id: TaskId) -> Explanation:
         offer = PricedOffer(robot='g1_1', won=True, cost=14.2, terms={'travel': 9.0, 'work': 5.2})

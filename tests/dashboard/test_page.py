@@ -5,22 +5,36 @@
 
 from __future__ import annotations
 
+import itertools
+import json
 import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import msgspec
 import pytest
 
+from muster.core.ledger.task import Task
 from muster.core.types import (
+    MISSION,
     Cancel,
+    Confirm,
+    Interrupt,
     Pause,
     Pose2D,
+    Progress,
+    RemoveSchedule,
+    ScheduleStatus,
     SetHome,
     SetLane,
     SetPause,
+    SetSchedule,
+    Step,
     Stop,
     Submit,
+    TaskSpec,
+    TaskState,
     asked_by,
 )
 from muster.dashboard.web.document import TeamDocument
@@ -28,7 +42,7 @@ from muster.dashboard.web.floor import Floor
 from muster.runtime.access.operators import OperatorsFile, Right
 from muster.runtime.brake import STOPPED
 from muster.runtime.files.share import find_config
-from muster.runtime.files.team_file import read_team
+from muster.runtime.files.team_file import SkillEntry, Team, read_team
 
 from .invented_team import InventedTeam
 from .page_hands import click_map, open_browser, playwright
@@ -72,17 +86,17 @@ def page(browser: Any, stage: PageStage) -> Iterator[Any]:
 class Show:
     """An invented team on the stage."""
 
-    def __init__(self, stage: PageStage, **team: int) -> None:
+    def __init__(self, stage: PageStage, file: Team = TEAM, **team: int) -> None:
         self.team = InventedTeam(WORLD, **team)
-        self._document = TeamDocument(lambda name: Floor(TEAM, WORLD))
+        self.document = TeamDocument(lambda name: Floor(file, WORLD))
         self.stage = stage
         self.go_on()
 
     def go_on(self, seconds: float = 0.0, **changes: Any) -> None:
         self.team.step(seconds)
         while self.team.records:
-            self._document.hear(self.team.records.popleft())
-        shown = self._document.write(self.team, self.team.now, self.team.now)
+            self.document.hear(self.team.records.popleft())
+        shown = self.document.write(self.team, self.team.now, self.team.now)
         self.stage.show({**shown, **changes})
 
 
@@ -365,3 +379,208 @@ def test_whoever_has_a_token_signs_in(browser: Any, tmp_path: Path) -> None:
 
 def test_the_address_does_not_keep_what_signs_in(page: Any, stage: PageStage) -> None:
     assert page.url == stage.address
+
+
+def ask_for(page: Any, stage: PageStage) -> Any:
+    """Send the open form, and return the request that it makes."""
+    with page.expect_response('**/requests'):
+        page.get_by_text('Ask the team').click()
+    return stage.contact.asked[-1]
+
+
+@pytest.mark.slow
+def test_parameters_are_typed_into_the_fields_that_a_skill_declares(
+    page: Any, stage: PageStage
+) -> None:
+    goal = {'text': '$parameters.say', 'effort': '$parameters.effort', 'on': '$parameters.loud'}
+    call = {'service': 'speak', 'type': 'my_msgs/Speak', 'goal': goal}
+    call['defaults'] = {'effort': 20.0, 'loud': True}
+    skills = {
+        'speak': SkillEntry.model_validate({'stops': [0, 0], 'ros': call}),
+        'own': SkillEntry(),
+    }
+    Show(stage, TEAM.model_copy(update={'skills': {**TEAM.skills, **skills}}))
+    expect(page.locator('.task-row').first).to_be_visible()
+
+    def begin(kind: str) -> None:
+        page.click('#new-task')
+        page.select_option('select[name=kind]', kind)
+
+    begin('inspect')
+    page.get_by_label('Stop 1').fill('shelf_a_north')
+    page.get_by_label('find').select_option('person')
+    page.get_by_label('Labels').fill('order=4711, to=Smith, J.')
+    page.locator('.composer').get_by_role('combobox', name=re.compile('^Robot')).select_option(
+        'g1_2'
+    )
+    spec = ask_for(page, stage).spec
+    assert json.loads(spec.parameters) == {'find': 'person'}
+    assert (spec.robot, spec.labels) == ('g1_2', {'order': '4711', 'to': 'Smith, J.'})
+    expect(page.locator('.composer')).to_be_hidden()
+
+    begin('speak')
+    page.get_by_text('Ask the team').click()
+    expect(page.locator('.composer input:invalid')).to_have_count(1)
+    page.get_by_label('say').fill('say "hi"')
+    page.get_by_label('effort').fill('.5')
+    page.get_by_label('loud').select_option('false')
+    spec = ask_for(page, stage).spec
+    assert json.loads(spec.parameters) == {'say': 'say "hi"', 'effort': 0.5, 'loud': False}
+    assert (spec.stops, len(stage.contact.asked)) == ((), 2)
+    expect(page.locator('.composer')).to_be_hidden()
+
+    begin('own')
+    page.get_by_label('Stop 1').fill('1, 2')
+    page.get_by_label('Parameters as JSON').fill('{"id": ')
+    expect(page.locator('.composer input:invalid')).to_have_count(1)
+    page.get_by_label('Parameters as JSON').fill('{"id": 9007199254740993}')
+    assert json.loads(ask_for(page, stage).spec.parameters) == {'id': 9007199254740993}
+
+
+@pytest.mark.slow
+def test_a_mission_is_composed_step_by_step(page: Any, stage: PageStage) -> None:
+    Show(stage)
+    expect(page.locator('.task-row').first).to_be_visible()
+    page.keyboard.press('n')
+    page.select_option('select[name=kind]', MISSION)
+    steps = page.get_by_role('list', name='Steps').locator('> li')
+    for kind, place in (('pick', 'pick_north'), ('drop', 'station_1'), ('confirm', '')):
+        if kind != 'pick':
+            page.get_by_role('button', name='Add a step').first.click()
+        steps.last.locator('[name=step]').select_option(kind)
+        if place:
+            click_map(page, WORLD.bounds, WORLD.places[place].x, WORLD.places[place].y)
+    steps.last.get_by_label('Fails after').fill('90')
+    steps.last.get_by_label('Move up').click()
+    steps.first.get_by_label('parcel').select_option('parcel_1')
+    page.get_by_text('If cancelled').click()
+    page.get_by_role('button', name='Add a step').last.click()
+    page.get_by_role('list', name='If cancelled').locator('[name=step]').select_option('drop')
+    spec = ask_for(page, stage).spec
+    assert spec.steps == (
+        Step(kind='pick', stops=(Stop('pick_north'),), parameters='{"parcel": "parcel_1"}'),
+        Step(kind='confirm', timeout_s=90.0),
+        Step(kind='drop', stops=(Stop('station_1'),)),
+    )
+    assert (spec.kind, spec.on_cancel) == (MISSION, (Step(kind='drop'),))
+
+
+def unconfirmed_mission() -> Task:
+    stops = (Stop('pick_north'), Stop('station_1'))
+    steps = (
+        Step(kind='pick', stops=stops[:1]),
+        Step(kind='confirm'),
+        Step(kind='drop', stops=stops[1:]),
+    )
+    return Task(
+        id='task_0100',
+        request_id='r',
+        spec=TaskSpec(kind=MISSION, stops=stops, steps=steps, labels={'order': '<i>4711</i>'}),
+        state=TaskState.EXECUTING,
+        robot='g1_2',
+        submitted_at=990.0,
+        progress=Progress(step=1, attempt=1, robot='g1_2'),
+    )
+
+
+def test_a_mission_shows_its_steps_and_is_confirmed_interrupted_and_resumed(
+    page: Any, stage: PageStage
+) -> None:
+    show, mission = Show(stage), unconfirmed_mission()
+    show.team.put(mission)
+    show.go_on()
+    page.locator('input[type=search]:visible').fill('4711')
+    row = page.locator('.task-row:visible')
+    expect(row).to_have_count(1)
+    expect(row).to_contain_text('2/3 order=<i>4711</i>')
+    expect(row.get_by_role('progressbar')).to_have_attribute('aria-valuenow', '33')
+    row.click()
+    expect(page.locator('.mission [aria-current]')).to_contain_text('confirm')
+    page.get_by_role('button', name='Confirm', exact=True).click()
+    expect(page.locator('.message')).to_have_count(1)
+    page.get_by_role('button', name='Interrupt').click()
+    expect(page.locator('.message').last).to_contain_text('interrupted')
+    show.team.silent.update(show.team.robots)  # None of them takes it.
+    show.team.put(msgspec.structs.replace(mission, state=TaskState.PENDING, is_interrupted=True))
+    show.go_on()
+    page.get_by_role('button', name='Resume task').click()
+    expect(page.locator('.message').last).to_contain_text('resumed')
+    expect(page.get_by_role('button', name='Confirm', exact=True)).to_be_hidden()
+    asked = [msgspec.structs.replace(one, request_id='') for one in stage.contact.asked]
+    assert asked == [
+        Confirm('', mission.id),
+        Interrupt('', mission.id),
+        Interrupt('', mission.id, False),
+    ]
+
+
+@pytest.mark.slow
+def test_a_schedule_is_added_listed_and_removed(page: Any, stage: PageStage) -> None:
+    show = Show(stage)
+    expect(page.locator('.task-row').first).to_be_visible()
+    page.keyboard.press('6')
+    page.get_by_text('Add a schedule').click()
+    page.get_by_label('Stop 1').fill('station_1')
+    page.get_by_label('Done within').fill('300')
+    page.get_by_label('Repeat').select_option('cron')
+    page.get_by_label('Schedule name').fill('__proto__')
+    page.get_by_role('textbox', name='Cron').fill('0 6 * * 1-5')
+    page.get_by_label('Time zone').fill('Europe/Berlin')
+    asked = ask_for(page, stage)
+    assert isinstance(asked, SetSchedule)
+    schedule = asked.schedule
+    assert (schedule.cron, schedule.time_zone, schedule.every_s) == (
+        '0 6 * * 1-5',
+        'Europe/Berlin',
+        0,
+    )
+    assert schedule.spec.deadline_s == 300.0, 'it counts from each occurrence'
+    show.document.hear_schedules((ScheduleStatus(schedule=schedule, next_at=show.team.now + 60),))
+    show.go_on()
+    expect(page.locator('.schedule')).to_contain_text('0 6 * * 1-5 (Europe/Berlin) · next in 60 s')
+    page.locator('.schedule').get_by_role('button').click()
+    with page.expect_response('**/requests'):
+        page.locator('#confirm .primary').click()
+    removal = stage.contact.asked[-1]
+    assert removal == RemoveSchedule(removal.request_id, '__proto__')
+    show.document.hear_schedules(())
+    show.go_on()
+    expect(page.locator('.schedule')).to_have_count(0)
+
+
+@pytest.mark.slow
+def test_a_parcel_is_drawn_where_a_robot_sees_it(page: Any, stage: PageStage) -> None:
+    show = Show(stage, open_tasks=0)
+    expect(page.locator('#team-name')).to_have_text('invented')
+    page.evaluate("""() => {
+        const canvas = document.getElementById('map-team'), ink = canvas.getContext('2d');
+        const rect = ink.rect.bind(ink);
+        ink.rect = (x, y, w, h) => {
+            const dx = x + w / 2 - canvas.width / 2, dy = y + h / 2 - canvas.height / 2;
+            if (Math.hypot(dx, dy) < 2) canvas.dataset.central = 'parcel';
+            rect(x, y, w, h);
+        };
+    }""")
+    x_min, y_min, x_max, y_max = WORLD.bounds
+    middle = ((x_min + x_max) / 2, (y_min + y_max) / 2)
+    show.document.hear_objects('g1_1', [('parcel_2', *middle), ('fallen g1_2', 0.0, 0.0)])
+    show.go_on()
+    expect(page.locator('#map-team')).to_have_attribute('data-central', 'parcel')
+
+
+def test_the_header_fits_a_phone_and_any_wider_screen(page: Any, stage: PageStage) -> None:
+    show = Show(stage)
+    show.team.put(unconfirmed_mission())
+    show.team.change('g1_3', is_fit=False, unfit_reason=STOPPED)
+    show.go_on()
+    expect(page.locator('#go-on')).to_be_visible()
+    for width in (320, 390, 730, 1000, 1280):
+        page.set_viewport_size({'width': width, 'height': 700})
+        boxes = page.locator('.bar :is(button, h1):visible').evaluate_all(
+            'all => all.map(one => one.getBoundingClientRect().toJSON())'
+        )
+        assert all(box['left'] >= 0 and box['right'] <= width for box in boxes), width
+        for a, b in itertools.combinations(boxes, 2):
+            wide = min(a['right'], b['right']) - max(a['left'], b['left'])
+            high = min(a['bottom'], b['bottom']) - max(a['top'], b['top'])
+            assert min(wide, high) <= 0.5, width

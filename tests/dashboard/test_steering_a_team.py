@@ -1,7 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The page before a team that is really there: simulator, robots, DDS, server, browser."""
+"""The page before a team that is really there: simulator, robots, DDS, server, browser,
+Prometheus."""
 
 from __future__ import annotations
 
@@ -11,7 +12,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -20,6 +21,7 @@ import pytest
 
 from muster.runtime.files.team_file import read_team
 
+from . import prometheus
 from .page_hands import click_map, open_browser, playwright
 
 pytestmark = [
@@ -105,17 +107,34 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
     serve: Serve, tmp_path: Path
 ) -> None:
     _, world = read_team(tmp_path / 'trio.yaml')
-    with open_browser() as browser:
+    with open_browser() as browser, ExitStack() as stack:
         page = browser.new_page(viewport={'width': 1280, 'height': 720})
         page.set_default_timeout(PATIENCE_MS)
         expect.set_options(timeout=PATIENCE_MS)
         done = page.locator('.chip', has_text='Done').locator('b')
         leader = page.locator('#team-leader')
         with serve(0) as address:
+            scraper = None
+            if prometheus.IS_INSTALLED:
+                scraper = stack.enter_context(
+                    prometheus.scraping(urlsplit(address).port or 0, tmp_path)
+                )
+
+            def measured(*conditions: str) -> None:
+                for condition in conditions if scraper else ():
+                    scraper.expect(condition)
+
             page.goto(address)
             expect(leader).to_have_text(re.compile('leads'))
             submit_by_click(page, world.bounds, -2.0)
             expect(done).to_have_text('1')
+            measured(
+                'muster_tasks_ended_total{state="done"} == 1',
+                'muster_task_wait_seconds_count{kind="go_to"} == 1',
+                'muster_task_energy_joules_sum{kind="go_to"} > 0',
+                'muster_commit_latency_seconds{percentile="99"} > 0',
+                'count(0 < muster_robot_battery_ratio <= 1) == 3',
+            )
 
             first = leader.inner_text().split()[0]
             page.keyboard.press('2')
@@ -127,6 +146,11 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
             expect(done).to_have_text('1')
             submit_by_click(page, world.bounds, 2.0)
             expect(done).to_have_text('2')
+            measured(
+                'delta(muster_elections_total[1h]) > 0',
+                f'muster_leader_info{{robot!="{first}"}}',
+                'muster_task_duration_seconds_count == 2',
+            )
 
             # It comes back, and can be stopped like the others.
             expect(page.locator('.figure', has_text='in trouble').locator('b')).to_have_text('0')
@@ -141,5 +165,20 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
             expect(page.locator('body')).to_have_attribute('data-link', 'live')
             expect(page.locator('#notice')).to_be_hidden()
             expect(done).to_have_text('2')
-            submit_by_click(page, world.bounds, 0.0)
+
+            page.get_by_text('New task', exact=True).click()
+            page.select_option('select[name=kind]', 'mission')
+            click_map(page, world.bounds, 0.0, -1.5)
+            page.get_by_role('button', name='Add a step').first.click()
+            page.locator('[name=step]').last.select_option('confirm')
+            page.get_by_text('Ask the team').click()
+            measured('muster_missions_unconfirmed == 1')
+            page.get_by_role('button', name='Confirm', exact=True).click()
             expect(done).to_have_text('3')
+            measured(
+                'muster_tasks_ended_total{state="done"} == 3',
+                'max(resets(muster_tasks_ended_total[1h])) == 0',
+                'resets(muster_elections_total[1h]) == 0',
+            )
+    if scraper is None:
+        pytest.skip(f'the page works, but {prometheus.ABSENT}')

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from diagnostic_msgs.msg import DiagnosticArray
 from rclpy.node import Node
@@ -21,9 +21,10 @@ from muster.ros.base.diagnostics import blockers_in, closed_lanes_in, resources_
 
 
 class ResourceObserver:
-    """Collects what is told from now on."""
+    """Collects what is told from now on, and hands each message to `also`."""
 
-    def __init__(self, node: Node) -> None:
+    def __init__(self, node: Node, also: Callable[[DiagnosticArray], None] | None = None) -> None:
+        self._also = also
         self.tellers: set[str] = set()
         """Robots that have told of resources, or that there are none."""
         self.closed_lanes: frozenset[tuple[str, str]] | None = None
@@ -47,6 +48,8 @@ class ResourceObserver:
         return tuple(self._known[key] for key in sorted(self._known))
 
     def _hear(self, message: DiagnosticArray) -> None:
+        if self._also is not None:
+            self._also(message)
         told = resources_in(message)
         if told is not None:
             teller, views = told

@@ -24,6 +24,8 @@ from muster.client.transport import ANSWER_S
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.types import Request, Response, RobotId, TaskId, TaskSpec
 from muster.dashboard.markers import markers_of
+from muster.dashboard.metrics.collector import TeamMetrics
+from muster.dashboard.parcels import ParcelObserver
 from muster.dashboard.resources import ResourceObserver
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.document import TeamDocument
@@ -40,6 +42,8 @@ BRISK_S = 0.05
 """[s] between them at least, when a robot has told of something that happened."""
 DRAWN_S = 0.5
 """[s] between two arrays of markers."""
+SCRAPED_S = 300.0
+"""[s] after a request for metrics for which even a long task list is followed."""
 FAILURES: Document = {
     kind.name: {'what': kind.what, 'needs_duration': kind.lasts is Lasts.AS_TOLD} for kind in KINDS
 }
@@ -63,6 +67,8 @@ class Follower:
         self._knows_lanes = False
         """The leader has told which lanes are closed; events do from then on."""
         self._markers: Any = None
+        self._metrics = TeamMetrics()
+        self._scraped_at = -SCRAPED_S
         self._drawn_at = 0.0
         self._shown_at = 0.0
         self._has_news = False
@@ -89,12 +95,19 @@ class Follower:
         node = link.session.node
         self._injector = Injector(node)
         _ = link.brakes.notices  # listeners must discover it before it is used
-        self._survey, self._knows_lanes = ResourceObserver(node), False
+        self._metrics.begin()
+        models = self._metrics.models
+        link.observer.hear_records(models.hear)
+        self._survey = ResourceObserver(
+            node, lambda told: models.hear_diagnostics(told, time.monotonic())
+        )
+        self._knows_lanes = False
+        self._parcels = ParcelObserver(node, self._document.hear_objects)
         self._markers = node.create_publisher(MarkerArray, of_team(node, TEAM_MARKERS), qos.STATE)
 
     def turn(self, link: TeamLink) -> None:
         is_watched = bool(self._audience.size)
-        if is_watched:
+        if is_watched or time.monotonic() - self._scraped_at < SCRAPED_S:
             link.want_tasks()
         pause_s = BRISK_S if self._has_news and is_watched else TURN_S
         if time.monotonic() - self._shown_at < pause_s:
@@ -111,6 +124,7 @@ class Follower:
 
     def not_found(self, reason: str) -> None:
         """A team that has ended stays on the page as it was last seen."""
+        self._metrics.begin()
         if self._last:
             sight = {**self._last['sight'], 'state': 'silent', 'advice': reason}
         else:
@@ -132,7 +146,11 @@ class Follower:
             self._document.recall_lanes(survey.closed_lanes, survey.blockers)
             self._knows_lanes = True
         self._shown_at, self._has_news = time.monotonic(), False
-        shown = self._document.write(link.observer, link.now, time.monotonic(), survey.queues)
+        document, heard, steady = self._document, link.observer, time.monotonic()
+        document.hear_schedules(heard.schedules)
+        shown = document.write(heard, link.now, steady, survey.queues)
+        self._metrics.update(heard, link.now, steady, document.waited_s, document.capacities)
+        self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])
         self._draw(shown)
         return {**shown, 'failures': FAILURES if self._injector.is_ready else {}}
 
@@ -158,6 +176,10 @@ class Follower:
         return answers[0].detail
 
     # The page's requests
+
+    def metrics(self) -> bytes:
+        self._scraped_at = time.monotonic()
+        return self._metrics.text()
 
     def spec_of(self, task_id: TaskId) -> TaskSpec:
         """From the list that the page shows."""

@@ -102,6 +102,8 @@ class TrafficMeter:
     """
 
     def __init__(self, world: World | None, task_of: TaskLookup, *, is_rolling: bool) -> None:
+        self.waited_s = {cause.value: 0.0 for cause in Cause}
+        """Since the start, also where the figures are of the last hour."""
         self._classifier = Classifier(world, task_of)
         self._levels = tuple(world.levels) if world is not None else ()
         self._is_rolling = is_rolling
@@ -184,6 +186,7 @@ class TrafficMeter:
         return named or next(iter(self._levels), '')
 
     def _add_wait(self, wait: Wait, level: str, at: tuple[float, ...], seconds: float) -> None:
+        self.waited_s[wait.cause.value] += seconds
         bucket = self._buckets[-1]
         key = (level, wait.cause, wait.name)
         has_room = key in bucket.waits or len(bucket.waits) < MAX_NAMES

@@ -22,6 +22,9 @@ class Contact(Protocol):
     def spec_of(self, task_id: TaskId) -> TaskSpec:
         """What is asked for with a task, changes that wait included."""
 
+    def metrics(self) -> bytes:
+        """In Prometheus's text format; also without a team."""
+
     async def explain(self, task_id: TaskId) -> Explanation:
         """Why a task is where it is."""
 

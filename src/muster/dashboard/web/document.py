@@ -12,6 +12,8 @@
     robots     by name
     members    each robot's share in each consensus group, by `group/robot`
     tasks      by id, in the order of submission
+    schedules  by `#` and name
+    parcels    by name: where each was last seen, or else where the world file puts it
     alerts     that have not ended, by robot and code
     events     the newest, by a number of the page's own
     walked     where each robot has been lately
@@ -25,24 +27,35 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol
 
 from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.site.roadmap import lane
-from muster.core.types import Blocker, Pose2D, RobotId, Stop, TaskId, separation
+from muster.core.types import (
+    Blocker,
+    Pose2D,
+    RobotId,
+    ScheduleStatus,
+    Stop,
+    TaskId,
+    separation,
+)
 from muster.dashboard.recorder import ledger_entry
 from muster.dashboard.traffic.causes import Queues
 from muster.dashboard.web.floor import Floor, Way, stops_ahead
 from muster.dashboard.web.merge_patch import Document
+from muster.dashboard.web.parcels import Parcels, moves_parcel
 from muster.dashboard.web.rows import (
     UNHEARD_S,
     event_row,
     member_row,
     point_of,
     robot_row,
+    schedule_row,
     task_row,
     team_row,
 )
@@ -63,6 +76,8 @@ COURSE_S = 3.0
 """[s] after which a way is found anew, whatever the robot has done."""
 PASSED_M = 0.4
 """[m] within which a robot has come to a point of its way."""
+STOPS_AHEAD = 16
+"""Of one task, for which the way is shown."""
 _CHARGING = 'charge@'
 """Begins the id of what a robot does at the dock that it ends with."""
 
@@ -128,6 +143,38 @@ class TeamDocument:
         """By the word of theirs that it is from."""
         self._courses: dict[RobotId, _Course] = {}
         self._traffic = LiveTraffic(None, self._ledger_task)
+        self._told_schedules: tuple[ScheduleStatus, ...] = ()
+        self._schedules: Document = {}
+        self._parcels = Parcels(None)
+        self._robot_rows: Document = {}
+
+    @property
+    def waited_s(self) -> Mapping[str, float]:
+        """[s] that robots have waited so far, by cause."""
+        return self._traffic.meter.waited_s
+
+    @property
+    def capacities(self) -> Mapping[RobotId, float]:
+        """[J] of the batteries; empty without a team file."""
+        return self._floor.capacities if self._floor is not None else {}
+
+    def hear_schedules(self, schedules: tuple[ScheduleStatus, ...]) -> None:
+        """Take in all schedules. A bare name could be a special key in JavaScript."""
+        if schedules is not self._told_schedules:
+            self._told_schedules = schedules
+            self._schedules = {f'#{one.schedule.name}': schedule_row(one) for one in schedules}
+
+    def hear_objects(self, robot: RobotId, sightings: Iterable[tuple[str, float, float]]) -> None:
+        """Take in what a robot's perception sees: names, perhaps with a level, and positions."""
+        self._parcels.see(sightings, self._robot_rows.get(robot, {}).get('level', ''))
+
+    def parcel_watchers(self) -> list[RobotId]:
+        """The robots whose perception is of use, those that move a parcel first."""
+        rows = self._robot_rows if self._parcels.shown else {}
+        heard = [name for name, row in rows.items() if row['mode'] != 'lost']
+        return sorted(
+            heard, key=lambda name: not moves_parcel(self._tasks.get(rows[name]['task']))
+        )
 
     def hear(self, record: Record) -> None:
         """Take in an event or an alert."""
@@ -169,7 +216,7 @@ class TeamDocument:
         if team is not None and team.team != self._floor_name:
             self._find_floor(team.team)
         self._write_tasks(heard.tasks)
-        robots = self._robots(heard, steady)
+        robots = self._robot_rows = self._robots(heard, steady)
         traffic = self._traffic.write(
             heard.robots, heard.heard_at, queues or {}, self._now, steady
         )
@@ -188,6 +235,8 @@ class TeamDocument:
                 for key, row in self._members_of(view).items()
             },
             'tasks': self._task_rows,
+            'schedules': self._schedules,
+            'parcels': self._parcels.shown,
             'alerts': self._alerts,
             'events': self._events.shown(),
             'walked': {name: self._walked[name].shown() for name in robots},
@@ -204,6 +253,7 @@ class TeamDocument:
         self._floor = self._floor_of(team)
         self._floor_drawn = self._floor.drawn() if self._floor is not None else {}
         world = self._floor.world if self._floor is not None else None
+        self._parcels = Parcels(world)
         self._traffic = LiveTraffic(world, self._ledger_task)
         self._set_closed(self._closed)
 
@@ -265,7 +315,14 @@ class TeamDocument:
         if task_id.startswith(_CHARGING):
             return (Stop(place=task_id.removeprefix(_CHARGING)),)
         task = self._tasks.get(task_id)
-        return tuple(stops_ahead(task.spec.stops, activity)) if task is not None else ()
+        if task is None:
+            return ()
+        first, *later = [one.stops for one in task.spec.steps[steps_done(task) :]] or [
+            task.spec.stops
+        ]
+        return (*stops_ahead(first, activity), *(stop for one in later for stop in one))[
+            :STOPS_AHEAD
+        ]
 
     def _write_tasks(self, tasks: tuple[Task, ...]) -> None:
         if tasks is self._told_tasks:

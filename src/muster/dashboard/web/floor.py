@@ -6,6 +6,7 @@ take there."""
 
 from __future__ import annotations
 
+import json
 import math
 from collections.abc import Iterable, Sequence
 from typing import Any
@@ -17,6 +18,7 @@ from muster.dashboard.web.rows import point_of
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
+from muster.runtime.skill_parameters import Parameter, declared_parameters
 
 Way = list[list[Any]]
 """Points [x, y], metres in the map frame; in a world with levels, [x, y, level]."""
@@ -29,6 +31,11 @@ class Floor:
         self._team = team
         self._world = world
         self._roadmap = world.roadmap()
+        self.capacities = {
+            robot.name: robot.own_motion.get('battery_j', team.motion.battery_j)
+            for robot in team.robots
+        }
+        """[J] of each robot's battery."""
 
     @property
     def world(self) -> World:
@@ -71,11 +78,19 @@ class Floor:
                 for step in stairs.flights()
             ],
             **self._building(),
-            'skills': {
-                kind: {'stops': list(skill.stops), 'requires': list(skill.requires)}
-                for kind, skill in self._team.skills.items()
-                if skill.stops[1]
-            },
+            'skills': self._skills(),
+        }
+
+    def _skills(self) -> Document:
+        """A skill that does not declare its parameters has no `parameters`."""
+        declared = declared_parameters(self._team.skills)
+        return {
+            kind: {
+                'stops': list(skill.stops),
+                'requires': list(skill.requires),
+                **({'parameters': [*map(_field, declared[kind])]} if kind in declared else {}),
+            }
+            for kind, skill in self._team.skills.items()
         }
 
     def _on(self, level: str) -> Document:
@@ -125,6 +140,21 @@ class Floor:
             points += map(point_of, route)
             start = goal
         return points
+
+
+def _field(parameter: Parameter) -> Document:
+    default = parameter.default
+    hint = default if isinstance(default, str) else json.dumps(default, default=str)
+    limits = zip(('min', 'max'), parameter.limits, strict=False)
+    return {
+        'name': str(parameter.name),
+        'help': str(parameter.help),
+        'type': parameter.type,
+        'default': '' if default is None else hint,
+        'is_required': bool(parameter.is_required),
+        'choices': [*map(str, parameter.choices)],
+        **{name: float(value) for name, value in limits if math.isfinite(value)},
+    }
 
 
 def stops_ahead(stops: Sequence[Stop], activity: str) -> Sequence[Stop]:

@@ -12,8 +12,9 @@ import math
 from typing import Any
 
 from muster.core.coordinator.base.views import GroupView, RobotSummary, RobotView, Role, TeamView
+from muster.core.ledger.missions import awaits_confirmation, steps_done
 from muster.core.ledger.task import Task
-from muster.core.types import Pose2D, Severity, Stop
+from muster.core.types import Pose2D, ScheduleStatus, Severity, Stop
 from muster.dashboard.condition import condition
 from muster.dashboard.tables import TOLD_BY_LEADER, said_of, why
 from muster.dashboard.web.merge_patch import Document
@@ -114,6 +115,12 @@ def task_row(task: Task) -> Document:
         'failures': task.failures,
         'requester': spec.requester,
         'changes': task.amended is not None,
+        'labels': [f'{name}={value}' for name, value in spec.labels.items()],
+        'for_robot': spec.robot,
+        'steps': [{'kind': one.kind, 'stops': [*map(_stop, one.stops)]} for one in spec.steps],
+        'step': steps_done(task),
+        'awaits_confirmation': awaits_confirmation(task),
+        'is_interrupted': task.is_interrupted and not task.state.is_final,
         'awarded': round(task.awarded_at, 1),
         'started': round(task.started_at, 1),
         'ended': round(task.ended_at, 1),
@@ -125,6 +132,23 @@ def task_row(task: Task) -> Document:
         'priority': spec.priority,
         'submitted': round(task.submitted_at, 1),
         **{name: value for name, value in told.items() if value},
+    }
+
+
+def schedule_row(status: ScheduleStatus) -> Document:
+    """A recurring task."""
+    schedule, spec = status.schedule, status.schedule.spec
+    stops = spec.stops or [stop for step in spec.steps for stop in step.stops]
+    return {
+        'name': schedule.name,
+        'kind': spec.kind,
+        'stops': [*map(_stop, stops)],
+        'every_s': schedule.every_s,
+        'cron': schedule.cron,
+        'time_zone': schedule.time_zone,
+        'next': round(status.next_at, 1),
+        'last_task': status.last_task,
+        'made': status.tasks_made,
     }
 
 

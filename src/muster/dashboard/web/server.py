@@ -17,6 +17,7 @@ from aiohttp import WSMsgType, web
 
 from muster.api.pace import Pace
 from muster.core.types import MusterError
+from muster.dashboard.metrics import CONTENT_TYPE
 from muster.dashboard.web.access import (
     Access,
     reason_not_to_act,
@@ -59,6 +60,7 @@ def application(
     app.router.add_get('/', server.index)
     app.router.add_get('/live', server.live)
     app.router.add_get('/tasks/{id}', server.task)
+    app.router.add_get('/metrics', server.metrics)
     app.router.add_post('/sign-in', desk.sign_in)
     app.router.add_post('/sign-out', desk.sign_out)
     app.router.add_post('/requests', desk.request)
@@ -100,6 +102,9 @@ class _Server:
 
     async def index(self, request: web.Request) -> web.StreamResponse:
         return web.FileResponse(PAGE / 'index.html')
+
+    async def metrics(self, request: web.Request) -> web.StreamResponse:
+        return web.Response(body=self._contact.metrics(), headers={'Content-Type': CONTENT_TYPE})
 
     async def live(self, request: web.Request) -> web.StreamResponse:
         """The document, and what changes of it, for as long as the browser listens."""

@@ -17,6 +17,7 @@ export function bar(team, open) {
     trouble: figure('in trouble', 'trouble', 'robots'),
     open: figure('open tasks', 'open', 'tasks'),
     waiting: figure('waiting', 'waiting', 'tasks'),
+    confirm: figure('to confirm', 'confirm', 'tasks'),
     failed: figure('failed', 'failed', 'tasks'),
     alerts: figure('alerts', '', 'events'),
   };
@@ -55,6 +56,9 @@ export function bar(team, open) {
       const tasks = Object.values(now.tasks);
       set('open', tasks.filter(isOpen).length);
       set('waiting', tasks.filter((task) => task.state === 'PENDING').length);
+      const unconfirmed = tasks.filter((task) => task.awaits_confirmation).length;
+      set('confirm', unconfirmed, 'warn');
+      figures.confirm.node.hidden = !unconfirmed;
       set('failed', tasks.filter((task) => task.state === 'FAILED').length, 'bad');
     }
     if (!patch || patch.alerts) {

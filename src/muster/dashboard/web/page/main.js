@@ -13,6 +13,7 @@ import { consensusView } from './panel/consensus.js';
 import { eventsView } from './panel/events.js';
 import { Panel } from './panel/panel.js';
 import { robotsView } from './panel/robots.js';
+import { schedulesView } from './panel/schedules.js';
 import { tasksView } from './panel/tasks.js';
 import { trafficView } from './panel/traffic.js';
 import { byId } from './parts/elements.js';
@@ -33,7 +34,14 @@ const seen = sight(team, choose);
 const map = new TeamMap(team, choose);
 const tasks = tasksView(team, choose);
 const robots = robotsView(team, choose);
-const panel = new Panel(team, [tasks, robots, consensusView(team, choose), eventsView(team, choose), trafficView(map)]);
+const panel = new Panel(team, [
+  tasks,
+  robots,
+  consensusView(team, choose),
+  eventsView(team, choose),
+  trafficView(map),
+  schedulesView(team, steering, choose),
+]);
 const chosen = details(team, steering, map, choose);
 
 /** @param {Choice | null} choice */

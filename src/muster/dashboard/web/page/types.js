@@ -52,9 +52,38 @@
  * @property {number} [failures]
  * @property {string} [requester]
  * @property {boolean} [changes]
+ * @property {string[]} [labels] each as name=value
+ * @property {string} [for_robot]
+ * @property {{kind: string, stops: Stop[]}[]} [steps] of a mission
+ * @property {number} [step] how many of them are done
+ * @property {boolean} [awaits_confirmation]
+ * @property {boolean} [is_interrupted]
  * @property {number} [awarded]
  * @property {number} [started]
  * @property {number} [ended]
+ *
+ * @typedef {object} Schedule
+ * @property {string} name
+ * @property {string} kind
+ * @property {Stop[]} stops
+ * @property {number} every_s
+ * @property {string} cron
+ * @property {string} time_zone
+ * @property {number} next 0: never
+ * @property {string} last_task
+ * @property {number} made
+ *
+ * @typedef {{at: Point, size: number, is_seen?: boolean}} Parcel
+ *
+ * @typedef {object} Parameter see `muster.runtime.skill_parameters`
+ * @property {string} name
+ * @property {string} help
+ * @property {string} type
+ * @property {string} default as a hint
+ * @property {boolean} is_required
+ * @property {string[]} choices
+ * @property {number} [min]
+ * @property {number} [max]
  *
  * @typedef {object} Member
  * @property {string} group
@@ -101,7 +130,7 @@
  * @property {[number, number, number, number, string?][]} [walls]
  * @property {{name: string, at: [number, number, number], size: Point}[]} [boxes]
  * @property {{at: [number, number, number], size: Point}[]} [steps] each level of all stairs
- * @property {Record<string, {stops: [number, number], requires: string[]}>} [skills]
+ * @property {Record<string, {stops: [number, number], requires: string[], parameters?: Parameter[]}>} [skills]
  *
  * @typedef {object} Leadership
  * @property {string} [name]
@@ -136,6 +165,8 @@
  * @property {Record<string, Robot>} robots
  * @property {Record<string, Member>} members
  * @property {Record<string, Task>} tasks
+ * @property {Record<string, Schedule>} schedules by # and name
+ * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Event>} alerts
  * @property {Record<string, Event>} events
  * @property {Record<string, Record<string, Point>>} walked
@@ -143,6 +174,6 @@
  * @property {Traffic} traffic
  * @property {Record<string, {what: string, needs_duration: boolean}>} failures that a simulator offers
  *
- * @typedef {{kind: 'task' | 'robot' | 'squad' | 'place' | 'lane' | 'new', id: string}} Choice
+ * @typedef {{kind: 'task' | 'robot' | 'squad' | 'place' | 'lane' | 'new' | 'schedule', id: string}} Choice
  */
 export {};

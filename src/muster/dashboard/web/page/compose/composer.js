@@ -1,141 +1,142 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** A task that is being written: the map is clicked where it is to go, or places are typed. */
+/** The form for a new task, mission or schedule. Its places are clicked on the map, or typed. */
 
 import { element, icon } from '../parts/elements.js';
 import { place, plain } from '../parts/words.js';
-
-/** @typedef {import('../types.js').Stop} Stop */
+import { confirm } from '../steer/confirm.js';
+import { checked, field, select } from './fields.js';
+import { recurrence } from './recurrence.js';
+import { CONFIRM, work } from './step.js';
+import { stepList } from './steps.js';
 
 /** What robots do by themselves. */
 const OWN = 'charge';
+const MISSION = 'mission';
 
 /**
  * @param {import('../live/team.js').Team} team
- * @param {string} first a place to begin with, or ''
+ * @param {{place?: string, isRecurring?: boolean}} start what the form begins with
  * @param {import('../steer/steering.js').Steering} steering
  * @param {import('../map/map.js').TeamMap} map
  * @param {(choice: import('../types.js').Choice | null) => void} choose
  */
-export function composer(team, first, steering, map, choose) {
-  const skills = team.now.floor.skills ?? {};
-  const kinds = Object.keys(skills).filter((kind) => kind !== OWN);
-  /** @type {string[]} */
-  let typed = first ? [first] : [];
+export function composer(team, start, steering, map, choose) {
+  const kinds = Object.keys(team.now.floor.skills ?? {}).filter((kind) => kind !== OWN);
   let isOpen = true;
 
-  const kind = kinds.length
-    ? element('select', { name: 'kind' }, ...kinds.map((name) => element('option', { value: name }, plain(name))))
-    : element('input', { name: 'kind', required: true, placeholder: 'go_to' });
-  const priority = element(
-    'select',
-    {},
-    element('option', { value: 50 }, 'Low'),
-    element('option', { value: 100, selected: true }, 'Normal'),
-    element('option', { value: 200 }, 'High'),
+  /** @param {string} name @param {[string, string]} extra a choice besides the skills */
+  function chooser(name, extra, properties = {}) {
+    if (!kinds.length) {
+      return element('input', { name, required: true, placeholder: `go_to, ${extra[0]}`, ...properties });
+    }
+    return select([...kinds.map((kind) => [kind, plain(kind)]), extra], { name, ...properties });
+  }
+
+  const kind = chooser('kind', [MISSION, 'mission of several steps']);
+  const single = work(team, kind, mark, start.place ? [start.place] : []);
+  /** Takes the clicks on the map. @type {import('./step.js').Work | null} */
+  let active = single;
+  const [steps, onCancel, onFailure] = ['Steps', 'If cancelled', 'If it fails'].map((name) =>
+    stepList(team, {
+      name,
+      chooser: () => chooser('step', [CONFIRM, 'wait for a confirmation'], { 'aria-label': 'Step' }),
+      activate,
+      changed: mark,
+    }),
   );
+  const mission = element('div.work', {}, steps.node, cleanUp('If cancelled', onCancel), cleanUp('If it fails', onFailure));
+  const room = element('div', {}, single.node);
+
+  const priority = select([['50', 'Low'], ['100', 'Normal'], ['200', 'High']]);
+  priority.value = '100';
   const deadline = element('input', { type: 'number', min: 1, placeholder: 'none' });
-  const parameters = element('input', { placeholder: '{"parcel": "parcel_1"}' });
-  const places = element(
-    'datalist',
-    { id: 'places' },
-    ...Object.keys(team.now.floor.places ?? {}).map((name) => element('option', { value: name })),
-  );
-  const list = element('ol.stops');
+  const robot = select([['', 'Any'], ...Object.keys(team.now.robots).map((name) => [name, name])]);
+  const labels = checked(element('input', { placeholder: 'order=4711, ward=3' }), readLabels);
+  const repeat = recurrence(Boolean(start.isRecurring));
+  const places = Object.keys(team.now.floor.places ?? {}).map((name) => element('option', { value: name }));
   const submit = element('button.button.primary', { type: 'submit' }, 'Ask the team');
   const form = element(
     'form.body.composer',
     { onsubmit: send },
-    element(
-      'div.pair',
-      {},
-      field('What', kind),
-      field('Priority', priority),
-      field('Done within, seconds', deadline),
-    ),
-    element('div.field', {}, element('span', {}, 'Where: click on the map, or type a place or x, y'), list),
-    field('Parameters of the skill, if it takes any', parameters),
-    places,
+    field('What', kind),
+    room,
+    element('div.pair', {}, field('Priority', priority), field('Done within, seconds', deadline), field('Robot', robot), field('Labels', labels)),
+    repeat.node,
+    element('datalist', { id: 'places' }, ...places),
     element('div.choices', {}, submit),
   );
-  kind.addEventListener('change', layStops);
-  map.askForPlaces(([x, y, level], name) => add(name || `${x.toFixed(2)}, ${y.toFixed(2)}${level ? `@${level}` : ''}`));
-  layStops();
+  kind.addEventListener('change', () => {
+    const isMission = kind.value === MISSION;
+    room.replaceChildren(isMission ? mission : single.node);
+    if (isMission && !steps.steps().length) steps.add(single.stops().map(place));
+    activate(isMission ? (steps.steps().at(-1) ?? null) : single);
+  });
+  map.askForPlaces(([x, y, level], name) => {
+    active?.addStop(name || `${x.toFixed(2)}, ${y.toFixed(2)}${level ? `@${level}` : ''}`);
+  });
+  mark();
 
-  function limits() {
-    return skills[kind.value]?.stops ?? [1, 8];
-  }
-
-  /** Fill the first empty stop, or add one; when there can be no more, the last one moves. */
-  function add(/** @type {string} */ stop) {
-    const [, most] = limits();
-    const empty = typed.indexOf('');
-    if (empty >= 0) typed[empty] = stop;
-    else if (typed.length < most) typed.push(stop);
-    else typed[typed.length - 1] = stop;
-    layStops();
-  }
-
-  function layStops() {
-    const [least, most] = limits();
-    typed = typed.slice(0, most);
-    while (typed.length < Math.max(least, 1)) typed.push('');
-    list.replaceChildren(
-      ...typed.map((stop, index) => {
-        const input = element('input', { list: 'places', value: stop, required: true });
-        input.setAttribute('aria-label', `Stop ${index + 1}`);
-        input.addEventListener('input', () => {
-          typed[index] = input.value;
-          mark();
-        });
-        const away = () => {
-          typed.splice(index, 1);
-          layStops();
-        };
-        return element(
-          'li',
-          {},
-          element('span.ordinal', {}, `${index + 1}.`),
-          input,
-          typed.length > least
-            ? element('button.tool.bare', { type: 'button', 'aria-label': 'Remove', onclick: away }, icon('close'))
-            : '',
-        );
-      }),
-    );
+  /** @param {import('./step.js').Work | null} step */
+  function activate(step) {
+    active?.node.classList.remove('active');
+    active = step;
+    active?.node.classList.add('active');
     mark();
   }
 
+  function stops() {
+    return kind.value === MISSION ? steps.steps().flatMap((step) => step.stops()) : single.stops();
+  }
+
   function mark() {
-    map.markStops(typed.filter(Boolean).map(read));
+    map.markStops(stops());
+  }
+
+  /** As `muster.core.types.TaskSpec`. @param {number} from the team's time at which the deadline begins to run */
+  function spec(from) {
+    const read = (/** @type {typeof steps} */ list) => list.steps().map((step) => step.read());
+    const what =
+      kind.value === MISSION
+        ? { kind: MISSION, steps: read(steps), on_cancel: read(onCancel), on_failure: read(onFailure) }
+        : single.read();
+    return {
+      ...what,
+      priority: Number(priority.value),
+      deadline_s: deadline.value ? from + Number(deadline.value) : 0,
+      robot: robot.value,
+      labels: readLabels(labels.value),
+      requester: 'dashboard',
+    };
+  }
+
+  async function submitTask() {
+    const said = `${plain(kind.value)} ${stops().map(place).join(' → ')}`;
+    const answer = await steering.ask({ type: 'submit', spec: spec(team.now.now) }, ({ task_id }) => `${task_id}: ${said}`);
+    // Whoever has gone on to something else is not called back.
+    if (answer && isOpen) choose({ kind: 'task', id: answer.task_id });
+  }
+
+  /** @param {{name: string}} times */
+  async function setSchedule(times) {
+    const text = 'A schedule of this name exists.';
+    if (team.now.schedules[`#${times.name}`] && !(await confirm(`Replace ${times.name}?`, text, 'Replace it'))) return;
+    const request = { type: 'set_schedule', schedule: { ...times, spec: spec(0) } };
+    if ((await steering.ask(request, () => `The schedule ${times.name} is set.`)) && isOpen) choose(null);
   }
 
   /** @param {SubmitEvent} event */
   async function send(event) {
     event.preventDefault();
     submit.disabled = true;
-    const within = Number(deadline.value);
-    const spec = {
-      kind: kind.value,
-      stops: typed.map(read).map((stop) => {
-        return typeof stop === 'string' ? { place: stop } : { pose: { x: stop[0], y: stop[1], level: stop[2] ?? '' } };
-      }),
-      priority: Number(priority.value),
-      deadline_s: within ? team.now.now + within : 0,
-      parameters: parameters.value,
-      requester: 'dashboard',
-    };
-    const answer = await steering.ask({ type: 'submit', spec }, ({ task_id }) => {
-      return `${task_id}: ${plain(spec.kind)} ${typed.map(read).map(place).join(' → ')}`;
-    });
+    const times = repeat.read();
+    await (times ? setSchedule(times) : submitTask());
     submit.disabled = false;
-    // Whoever has gone on to something else is not called back.
-    if (answer && isOpen) choose({ kind: 'task', id: answer.task_id });
   }
 
   return {
-    title: 'New task',
+    title: start.isRecurring ? 'New schedule' : 'New task',
     sign: icon('plus'),
     node: form,
     focus: () => kind.focus(),
@@ -147,15 +148,21 @@ export function composer(team, first, steering, map, choose) {
   };
 }
 
-/** @param {string} text @returns {Stop} */
-function read(text) {
-  const [coordinates, ...level] = text.split('@');
-  const numbers = coordinates.split(',').map(Number);
-  if (numbers.length < 2 || !numbers.every(Number.isFinite)) return text.trim();
-  return [numbers[0], numbers[1], level.join('@').trim()];
+/** @param {string} name @param {{node: HTMLElement}} list */
+function cleanUp(name, list) {
+  const node = element('details', {}, element('summary', {}, name), list.node);
+  node.addEventListener('invalid', () => (node.open = true), true);
+  return node;
 }
 
-/** @param {string} name @param {HTMLElement} input */
-function field(name, input) {
-  return element('label.field', {}, element('span', {}, name), input);
+/** A comma begins a new label only before `name=`. @param {string} text @returns {Record<string, string>} */
+function readLabels(text) {
+  const parts = text.split(/,(?=[^,=]*=)/).filter((part) => part.trim());
+  return Object.fromEntries(
+    parts.map((part) => {
+      const [name, ...value] = part.split('=');
+      if (!name.trim() || !value.length) throw new Error('Write labels as name=value, with commas between them.');
+      return [name.trim(), value.join('=').trim()];
+    }),
+  );
 }

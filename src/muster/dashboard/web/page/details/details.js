@@ -3,8 +3,8 @@
 
 /** What is chosen, below the lists: kept up to date, and put away with Escape. */
 
+import { composer } from '../compose/composer.js';
 import { byId, element, icon, say } from '../parts/elements.js';
-import { composer } from './composer.js';
 import { laneDetails } from './lane.js';
 import { placeDetails } from './place.js';
 import { robotDetails } from './robot.js';
@@ -42,7 +42,8 @@ export function details(team, steering, map, choose) {
     squad: (id) => squadDetails(team, id, steering),
     place: (id) => placeDetails(team, id, steering, choose),
     lane: (id) => laneDetails(team, id, steering),
-    new: (id) => composer(team, id, steering, map, choose),
+    new: (id) => composer(team, { place: id }, steering, map, choose),
+    schedule: () => composer(team, { isRecurring: true }, steering, map, choose),
   };
 
   function update() {

@@ -4,9 +4,10 @@
 /** One task: where it is in its life, and why it is with the robots that have it. */
 
 import { element, icon, show } from '../parts/elements.js';
-import { age, clock, duration, isOpen, plain, STATES, stops } from '../parts/words.js';
+import { age, clock, duration, isOpen, plain, stateOf, stops } from '../parts/words.js';
 import { confirm } from '../steer/confirm.js';
 import { facts } from './facts.js';
+import { missionSteps, signOf } from './steps.js';
 import { why } from './why.js';
 
 /** @typedef {import('../types.js').Task} Task */
@@ -31,7 +32,10 @@ export function taskDetails(team, id, steering) {
     attempt: 'attempt',
     requester: 'asked for by',
     ended: 'ended',
+    named: 'only for',
+    labels: '+labels',
   });
+  const steps = missionSteps();
   const reasons = element('div', { 'aria-live': 'polite' });
   const choices = element('div.choices');
   /** Of the state that is explained. */
@@ -44,7 +48,23 @@ export function taskDetails(team, id, steering) {
   const back = element('button.button', { type: 'button', onclick: takeBack }, 'Give it to others …');
   const cancel = element('button.button.grave', { type: 'button', onclick: callOff }, 'Cancel task …');
   const again = element('button.button', { type: 'button', onclick: repeat }, 'Do it again');
-  if (!steering.mayNot) choices.append(priority, back, cancel, again);
+  const goOn = button('.primary', 'Confirm', { type: 'confirm' }, 'goes on');
+  const interrupt = button('', 'Interrupt', { type: 'interrupt' }, 'is interrupted');
+  const resume = button('.primary', 'Resume task', { type: 'interrupt', is_interrupted: false }, 'is resumed');
+  if (!steering.mayNot) choices.append(goOn, resume, priority, interrupt, back, cancel, again);
+
+  /** @param {string} look @param {string} text @param {Record<string, any>} request @param {string} said */
+  function button(look, text, request, said) {
+    const node = element(`button.button${look}`, { type: 'button' }, text);
+    node.addEventListener('click', async (/** @type {MouseEvent} */ event) => {
+      // A double click must not confirm the next step too.
+      if (event.detail > 1) return;
+      node.disabled = true;
+      await steering.ask({ ...request, task_id: id }, () => `${id} ${said}.`);
+      node.disabled = false;
+    });
+    return node;
+  }
 
   async function explain() {
     try {
@@ -60,7 +80,7 @@ export function taskDetails(team, id, steering) {
 
   /** The same anew, without a deadline that has passed. */
   async function repeat() {
-    const { deadline_s, ...wanted } = spec;
+    const { deadline_s, first_step, ...wanted } = spec;
     await steering.ask({ type: 'submit', spec: wanted }, ({ task_id }) => `${task_id} does ${id} again.`);
   }
 
@@ -110,15 +130,15 @@ export function taskDetails(team, id, steering) {
   return {
     title: id,
     sign,
-    node: element('div.body', {}, told.node, reasons, choices),
+    node: element('div.body', {}, told.node, steps.node, choices, reasons),
     update() {
       const task = team.now.tasks[id];
       if (!task) return false;
       const { now } = team.now;
-      show(sign, task.state);
+      show(sign, signOf(task));
       this.title = `${plain(task.kind)} ${stops(task)}`;
       told.set({
-        state: STATES[task.state],
+        state: stateOf(task),
         crew: (task.crew ?? []).join(', '),
         age: isOpen(task) ? age(task, now) : '',
         submitted: clock(task.submitted),
@@ -128,12 +148,18 @@ export function taskDetails(team, id, steering) {
         attempt: (task.attempt ?? 1) > 1 ? (task.attempt ?? '') : '',
         requester: task.requester ?? '',
         ended: task.ended ? `${clock(task.ended)}, took ${age(task, now)}` : '',
+        named: task.for_robot ?? '',
+        labels: (task.labels ?? []).join(', '),
       });
+      steps.set(task);
+      goOn.hidden = !task.awaits_confirmation;
+      resume.hidden = !task.is_interrupted;
+      interrupt.hidden = !isOpen(task) || Boolean(task.is_interrupted);
       offerPriorities(task);
       priority.hidden = cancel.hidden = !isOpen(task);
       back.hidden = !isOpen(task) || task.state === 'PENDING';
       again.hidden = isOpen(task);
-      const state = `${task.state} ${task.attempt} ${task.changes} ${task.priority} ${task.why}`;
+      const state = `${task.state} ${task.attempt} ${task.changes} ${task.priority} ${task.steps ? task.is_interrupted : task.why}`;
       if (state !== explained) {
         explained = state;
         explain();

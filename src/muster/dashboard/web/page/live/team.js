@@ -20,6 +20,8 @@ function blank() {
     robots: {},
     members: {},
     tasks: {},
+    schedules: {},
+    parcels: {},
     alerts: {},
     events: {},
     walked: {},

@@ -5,7 +5,7 @@
 
 const NAMES = [
   ...['floor', 'floor-lane', 'floor-box', 'floor-wall', 'floor-name'],
-  ...['ink', 'ink-quiet', 'surface', 'accent', 'warn', 'bad', 'line-strong'],
+  ...['ink', 'ink-quiet', 'surface', 'accent', 'warn', 'bad', 'line-strong', 'parcel'],
 ];
 
 /** @typedef {Record<string, string> & {squads: string[]}} Colours */

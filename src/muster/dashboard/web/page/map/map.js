@@ -16,6 +16,7 @@ import { drawHeat } from './heat.js';
 import { hit } from './hits.js';
 import { Levels } from './levels.js';
 import { Motion } from './motion.js';
+import { drawParcels } from './parcels.js';
 import { past } from './past.js';
 import { drawNames, drawRobot, drawWalked, drawWay } from './robots.js';
 import { Viewport } from './viewport.js';
@@ -174,6 +175,7 @@ export class TeamMap {
       if (!now.floor.bounds && this.#view.isFitted) this.fit();
     }
     if (!patch || patch.robots || patch.tasks || patch.floor || patch.closed || patch.team) this.#soon();
+    if (patch?.parcels) this.#soon();
     if (patch?.traffic && this.#showsHeat) this.#soon();
   }
 
@@ -270,6 +272,8 @@ export class TeamMap {
     }
     this.#drawChosen(ink);
     for (const robot of robots) drawRobot(ink, view, robot, colours);
+    const parcels = Object.entries(this.#past?.parcels ?? now.parcels).filter(([, one]) => levels.has(one.at[2]));
+    drawParcels(ink, view, parcels, colours);
     const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
     if (!this.#past) drawWaiting(ink, view, waiting, colours);
     drawNames(ink, view, robots, colours);

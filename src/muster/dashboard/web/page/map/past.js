@@ -7,7 +7,7 @@ import { byId, element, say } from '../parts/elements.js';
 import { duration } from '../parts/words.js';
 
 /** @typedef {import('../types.js').Robot} Robot */
-/** @typedef {{at: number, robots: Record<string, Robot>, traffic: import('../types.js').Traffic}} Picture */
+/** @typedef {{at: number, robots: Record<string, Robot>, traffic: import('../types.js').Traffic, parcels: Record<string, import('../types.js').Parcel>}} Picture */
 
 const PERIOD_S = 1;
 const MOST_PICTURES = 900;
@@ -64,8 +64,9 @@ export function past(team, look) {
     const isPast = slider.value !== slider.max;
     // Rows are changed in place, what they hold is replaced: a flat copy stays as it is.
     const copies = Object.entries(robots).map(([name, robot]) => [name, { ...robot }]);
-    pictures.push({ at: now, robots: Object.fromEntries(copies), traffic: { ...team.now.traffic } });
-    const most = Math.min(MOST_PICTURES, Math.floor(MOST_ROBOTS / Math.max(copies.length, 1)));
+    const parcels = Object.fromEntries(Object.entries(team.now.parcels).map(([key, one]) => [key, { ...one }]));
+    pictures.push({ at: now, robots: Object.fromEntries(copies), parcels, traffic: { ...team.now.traffic } });
+    const most = Math.min(MOST_PICTURES, Math.floor(MOST_ROBOTS / Math.max(copies.length + Object.keys(parcels).length, 1)));
     const dropped = Math.max(pictures.length - most, 0);
     pictures.splice(0, dropped);
     slider.max = String(pictures.length - 1);

@@ -3,11 +3,12 @@
 
 /** The task board: the newest first, so that rows stay where they are when a task goes on. */
 
+import { signOf } from '../details/steps.js';
 import { dress, element, icon, say, show } from '../parts/elements.js';
 import { filter, fits } from '../parts/filter.js';
 import { Rows } from '../parts/rows.js';
 import { colourOf } from '../parts/squads.js';
-import { age, isOpen, plain, short, STATES, stops } from '../parts/words.js';
+import { age, isOpen, percent, plain, progress, short, stateOf, stops } from '../parts/words.js';
 
 /** @typedef {import('../types.js').Task} Task */
 
@@ -16,6 +17,7 @@ const KINDS = {
   all: () => true,
   open: isOpen,
   waiting: (task) => task.state === 'PENDING',
+  confirm: (task) => Boolean(task.awaits_confirmation),
   done: (task) => task.state === 'DONE',
   failed: (task) => task.state === 'FAILED',
   cancelled: (task) => task.state === 'CANCELLED',
@@ -24,6 +26,7 @@ const CHOICES = {
   all: 'All',
   open: 'Open',
   waiting: 'Waiting',
+  confirm: 'To confirm',
   done: 'Done',
   failed: 'Failed',
   cancelled: 'Cancelled',
@@ -35,7 +38,7 @@ const CHOICES = {
  */
 export function tasksView(team, choose) {
   const search = filter({
-    hint: 'Search by kind, place, robot or number',
+    hint: 'Search by kind, place, robot, label or number',
     choices: CHOICES,
     first: 'all',
     change: list,
@@ -50,26 +53,40 @@ export function tasksView(team, choose) {
         sign: icon(),
         id: element('span.quiet'),
         kind: element('b'),
+        step: element('span'),
+        labels: element('span.labels'),
         stops: element('span.quiet'),
+        share: element('i'),
         crew: element('span'),
         age: element('span.number'),
       };
-      const what = element('span', {}, parts.kind, ' ', parts.stops);
-      return { ...parts, what, children: [parts.sign, parts.id, what, parts.crew, parts.age] };
+      const what = element('span', {}, parts.kind, parts.step, ' ', parts.labels, ' ', parts.stops);
+      const bar = element('div.progress', { role: 'progressbar', 'aria-label': 'Progress' }, parts.share);
+      return { ...parts, what, bar, children: [parts.sign, parts.id, what, parts.crew, parts.age, bar] };
     },
     fill(parts, id) {
       const task = team.now.tasks[id];
       if (!task) return;
       const crew = task.state === 'PENDING' ? [] : (task.crew ?? []);
-      show(parts.sign, task.state);
+      show(parts.sign, signOf(task));
       say(parts.id, short(id));
       say(parts.kind, plain(task.kind));
+      const count = task.steps?.length ?? 0;
+      say(parts.step, count ? ` ${Math.min((task.step ?? 0) + 1, count)}/${count}` : '');
+      // The time of an occurrence is for programs.
+      say(parts.labels, (task.labels ?? []).filter((one) => !one.startsWith('occurrence=')).join(' '));
+      const share = isOpen(task) ? progress(id, team.now) : 0;
+      parts.bar.hidden = !share;
+      if (parts.bar.ariaValueNow !== String(Math.round(100 * share))) {
+        parts.bar.ariaValueNow = String(Math.round(100 * share));
+        parts.share.style.transform = `scaleX(${share})`;
+      }
       say(parts.stops, stops(task));
       say(parts.crew, crew.length > 1 ? `${crew[0]} +${crew.length - 1}` : (crew[0] ?? ''));
       const robot = team.now.robots[crew[0]];
       dress(parts.crew, robot ? `robot-name squad-${colourOf(robot.squad)}` : '');
       say(parts.age, age(task, team.now.now));
-      const title = `${id}: ${STATES[task.state]}${task.why ? `. ${task.why}` : ''}`;
+      const title = `${id}: ${stateOf(task)}${share ? `, ${percent(share)}` : ''}${task.why ? `. ${task.why}` : ''}`;
       if (parts.what.title !== title) parts.what.title = title;
     },
     choose: (id) => choose({ kind: 'task', id }),
@@ -79,12 +96,12 @@ export function tasksView(team, choose) {
     const { words, chosen } = search;
     const belongs = KINDS[chosen];
     /** @type {Record<string, number>} */
-    const counts = { open: 0, waiting: 0, done: 0, failed: 0, cancelled: 0 };
+    const counts = { open: 0, waiting: 0, confirm: 0, done: 0, failed: 0, cancelled: 0 };
     const ids = [];
     for (const [id, task] of Object.entries(team.now.tasks)) {
       for (const kind of Object.keys(counts)) if (KINDS[kind](task)) counts[kind]++;
       if (!belongs(task)) continue;
-      if (words.length && !fits(words, `${id} ${task.kind} ${stops(task)} ${task.crew ?? ''}`)) continue;
+      if (words.length && !fits(words, `${id} ${task.kind} ${stops(task)} ${task.crew ?? ''} ${task.labels ?? ''}`)) continue;
       ids.push(id);
     }
     search.count(counts);

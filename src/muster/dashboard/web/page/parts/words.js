@@ -51,7 +51,7 @@ export function place(stop) {
   return `${stop[0].toFixed(1)}, ${stop[1].toFixed(1)}${stop[2] ? `@${stop[2]}` : ''}`;
 }
 
-/** @param {Task} task */
+/** @param {{stops: Stop[]}} task */
 export function stops(task) {
   return task.stops.map(place).join(' → ');
 }
@@ -70,6 +70,25 @@ export const STATES = {
   FAILED: 'failed',
   CANCELLED: 'cancelled',
 };
+
+/** @param {Task} task */
+export function stateOf(task) {
+  if (task.is_interrupted) return 'interrupted';
+  return task.awaits_confirmation ? 'waits for a confirmation' : STATES[task.state];
+}
+
+/**
+ * How far a task is, from 0 to 1: by its robot's word, or else by its steps.
+ *
+ * @param {string} id
+ * @param {Document} now
+ */
+export function progress(id, { tasks, robots }) {
+  const task = tasks[id];
+  const robot = robots[task.crew?.[0] ?? ''];
+  const own = task.state === 'EXECUTING' && robot?.task === id ? (robot.progress ?? 0) : 0;
+  return task.steps ? Math.max((task.step ?? 0) / task.steps.length, own) : own;
+}
 
 /**
  * How long a task has been waiting, or how long its robots were or have been at it.

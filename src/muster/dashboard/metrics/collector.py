@@ -1,0 +1,232 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The metrics of one dashboard server.
+
+Counts of tasks and elections are the team's own, so every server reports the same, through changes
+of leader and its own restarts. What has not been heard lately is left out, not repeated.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+
+from prometheus_client import CollectorRegistry, generate_latest
+from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
+
+from muster.core.coordinator.base.views import RobotView, Role, TeamView
+from muster.core.ledger.missions import awaits_confirmation
+from muster.core.ledger.task import Task
+from muster.core.types import RobotId, TaskState
+from muster.dashboard.metrics.models import Model, Models
+from muster.dashboard.metrics.tasks import TaskHistograms, ready_at
+from muster.dashboard.web.document import Heard
+from muster.dashboard.web.rows import UNHEARD_S
+
+Samples = Iterable[tuple[tuple[str, ...], float]]
+
+
+@dataclass(frozen=True)
+class _Snapshot:
+    team: TeamView
+    is_led: bool
+    now: float
+    tasks: tuple[Task, ...]
+    robots: Mapping[RobotId, RobotView]
+    ended: Mapping[str, int]
+    terms: Mapping[str, int]
+    waited_s: Mapping[str, float]
+    models: Mapping[tuple[RobotId, str], Model]
+
+
+class TeamMetrics:
+    """One thread feeds it; any thread may call `text`."""
+
+    def __init__(self) -> None:
+        self._registry = CollectorRegistry()
+        self._histograms = TaskHistograms(self._registry)
+        self.begin()
+        self._registry.register(self)
+
+    def begin(self) -> None:
+        """With a new connection, or none: the next team may be another."""
+        self.models = Models()
+        self._histograms.begin()
+        self._snapshot: _Snapshot | None = None
+        self._ended = dict.fromkeys(('done', 'failed', 'cancelled'), 0)
+        self._terms: dict[str, int] = {}
+
+    def update(
+        self,
+        heard: Heard,
+        now: float,
+        steady: float,
+        waited_s: Mapping[str, float],
+        capacities: Mapping[RobotId, float],
+    ) -> None:
+        """Take the team as it is at team time `now` and steady time `steady`.
+
+        Parameters
+        ----------
+        waited_s : [s] that robots have waited so far, by cause.
+        capacities : [J] of the robots' batteries, as far as they are known.
+        """
+        team = heard.team
+        if team is None:
+            return
+        members = {one.robot for one in team.robots}
+        robots = {
+            name: view
+            for name, view in heard.robots.items()
+            if name in members and steady - heard.heard_at.get(name, -math.inf) <= UNHEARD_S
+        }
+        # Prometheus takes any decrease for a reset, and a new leader may lag for a moment.
+        self._ended = {
+            state: max(count, getattr(team, f'tasks_{state}'))
+            for state, count in self._ended.items()
+        }
+        terms: dict[str, int] = {}
+        for group in (group for view in robots.values() for group in view.groups):
+            terms[group.group] = max(
+                group.term, terms.get(group.group, self._terms.get(group.group, 0))
+            )
+        self._terms = terms
+        self._histograms.take_tasks(heard.tasks, now)
+        self._histograms.take_robots(robots, capacities)
+        self._snapshot = _Snapshot(
+            team=team,
+            is_led=steady - heard.team_heard_at <= UNHEARD_S,
+            now=now,
+            tasks=heard.tasks,
+            robots=robots,
+            ended=self._ended,
+            terms=terms,
+            waited_s=dict(waited_s),
+            models=self.models.current(members, steady),
+        )
+
+    def text(self) -> bytes:
+        """In Prometheus's text format."""
+        return generate_latest(self._registry)
+
+    def collect(self) -> Iterator[Metric]:
+        """For the registry."""
+        seen = self._snapshot
+        is_led = seen is not None and seen.is_led
+        yield _gauge('team_up', 'Whether a leader is heard.', '', [((), is_led)])
+        if seen is None:
+            return
+        yield _gauge('team_info', 'The name of the team.', 'team', [((seen.team.team,), 1)])
+        yield _counter('tasks_ended', 'Tasks that have ever ended.', 'state', _by(seen.ended))
+        yield _counter(
+            'elections', 'The Raft term of a consensus group.', 'group', _by(seen.terms)
+        )
+        yield _counter(
+            'robot_wait_seconds', 'Time that robots have waited.', 'cause', _by(seen.waited_s)
+        )
+        if is_led:
+            yield from _tasks(seen)
+        yield from _consensus(seen)
+        yield from _robots(seen)
+        yield from _models(seen)
+
+
+def _tasks(seen: _Snapshot) -> Iterator[Metric]:
+    team = seen.team
+    counts = {one: getattr(team, f'tasks_{one}') for one in ('pending', 'awarded', 'executing')}
+    yield _gauge('tasks', 'Open tasks.', 'state', _by(counts))
+    yield _gauge(
+        'team_paused', 'Whether an operator has paused the team.', '', [((), bool(team.pause))]
+    )
+    if not seen.tasks and any(counts.values()):
+        return  # The list is not followed yet.
+    waits = (
+        seen.now - ready_at(task)
+        for task in seen.tasks
+        if task.state <= TaskState.AWARDED and not task.started_at and not task.is_interrupted
+    )
+    yield _gauge(
+        'task_longest_wait_seconds',
+        'Longest wait of a task that has not started.',
+        '',
+        [((), max([0.0, *waits]))],
+    )
+    unconfirmed = sum(map(awaits_confirmation, seen.tasks))
+    yield _gauge(
+        'missions_unconfirmed', 'Missions that wait for a confirmation.', '', [((), unconfirmed)]
+    )
+
+
+def _consensus(seen: _Snapshot) -> Iterator[Metric]:
+    leaders = {
+        group.group: (name, group)
+        for name, view in seen.robots.items()
+        for group in view.groups
+        if group.role is Role.LEADER and group.term == seen.terms[group.group]
+    }
+    yield _gauge(
+        'leader_info',
+        'The leader of a consensus group.',
+        'group robot',
+        [((group, name), 1) for group, (name, _) in leaders.items()],
+    )
+    latencies = [
+        ((name, percentile), seconds)
+        for name, (_, group) in leaders.items()
+        for percentile, seconds in (('50', group.commit_p50_s), ('99', group.commit_p99_s))
+    ]
+    yield _gauge(
+        'commit_latency_seconds',
+        "Of the leader's last 1024 commits.",
+        'group percentile',
+        latencies,
+    )
+
+
+def _robots(seen: _Snapshot) -> Iterator[Metric]:
+    robots = seen.robots
+    is_up = {one.robot: one.robot in robots for one in seen.team.robots if one.robot}
+    yield _gauge('robot_up', 'Whether a robot is heard.', 'robot', _by(is_up))
+    is_fit = {name: view.is_fit for name, view in robots.items()}
+    yield _gauge('robot_fit', 'Whether a robot can work.', 'robot', _by(is_fit))
+    charge = {name: view.battery for name, view in robots.items()}
+    yield _gauge('robot_battery_ratio', 'State of charge.', 'robot', _by(charge))
+
+
+def _models(seen: _Snapshot) -> Iterator[Metric]:
+    models = seen.models.items()
+    yield _gauge(
+        'model_info',
+        'The rung that answers.',
+        'robot ladder rung',
+        [((*key, one.rung), 1) for key, one in models],
+    )
+    for name, text, field in (
+        ('model_tier', 'Position of that rung: 1 is the best, 0 means none.', 'tier'),
+        ('inference_latency_seconds', 'Expected time of one inference.', 'answer_s'),
+        ('inference_energy_joules', 'Estimated energy of one inference.', 'answer_j'),
+    ):
+        yield _gauge(
+            name, text, 'robot ladder', [(key, getattr(one, field)) for key, one in models]
+        )
+
+
+def _by(values: Mapping[str, float]) -> Samples:
+    return [((label,), value) for label, value in values.items()]
+
+
+def _gauge(name: str, text: str, labels: str, samples: Samples) -> Metric:
+    return _filled(GaugeMetricFamily(f'muster_{name}', text, labels=labels.split()), samples)
+
+
+def _counter(name: str, text: str, labels: str, samples: Samples) -> Metric:
+    return _filled(CounterMetricFamily(f'muster_{name}', text, labels=labels.split()), samples)
+
+
+def _filled(family: GaugeMetricFamily | CounterMetricFamily, samples: Samples) -> Metric:
+    for labels, value in samples:
+        if math.isfinite(value):
+            family.add_metric(labels, float(value))
+    return family

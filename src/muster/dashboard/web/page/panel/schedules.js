@@ -1,0 +1,73 @@
+// Copyright 2026 The muster maintainers
+// SPDX-License-Identifier: Apache-2.0
+
+/** The recurring tasks: when each is next due, and what it has made. */
+
+import { element, say } from '../parts/elements.js';
+import { duration, plain, stops } from '../parts/words.js';
+import { confirm } from '../steer/confirm.js';
+
+/** @typedef {import('../types.js').Schedule} Schedule */
+
+/**
+ * @param {import('../live/team.js').Team} team
+ * @param {import('../steer/steering.js').Steering} steering
+ * @param {(choice: import('../types.js').Choice) => void} choose
+ */
+export function schedulesView(team, steering, choose) {
+  const onclick = () => choose({ kind: 'schedule', id: '' });
+  const add = element('button.button', { type: 'button', onclick }, 'Add a schedule');
+  const nothing = element('p.nothing', {}, 'The team has no schedules.');
+  const list = element('ul');
+  /** @type {Map<string, ReturnType<typeof row>>} */
+  const rows = new Map();
+
+  /** @param {string} name */
+  function row(name) {
+    const [what, when] = [element('p'), element('p.quiet')];
+    const remove = element('button.button.grave', { type: 'button' }, 'Remove …');
+    remove.addEventListener('click', async () => {
+      if (!(await confirm(`Remove ${name}?`, 'The tasks that it has made stay.', 'Remove it'))) return;
+      await steering.ask({ type: 'remove_schedule', name }, () => `The schedule ${name} is removed.`);
+    });
+    const node = element('li.schedule', {}, element('div', {}, element('b', {}, name), what, when), remove);
+    list.append(node);
+    return { node, what, when, remove };
+  }
+
+  return {
+    name: 'schedules',
+    title: 'Schedules',
+    node: element('section.view', {}, element('div.controls', {}, element('div', {}, add)), element('div.schedules', {}, nothing, list)),
+    update() {
+      const { schedules, now } = team.now;
+      add.disabled = Boolean(steering.mayNot);
+      for (const [key, { node }] of rows) {
+        if (key in schedules) continue;
+        node.remove();
+        rows.delete(key);
+      }
+      for (const [key, schedule] of Object.entries(schedules)) {
+        const parts = rows.get(key) ?? row(schedule.name);
+        rows.set(key, parts);
+        say(parts.what, `${plain(schedule.kind)} ${stops(schedule)}`);
+        say(parts.when, timing(schedule, now));
+        parts.remove.hidden = Boolean(steering.mayNot);
+      }
+      nothing.hidden = rows.size > 0;
+    },
+    mark() {},
+  };
+}
+
+/** @param {Schedule} schedule @param {number} now */
+function timing({ every_s, cron, time_zone, next, made, last_task }, now) {
+  const interval = every_s % 60 ? `${+every_s.toFixed(3)} s` : duration(every_s);
+  return [
+    cron ? `${cron} (${time_zone})` : `every ${interval}`,
+    next ? `next in ${duration(next - now)}` : 'does not occur again',
+    made ? `${made} made, last ${last_task}` : '',
+  ]
+    .filter(Boolean)
+    .join(' · ');
+}
