@@ -8,9 +8,11 @@ import math
 
 import pytest
 
-from muster.core.types import ConfigurationError, Outcome
+from muster.core.types import ConfigurationError, Outcome, Stop, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.skills.carry_parcel import CarryParcel
+from muster.skills.go_to import GoTo
+from muster.skills.inspect import Inspect
 from muster.skills.pick_drop import Drop, Pick
 
 from .puppets import Puppet, Puppets
@@ -196,6 +198,15 @@ def test_pick_keeps_hold_of_the_parcel_until_drop_has_brought_it(world):
     assert puppets['a'].holds == 'parcel_3'
     assert _step(puppets, Drop(task('drop', 'shelf_a_south'), world)).outcome is Outcome.SUCCEEDED
     assert _lies_at_place(puppets)
+
+
+@pytest.mark.parametrize(('kind', 'skill'), [('go_to', GoTo), ('inspect', Inspect)])
+def test_steps_between_pick_and_drop_keep_hold_of_the_parcel(world, kind, skill):
+    puppets = Puppets({'a': (5.2, -3.4, 0.0)}, {'parcel_3': PICK})
+    _step(puppets, Pick(task('pick', 'pick_middle'), world))
+    between = TaskSpec(kind=kind, stops=(Stop('south_east'),), first_step=1)
+    assert _step(puppets, skill(between, world)).outcome is Outcome.SUCCEEDED
+    assert puppets['a'].holds == 'parcel_3'
 
 
 def test_drop_without_a_stop_sets_the_parcel_down_at_once(world):

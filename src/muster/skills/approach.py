@@ -15,11 +15,12 @@ class Approach:
     Parameters
     ----------
     until : [0..1] progress of the skill at the end of the way.
+    carries : keep hold of what is in the hands, such as an earlier step of a mission has picked.
     """
 
-    def __init__(self, until: float) -> None:
+    def __init__(self, until: float, carries: bool = False) -> None:
         self._progress = 0.0
-        self.set_out(0.0, until)
+        self.set_out(0.0, until, carries)
 
     def set_out(self, since: float, until: float, carries: bool = False) -> None:
         """Another way begins, which makes up this part of the progress. Whoever carries nothing

@@ -38,6 +38,7 @@ class GoTo:
         self._names = [
             stop.place or f'({stop.pose.x:.1f}, {stop.pose.y:.1f})' for stop in spec.stops
         ]
+        self._carries = spec.first_step > 0  # An earlier step of its mission may have picked.
         self._at = 0
         self._is_alone = spec.robots_needed == 1
         self._navigator = Navigator(self._router, self._goals[0], self._is_alone)
@@ -72,7 +73,7 @@ class GoTo:
         self._follow_progress(body.pose, leg.remaining_m)
         return SkillStep(
             command=leg.command,
-            grip=False if body.is_holding else None,
+            grip=False if body.is_holding and not self._carries else None,
             progress=self._progress,
             activity=f'walking to {name}',
             path=leg.path + self._later_path(body),

@@ -44,7 +44,7 @@ class OpenDoor:
         self._name = door.name
         self._spot = _before(world.door_pose(door), at_start=door.lane[:1] == (self._side,))
         self._navigator = Navigator(Router(world), self._spot)
-        self._approach = Approach(WALK_SHARE)
+        self._approach = Approach(WALK_SHARE, carries=spec.first_step > 0)
         self._progress = 0.0
         self._arrived_s: float | None = None
         self._took_s: float | None = None

@@ -40,7 +40,7 @@ class SitDown:
         self._navigator = Navigator(router, self._goal)
         self._duration_s = spec.duration_s
         self._arrival: Arrival | None = None
-        self._approach = Approach(WALK_SHARE)
+        self._approach = Approach(WALK_SHARE, carries=spec.first_step > 0)
         self._progress = 0.0
         self._ready_s: float | None = None
         self._sat_s: float | None = None

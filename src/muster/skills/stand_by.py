@@ -51,7 +51,7 @@ class StandBy:
         self._router = Router(world)
         self._navigator: Navigator | None = None
         self._lies_at = Pose2D(math.inf, math.inf)
-        self._approach = Approach(WALK_SHARE)
+        self._approach = Approach(WALK_SHARE, carries=spec.first_step > 0)
         self._progress = 0.0
         self._seen_s: float | None = None
         """When it was last seen on the floor, or looked for first."""

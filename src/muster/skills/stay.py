@@ -40,7 +40,7 @@ class Stay:
         self._doing = doing
         self._navigator = Navigator(router, self._goal, must_arrive=spec.robots_needed == 1)
         self._duration_s = spec.duration_s or usual_s
-        self._approach = Approach(WALK_SHARE)
+        self._approach = Approach(WALK_SHARE, carries=spec.first_step > 0)
         self._progress = 0.0
         self._arrived_s: float | None = None
         self._since_s: float | None = None

@@ -43,7 +43,10 @@ class CallSkill(BackgroundSkill):
         self._is_exclusive = spec.exclusive
         self._requests = binding.mapping.requests(spec, world)
         stops = spec.stops if binding.mapping.entry.walk else ()
-        self._walks = [binding.go_to(TaskSpec(kind='go_to', stops=(one,)), world) for one in stops]
+        self._walks = [
+            binding.go_to(TaskSpec(kind='go_to', stops=(one,), first_step=spec.first_step), world)
+            for one in stops
+        ]
         self._index = self._arrived = 0
         self._is_walking = False
         self._call: Call | None = None
