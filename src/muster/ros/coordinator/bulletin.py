@@ -11,7 +11,7 @@ import os
 import socket
 from collections import defaultdict, deque
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
@@ -42,7 +42,8 @@ from muster.ros.base.diagnostics import (
     trust_status,
 )
 from muster.ros.coordinator.mail import Mail
-from muster.ros.coordinator.task_news import TaskNews
+from muster.ros.coordinator.task_list import TaskBytes, can_join, joined
+from muster.ros.coordinator.task_news import SHORT, TaskNews
 
 TEAM_PERIOD_S = 1.0
 DIAGNOSTICS_PERIOD_S = 1.0
@@ -62,6 +63,10 @@ class Draft:
     left: deque[Task]
     sequel: tuple[str, TaskArray] | None
     """Topic and message that follow it."""
+    cache: TaskBytes | None
+    """With one, the tasks are collected in `first` and `others` instead of the message."""
+    first: Task | None
+    others: list[bytes] = field(default_factory=list)
 
 
 class Bulletin:
@@ -85,6 +90,7 @@ class Bulletin:
         self._boards: dict[str, Publisher[Any]] = {}
         """By topic, of the groups that this robot has led."""
         self._news: defaultdict[GroupId, TaskNews] = defaultdict(TaskNews)
+        self._bytes: defaultdict[GroupId, TaskBytes] = defaultdict(TaskBytes)
         self._drafts: dict[str, Draft] = {}
         """By topic: lists of tasks that are being written."""
         self._diagnostics = node.create_publisher(
@@ -186,27 +192,39 @@ class Bulletin:
                 term=board.view.term,
                 log_index=board.log_index,
             )
+            if news.is_whole:
+                self._bytes[board.group].keep_only(news.tasks)
+            left = deque(news.tasks)
+            is_long = len(left) > SHORT and can_join()
             self._drafts[whole_list] = Draft(
                 whole_list if news.is_whole else changes,
                 empty(),
-                deque(news.tasks),
+                left,
                 (changes, empty()) if news.begins_changes else None,
+                self._bytes[board.group] if is_long else None,
+                left.popleft() if is_long else None,
             )
             self._write_on()
 
     def _write_on(self) -> None:
         for key, draft in list(self._drafts.items()):
             some = [draft.left.popleft() for _ in range(min(AT_ONCE, len(draft.left)))]
-            draft.message.tasks.extend(map(task_to_msg, some))
+            if draft.cache is None:
+                draft.message.tasks.extend(map(task_to_msg, some))
+            else:
+                draft.others.extend(map(draft.cache.of, some))
             if not draft.left:
                 del self._drafts[key]
-                self._tell(draft.topic, draft.message)
+                data = draft.first and joined(draft.message, draft.first, draft.others)
+                self._tell(draft.topic, draft.message, data)
                 if draft.sequel is not None:
                     self._tell(*draft.sequel)
 
-    def _tell(self, topic: str, message: TeamStatus | TaskArray | String) -> None:
+    def _tell(
+        self, topic: str, message: TeamStatus | TaskArray | String, data: bytes | None = None
+    ) -> None:
         if topic not in self._boards:
             self._boards[topic] = self._node.create_publisher(
                 type(message), names.of_team(self._node, topic), qos.STATE
             )
-        qos.try_publish(self._boards[topic], message)
+        qos.try_publish(self._boards[topic], data or message)
