@@ -61,6 +61,7 @@ nav:
       - integrations.md
       - operations.md
       - dashboard.md
+      - api.md
       - extending.md
       - simulation.md
       - inference.md

@@ -35,7 +35,8 @@ places:
   middle: {x: 2.0, y: 0.0}
   east: {x: 4.0, y: 0.0}
   far: {x: 6.0, y: 0.0}
-lanes: [[west, middle], [middle, east], [east, far]]
+  shelf_a_north: {x: 0.0, y: 0.6}
+lanes: [[west, middle], [middle, east], [east, far], [west, shelf_a_north]]
 """
 
 
@@ -86,7 +87,10 @@ class ServedTeam:
             {'name': name, 'squad': squad, 'start': [2 * n, 0, 0], 'capabilities': ['walk']}
             for n, (name, squad) in enumerate(zip(self.names, squads, strict=True))
         ]
-        skills = {'go_to': {'requires': ['walk'], 'stops': [1, 8]}}
+        skills = {
+            'go_to': {'requires': ['walk'], 'stops': [1, 8]},
+            'inspect': {'requires': ['walk']},
+        }
         team = {'team': 'served', 'world': 'hall.yaml', 'robots': robots, 'skills': skills}
         (folder / 'hall.yaml').write_text(WORLD)
         (folder / 'team.yaml').write_text(json.dumps(team))
@@ -172,8 +176,8 @@ class StreamReader:
             for robot, port in self._team.ports.items():
                 connection = http.client.HTTPConnection('127.0.0.1', port, timeout=20)
                 with contextlib.suppress(OSError, http.client.HTTPException):
-                    with contextlib.closing(connection):
-                        self._read(robot, connection)
+                    self._read(robot, connection)
+                connection.close()
                 self.robot = ''
             time.sleep(0.1)
 

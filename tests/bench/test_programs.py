@@ -37,6 +37,13 @@ SHORT_RUNS = (
         ('ms_repair',),
     ),
     short_run(
+        'api',
+        '--quick --domain {domain} --only latency',
+        "bench.QUICK['latency'] = 10",
+        ('submit_http_vs_ros_p50',),
+        REAL_TIME,
+    ),
+    short_run(
         'awards',
         '--quick --domain {domain} --folder {folder}',
         f'{NO_SETTLING}\n'

@@ -25,6 +25,7 @@ from .pages import DOCS, ROOT, all_blocks, blocks, relative
 
 SAMPLES = {
     'CONTRIBUTING.md': 2,
+    'docs/api.md': 1,  # tests/api/test_real_team.py
     'docs/architecture.md': 1,
     'docs/deploying.md': 1,  # test_own_robot.py
     'docs/extending.md': 3,  # the last two: test_own_cost.py

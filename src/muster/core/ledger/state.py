@@ -410,11 +410,12 @@ class LedgerState:
 
     def open_tasks(self) -> tuple[Task, ...]:
         """Tasks not yet ended, oldest first."""
-        return tuple(self.tasks[task_id] for task_id in self._open)
+        return tuple(map(self.tasks.__getitem__, self._open))
 
     def waiting_tasks(self) -> tuple[Task, ...]:
         """Tasks that nobody has and that are not interrupted, oldest first."""
-        return tuple(self.tasks[task_id] for task_id in sorted(self._waiting, key=_age))
+        oldest_first = sorted(sorted(self._waiting), key=len)  # by `_age`, without a call each
+        return tuple(map(self.tasks.__getitem__, oldest_first))
 
     def held_by(self, robot: RobotId) -> tuple[Task, ...]:
         """Tasks that a robot has and has not ended, in the order in which it does them."""

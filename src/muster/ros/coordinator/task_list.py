@@ -3,10 +3,10 @@
 
 """Serializes a long TaskArray from the cached bytes of its tasks.
 
-Converting and serializing 10,000 tasks holds the interpreter for longer than an election timeout,
-and nearly all of them are unchanged since the list before. In CDR a sequence is its length followed
-by its elements. A Task ends with a float64, so each one after the first starts at an 8-byte boundary,
-as it does when it is serialized alone: its bytes can be appended as they are.
+Converting and serializing 10,000 tasks can outlast an election timeout, and nearly all of them are
+unchanged since the list before. In CDR a sequence is its length followed by its elements. A Task
+ends with a float64, so each one after the first starts at an 8-byte boundary, as it does when it
+is serialized alone: its bytes can be appended as they are.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ def joined(empty: TaskArray, first: Task, others: Sequence[bytes]) -> bytes:
 
 @functools.cache
 def can_join() -> bool:
-    """Whether the middleware reads back what `joined` writes; if not, lists are serialized whole."""
+    """Whether the middleware reads back what `joined` writes."""
     tasks = [Task(id='t' * n, request_id='', spec=TaskSpec(kind='k' * n)) for n in (1, 2, 5)]
     data = joined(TaskArray(leader='r'), tasks[0], [TaskBytes().of(task) for task in tasks[1:]])
     try:

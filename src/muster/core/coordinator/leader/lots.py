@@ -46,15 +46,19 @@ class Lots:
         tasks = self._ledger.tasks
         ready: dict[TaskId, Task] = {}
         for task in self._ledger.waiting_tasks():
-            if task.spec.earliest_start_s <= horizon and all(
-                one in ready or tasks[one].state is TaskState.DONE or tasks[one].is_held
-                for one in task.spec.predecessors
+            if task.spec.earliest_start_s <= horizon and (
+                not task.spec.predecessors
+                or all(
+                    one in ready or tasks[one].state is TaskState.DONE or tasks[one].is_held
+                    for one in task.spec.predecessors
+                )
             ):
                 ready[task.id] = task
         whole = [
             task
             for task in ready.values()
-            if all(
+            if not task.group
+            or all(
                 mate.id in ready or mate.state is not TaskState.PENDING
                 for mate in self._ledger.setting_out_with(task)
             )
@@ -64,6 +68,8 @@ class Lots:
     def urgency(self, task: Task) -> int:
         """The less, the sooner a task is placed: those that set out together are as urgent as the
         most urgent of them."""
+        if not task.group:
+            return -task.spec.priority
         return -max(mate.spec.priority for mate in self._ledger.setting_out_with(task))
 
     def next_call(self, waiting: list[Task], robots: Iterable[RobotId]) -> list[Task]:
