@@ -66,9 +66,14 @@ def application(
     app.router.add_post('/requests', desk.request)
     app.router.add_post('/estop', desk.estop)
     app.router.add_post('/failures', desk.failure)
-    app.router.add_static('/', PAGE)
+    app.on_startup.append(_add_files)
     app.on_shutdown.append(server.close)
     return app
+
+
+async def _add_files(app: web.Application) -> None:
+    """Last of all routes: in aiohttp 3.9 it hides every later one, such as the API's."""
+    app.router.add_static('/', PAGE)
 
 
 class _Server:
