@@ -124,7 +124,6 @@ class Follower:
 
     def not_found(self, reason: str) -> None:
         """A team that has ended stays on the page as it was last seen."""
-        self._metrics.begin()
         if self._last:
             sight = {**self._last['sight'], 'state': 'silent', 'advice': reason}
         else:

@@ -51,7 +51,7 @@ class TeamMetrics:
         self._registry.register(self)
 
     def begin(self) -> None:
-        """With a new connection, or none: the next team may be another."""
+        """With a new connection: its team may be another."""
         self.models = Models()
         self._histograms.begin()
         self._snapshot: _Snapshot | None = None

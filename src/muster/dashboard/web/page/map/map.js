@@ -273,7 +273,7 @@ export class TeamMap {
     this.#drawChosen(ink);
     for (const robot of robots) drawRobot(ink, view, robot, colours);
     const parcels = Object.entries(this.#past?.parcels ?? now.parcels).filter(([, one]) => levels.has(one.at[2]));
-    drawParcels(ink, view, parcels, colours);
+    drawParcels(ink, view, parcels, robots.map((one) => one.pose), colours);
     const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
     if (!this.#past) drawWaiting(ink, view, waiting, colours);
     drawNames(ink, view, robots, colours);

@@ -5,14 +5,17 @@
 
 /** Scale, in pixels a metre, from which parcels are named. */
 const NAMED_FROM = 40;
+/** Metres within which a name would cover a robot. */
+const NEAR_M = 1;
 
 /**
  * @param {CanvasRenderingContext2D} ink
  * @param {import('./viewport.js').Viewport} view
  * @param {[string, import('../types.js').Parcel][]} parcels by name
+ * @param {{x: number, y: number}[]} robots
  * @param {import('./colours.js').Colours} colours
  */
-export function drawParcels(ink, view, parcels, colours) {
+export function drawParcels(ink, view, parcels, robots, colours) {
   ink.font = '11px Inter, "Segoe UI", Roboto, system-ui, sans-serif';
   ink.textAlign = 'center';
   ink.textBaseline = 'bottom';
@@ -29,6 +32,7 @@ export function drawParcels(ink, view, parcels, colours) {
     ink.lineTo(left, top);
     ink.stroke();
     ink.fillStyle = colours.parcel;
-    if (view.scale >= NAMED_FROM) ink.fillText(name, left, top - half - 2);
+    const isFree = robots.every(({ x, y }) => Math.hypot(x - at[0], y - at[1]) > NEAR_M);
+    if (view.scale >= NAMED_FROM && isFree) ink.fillText(name, left, top - half - 2);
   }
 }
