@@ -126,6 +126,7 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
 
             page.goto(address)
             expect(leader).to_have_text(re.compile('leads'))
+            measured('count(0 < muster_robot_battery_ratio <= 1) == 3')
             submit_by_click(page, world.bounds, -2.0)
             expect(done).to_have_text('1')
             measured(
@@ -133,7 +134,6 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
                 'muster_task_wait_seconds_count{kind="go_to"} == 1',
                 'muster_task_energy_joules_sum{kind="go_to"} > 0',
                 'muster_commit_latency_seconds{percentile="99"} > 0',
-                'count(0 < muster_robot_battery_ratio <= 1) == 3',
             )
 
             first = leader.inner_text().split()[0]

@@ -95,6 +95,7 @@ class Follower:
         node = link.session.node
         self._injector = Injector(node)
         _ = link.brakes.notices  # listeners must discover it before it is used
+        self._was_led = False
         self._metrics.begin()
         models = self._metrics.models
         link.observer.hear_records(models.hear)
@@ -148,7 +149,10 @@ class Follower:
         document, heard, steady = self._document, link.observer, time.monotonic()
         document.hear_schedules(heard.schedules)
         shown = document.write(heard, link.now, steady, survey.queues)
-        self._metrics.update(heard, link.now, steady, document.waited_s, document.capacities)
+        # A former leader's latched status would set the counters back.
+        self._was_led |= heard.is_current
+        if self._was_led:
+            self._metrics.update(heard, link.now, steady, document.waited_s, document.capacities)
         self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])
         self._draw(shown)
         return {**shown, 'failures': FAILURES if self._injector.is_ready else {}}

@@ -87,11 +87,11 @@ class TeamMetrics:
             state: max(count, getattr(team, f'tasks_{state}'))
             for state, count in self._ended.items()
         }
-        terms: dict[str, int] = {}
-        for group in (group for view in robots.values() for group in view.groups):
-            terms[group.group] = max(
-                group.term, terms.get(group.group, self._terms.get(group.group, 0))
-            )
+        groups = [group for view in robots.values() for group in view.groups]
+        terms = {one.group: self._terms[one.group] for one in groups if one.group in self._terms}
+        for one in groups:
+            if one.role is Role.LEADER:
+                terms[one.group] = max(one.term, terms.get(one.group, 0))
         self._terms = terms
         self._histograms.take_tasks(heard.tasks, now)
         self._histograms.take_robots(robots, capacities)
