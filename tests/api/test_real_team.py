@@ -15,6 +15,7 @@ import requests
 
 from muster import AsyncClient, Client
 from muster.client import NoTeamError, NotFoundError, OutcomeUnknownError, RefusedError
+from muster.client.wire import record_of_task
 from muster.core.types import Pause, Stop, Submit, TaskSpec, TaskState
 
 from .served_team import StreamReader, wait_for
@@ -33,6 +34,7 @@ with Client(sys.argv[1], token=sys.argv[2]) as team:
     print(team.submit('go_to', ['0.1,0'], deadline_in_s=600).wait(timeout=60).state.name)
     print(team.status().team.team, next(team.events('0')).id != '')
 """
+WEST = (Stop(place='west'),)
 LATER = {'earliest_start_in_s': 3600}
 
 
@@ -45,7 +47,7 @@ def test_an_operator_does_the_same_over_ros_and_over_http(serve):
         events = by_http.events(timeout=60)
         for name, team in (('ros', by_ros), ('http', by_http)):
             operate(team, name)
-        assert by_ros.tasks() == by_http.tasks()
+        assert [*map(record_of_task, by_ros.tasks())] == [*map(record_of_task, by_http.tasks())]
         streamed = list(itertools.takewhile(lambda one: one.kind != 'team_resumed', events))
         assert [one.labels for one in streamed if one.kind == 'task_done'] == [{'via': 'ros'}] * 2
 
@@ -86,6 +88,9 @@ def operate(team, name):
         team.submit('go_to', ['east'], request_id=f'{name}-1')
     with pytest.raises(RefusedError, match='dance'):
         team.submit('dance', ['east'])
+    for wrong in ({'priority': 300}, {'labels': {'order': 4711}}):
+        with pytest.raises(RefusedError):
+            team.request(Submit(f'{name}-2', TaskSpec(kind='go_to', stops=WEST, **wrong)))
     with pytest.raises(NotFoundError):
         team.task('task_9999')
 
@@ -117,7 +122,7 @@ def operate(team, name):
     assert team.status().team.pause is Pause.HOLDING
     team.resume()
     assert team.estop().done == team.release_estop('r1').done == ('r1',)
-    assert 'set_pause' in {one.operation for one in team.actions()}
+    assert 'pause' in {one.operation for one in team.actions()}
 
 
 def pages(served, limit):

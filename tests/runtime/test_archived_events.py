@@ -9,9 +9,10 @@ import msgspec
 import pytest
 
 from muster.core.ledger.commands import CancelTask, SubmitTask
-from muster.core.ledger.history import HistoryRecorder, position_of
+from muster.core.ledger.history import Archive, HistoryRecorder, position_of
 from muster.core.ledger.ledger import Applied, Ledger
-from muster.core.types import TaskSpec
+from muster.core.ledger.task import Task
+from muster.core.types import TaskSpec, TaskState
 from muster.runtime.storage.archive import ArchiveFile, Query
 
 
@@ -108,3 +109,12 @@ def test_tasks_are_found_by_label_robot_and_kind(start):
     assert numbers(labels={'order': '7'}) == [2, 1]
     assert numbers(labels={'order': '7', 'gate': 'a'}) == numbers(before=2) == [1]
     assert (numbers(robot='r2'), numbers(kind='inspect')) == ([2], [3])
+
+
+def test_the_teams_view_of_a_task_keeps_the_robot_that_its_squad_named(start):
+    file = start().file
+    done = {'id': 'task_0001', 'spec': TaskSpec(kind='go_to'), 'state': TaskState.DONE}
+    of_squad = Archive((Task(request_id='', robot='r2', attempt=1001, **done),), is_final=False)
+    of_team = Archive((Task(request_id='a/1', robot='beta', attempt=1, **done),))
+    file.add([of_squad, of_team, of_squad, of_team])
+    assert [task.request_id for task in file.find(Query(robot='r2')).tasks] == ['a/1']

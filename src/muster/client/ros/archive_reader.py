@@ -21,7 +21,7 @@ from muster.core.ledger.history import WHOLE_ENTRY, Action, Event, Position
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import UNREADABLE, RobotId, TaskId, TaskState
-from muster.runtime.storage.archive import MOST_ROWS, Found, Query, TaskFilter
+from muster.runtime.storage.archive import BUSY, MOST_ROWS, Found, Query, TaskFilter
 
 DISCOVERY_S = 3.0
 """[s] to wait for the services of all living robots; those of release 0.1 have none."""
@@ -57,13 +57,15 @@ def read_tasks(link: TeamLink, wanted: TaskFilter, limit: int) -> Job[list[Task]
         for start in range(0, max(len(ids), 1), MOST_ROWS)
     ]
     tasks = [task for found in (yield from _read(link, queries, limit)) for task in found.tasks]
-    # A squad's view of a task names no request, and the team's view names the squad as its robot.
-    of_squads = {task.id: task for task in tasks if not task.request_id}
-    merged = of_squads | {task.id: task for task in tasks if task.request_id}
-    for task_id, there in of_squads.items():
-        merged[task_id] = msgspec.structs.replace(
-            merged[task_id], robot=there.robot, crew=there.crew
-        )
+    # A squad's view of a task names no request. The team's view has a lower attempt number, and
+    # the squad as its robot.
+    merged = {task.id: task for task in sorted(tasks, key=lambda task: bool(task.request_id))}
+    for task in tasks:
+        known = merged[task.id]
+        if task.state is known.state and task.attempt > known.attempt:
+            merged[task.id] = msgspec.structs.replace(
+                known, robot=task.robot, crew=task.crew, attempt=task.attempt
+            )
     ordered = sorted(wanted.select(merged.values()), key=lambda one: task_number(one.id))
     return ordered[max(len(ordered) - limit, 0) :]
 
@@ -112,7 +114,7 @@ def read_events(
             clients[robot].remove_pending_request(call)
     keepers = [found for found in answers.values() if found.head]
     resumes_at = min((found.resumes_at for found in keepers), default=0)
-    if calls or not clients:
+    if calls or not clients or any(one.error == BUSY for one in answers.values()):
         return (), True
     if not keepers and committed > after[0] and all(one.error for one in answers.values()):
         raise FailedError(_reasons({robot: one.error for robot, one in answers.items()}))

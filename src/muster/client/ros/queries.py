@@ -15,7 +15,7 @@ from muster.client.ros.inquiry import Inquiry
 from muster.client.ros.team_link import FIND_S, Job, TeamLink, until
 from muster.client.transport import ANSWER_S, Alert, EventPage, Status, StopReport
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.ledger.history import Action, position_of
+from muster.core.ledger.history import Action, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, ScheduleStatus, TaskId
@@ -126,13 +126,29 @@ def events(link: TeamLink, cursor: str | None, wait_s: float) -> Job[EventPage]:
             )
     while True:
         committed = link.commit_index
-        found, is_behind = yield from read_events(link, position, committed)
+        found, is_behind = yield from _shared_read(link, position, committed)
         if found:
             return EventPage(found, found[-1].id)
         if (left_s := deadline - time.monotonic()) <= 0:
             return EventPage((), cursor)
         pause_s = min(POLL_S / 4 if is_behind else POLL_S, left_s)
         yield from until(lambda known=committed: link.commit_index != known, pause_s)  # type: ignore[misc]
+
+
+def _shared_read(
+    link: TeamLink, position: Position, committed: int
+) -> Job[tuple[tuple[Event, ...], bool]]:
+    """Streams at the same cursor share one read, so that robots answer once for all of them."""
+    results = link.event_reads.get(position)
+    if results is None:
+        results = link.event_reads[position] = []
+        try:
+            results.append((yield from read_events(link, position, committed)))
+        finally:
+            del link.event_reads[position]
+    while link.event_reads.get(position) is results:
+        yield
+    return results[0] if results else ((), True)
 
 
 def explain(link: TeamLink, task_id: TaskId) -> Job[Explanation]:

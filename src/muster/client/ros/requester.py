@@ -82,7 +82,7 @@ class Requester:
         for sending in self._desk.due(time.monotonic()):
             request = sending.request
             if observer is None:
-                self._publisher.publish(request_to_msg(request))
+                qos.try_publish(self._publisher, request_to_msg(request))
             else:
                 try:
                     request = self._publish_signed(request, observer)
@@ -113,13 +113,14 @@ class Requester:
         content = serialize_message(request_to_msg(request))
         at_ms = round(1000 * (observer.team_stamp + time.monotonic() - observer.team_heard_at))
         signature = key.sign(request_content(team, at_ms, content))
-        self._signed.publish(
+        qos.try_publish(
+            self._signed,
             ros.SignedRequest(
                 request=array('B', content),
                 team=team,
                 signed_at_ms=at_ms,
                 signature=array('B', signature),
-            )
+            ),
         )
         return request
 

@@ -75,6 +75,8 @@ class TeamLink:
         self.opened_at = time.monotonic()
         self.event_source: RobotId = ''
         """The robot whose archive last had the events that were asked for."""
+        self.event_reads: dict[tuple[int, int], list[Any]] = {}
+        """Reads under way by cursor, each with a place for its result."""
         self.stops_under_way = 0
         self._is_lean = is_lean
         self._is_woken = False

@@ -109,6 +109,8 @@ class RosTransport:
                     add()
                     self._link.wake()
                     return
+            if self._thread is not None and self.ended.done():
+                raise RuntimeError(self._absence)
             await asyncio.sleep(TURN_S)
         raise NoTeamError(self._absence)
 

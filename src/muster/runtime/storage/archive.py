@@ -19,12 +19,13 @@ import msgspec
 
 from muster.core.ledger.history import WHOLE_ENTRY, Action, Archive, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
-from muster.core.ledger.task import Task
+from muster.core.ledger.task import Task, first_attempt
 from muster.core.types import RobotId, StorageError, TaskId, TaskState
 
 FILE_NAME = 'archive.sqlite3'
 MOST_ROWS = 500
 """In one answer: it is one ROS message, and clients ask for more page by page."""
+BUSY = 'the archive is busy; ask again later'
 MIGRATIONS = (
     """
     CREATE TABLE tasks (
@@ -158,7 +159,7 @@ class ArchiveFile:
                 on_conflict = 'REPLACE' if batch.is_final else 'IGNORE'
                 self._db.executemany(
                     f'INSERT OR {on_conflict} INTO tasks VALUES (?, ?, ?, ?, ?, ?, ?)',
-                    map(_task_row, batch.tasks),
+                    [_task_row(self._with_robots(task)) for task in batch.tasks],
                 )
                 self._db.executemany(
                     'INSERT OR REPLACE INTO labels VALUES (?, ?, ?)',
@@ -173,6 +174,17 @@ class ArchiveFile:
             if times:
                 self._expire(max(times) - self._keep_s)
         self._head = head
+
+    def _with_robots(self, task: Task) -> Task:
+        """The team's view of a task names a squad. Keep the robots from that squad's view, whose
+        attempts have higher numbers."""
+        rows = self._db.execute('SELECT record FROM tasks WHERE id = ?', (task.id,))
+        for known in _decoded(rows.fetchall(), Task):
+            if known.state is task.state and known.attempt >= first_attempt(max(task.attempt, 1)):
+                return msgspec.structs.replace(
+                    task, robot=known.robot, crew=known.crew, attempt=known.attempt
+                )
+        return task
 
     def _add_events(self, batches: Sequence[Archive]) -> int:
         """Returns the newest entry."""

@@ -17,7 +17,7 @@ from pathlib import Path
 from muster.core.coordinator.base.effects import Warn
 from muster.core.ledger.history import Archive
 from muster.core.types import StorageError
-from muster.runtime.storage.archive import ArchiveFile, Found, Query
+from muster.runtime.storage.archive import BUSY, ArchiveFile, Found, Query
 
 GATHER_S = 1.0
 """[s] between writes. Records lost in a crash are written again when the log is replayed."""
@@ -58,7 +58,7 @@ class ArchiveWriter:
     def find(self, query: Query, then: Callable[[Found], None]) -> None:
         """Have `then` called with the answer, which includes all records submitted so far."""
         if len(self._queries) >= MOST_QUERIES:
-            then(Found(error='the archive is busy; ask again later'))
+            then(Found(error=BUSY))
             return
         self._queries.append((query, then))
         self._wake.set()
