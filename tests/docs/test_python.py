@@ -28,7 +28,7 @@ SAMPLES = {
     'docs/api.md': 1,  # tests/api/test_real_team.py
     'docs/architecture.md': 1,
     'docs/deploying.md': 1,  # test_own_robot.py
-    'docs/extending.md': 3,  # the last two: test_own_cost.py
+    'docs/extending.md': 4,  # the last two: test_own_cost.py
     'docs/inference.md': 2,
     'docs/simulation.md': 2,
     'docs/tutorial.md': 2,  # test_tutorial.py
@@ -73,6 +73,11 @@ def test_a_skill_can_have_its_way_found_by_a_pilot() -> None:
     assert step(0.0).command == pilot.leg.command
     pilot.leg = Leg(Getting.THERE)
     assert [step(now).outcome for now in (1.0, 2.9, 3.1)] == [None, None, Outcome.SUCCEEDED]
+
+
+def test_a_skill_declares_its_parameters() -> None:
+    wave = run(DOCS / 'extending.md', 1)['Wave']
+    assert [one.name for one in wave.PARAMETERS] == ['times', 'hand']
 
 
 def test_a_program_has_its_questions_answered(
