@@ -30,7 +30,7 @@ from hypothesis.stateful import (
 
 from muster.core.types import StorageError
 from muster.runtime.storage.wal import WriteAheadLog
-from muster.runtime.storage.wal_format import FRAME_BYTES
+from muster.runtime.storage.wal_format import FRAME_BYTES, SegmentHeader, read_header
 from muster.runtime.storage.wal_survey import survey
 
 from .fragile_disk import Chance, FragileDisk, Nothing, PowerCut, Survival
@@ -216,3 +216,11 @@ def test_any_life_of_a_log_is_one_that_the_model_allows(breadth) -> None:
         'damage refused',
     ):
         assert LogLife.seen[event], f'{event} must happen: {LogLife.seen}'
+
+
+def test_a_flipped_bit_in_the_version_is_damage_and_not_an_old_format():
+    whole = SegmentHeader(1, 1, 'robot', 3).encode()
+    old = SegmentHeader(1, 1, 'robot', 1).encode()
+    at = next(index for index in range(len(whole)) if whole[index] != old[index])
+    assert read_header(whole[:at] + old[at : at + 1] + whole[at + 1 :]) is None
+    assert read_header(old).version == 1

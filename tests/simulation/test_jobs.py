@@ -10,7 +10,7 @@ import pytest
 
 from muster.core.coordinator.execution import mission
 from muster.core.types import Confirm, Step, Stop, Submit, TaskSpec, TaskState
-from muster.simulation.faults import Crash
+from muster.simulation.faults import Crash, TeamPause
 from muster.simulation.run import TeamRun
 
 
@@ -84,3 +84,11 @@ def test_another_squad_goes_on_from_the_step_that_a_lost_squad_had_reached():
     ]
     assert of_mission == [(first, 0), (first, 1), (second, 1), (second, 3)]
     assert {robot for one, robot in begun if one.task_id == 'task_0002'} == {'robot_8'}
+
+
+@pytest.mark.slow
+def test_a_mission_follows_its_named_robot_into_another_squad():
+    faults = (TeamPause(8.0, 12.0, True), Crash(14.0, 8.0, ('robot_1',)))
+    result = TeamRun(5, 9, 40.0, faults, 3, has_jobs=True).run()
+    assert result.violation == ''
+    assert result.bites['squads merged'] and result.bites['missions done']

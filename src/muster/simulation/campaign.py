@@ -113,11 +113,16 @@ def shrink_failure(result: RunResult) -> RunResult:
     return shrink.shrink_failure(
         result,
         lambda faults: TeamRun(
-            result.seed, result.robots, result.seconds, faults, result.squads
+            result.seed,
+            result.robots,
+            result.seconds,
+            faults,
+            result.squads,
+            has_jobs=result.has_jobs,
         ).run(),
     )
 
 
 def _run_one(job: tuple[int, int, float, int]) -> RunResult:
     seed, robots, seconds, squads = job
-    return TeamRun(seed, robots, seconds, squads=squads).run()
+    return TeamRun(seed, robots, seconds, squads=squads, has_jobs=None).run()

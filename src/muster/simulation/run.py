@@ -161,6 +161,8 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
     """Envelopes, over the whole run."""
     passages: int = 0
     """Ways through, or into, parts of the roadmap with room for one robot."""
+    has_jobs: bool = False
+    """It had missions and a schedule."""
 
 
 class TeamRun:
@@ -180,7 +182,7 @@ class TeamRun:
         has_operators: bool = True,
         has_zones: bool | None = None,
         has_levels: bool = False,
-        has_jobs: bool | None = None,
+        has_jobs: bool | None = False,
     ) -> None:
         self.seed, self.seconds, self.squads = seed, seconds, squads
         self._founders = self._choose_founders(robots)
@@ -228,7 +230,7 @@ class TeamRun:
         if has_operators:
             self.operators.begin()
         if has_jobs is None:
-            has_jobs = has_operators and self._stream('with jobs').random() < WITH_JOBS
+            has_jobs = self._stream('with jobs').random() < WITH_JOBS
         self._jobs = JobReferee(self.agenda, self._newest, self.bites) if has_jobs else None
         if self._jobs is not None:
             self.referee.on_began = self._jobs.began
@@ -268,6 +270,7 @@ class TeamRun:
             sent_per_robot_s=round(self._sent_per_robot_s(), 2),
             worst_wait_s=round(max(one.worst_s for one in self.progress), 3),
             passages=self.traffic.passages,
+            has_jobs=self._jobs is not None,
         )
 
     def _run(self) -> None:

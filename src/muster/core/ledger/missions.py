@@ -50,25 +50,20 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
     progress = msgspec.structs.replace(
         command.progress, is_cleared=is_top and not needs_confirmation
     )
+    changes = []
+    if task.state is TaskState.AWARDED:  # word of its start is sent lazily, and may be lost
+        task = state.move(task, TaskState.EXECUTING, started_at=command.at)
+        changes.append(Change('task_started', task.id, task.attempt, task.robot))
     task = state.move(task, task.state, progress=progress)
     if task.cargo is not None and is_handed_over(task, task.cargo):
         state.move(task, task.state, cargo=None)
-    if not is_top:
-        return Applied()
-    data = {'step': index + 1, 'kind': steps[index].kind, 'robot': progress.robot}
-    detail = step_in_words(steps, index)
-    return Applied(
-        (
-            Change(
-                'confirmation_needed' if needs_confirmation else 'step_started',
-                task.id,
-                task.attempt,
-                task.robot,
-                detail,
-                data,
-            ),
+    if is_top:
+        data = {'step': index + 1, 'kind': steps[index].kind, 'robot': progress.robot}
+        about = task.id, task.attempt, task.robot, step_in_words(steps, index), data
+        changes.append(
+            Change('confirmation_needed' if needs_confirmation else 'step_started', *about)
         )
-    )
+    return Applied(tuple(changes))
 
 
 def clear_step(state: LedgerState, command: ClearStep) -> Applied:

@@ -19,7 +19,7 @@ from __future__ import annotations
 
 import struct
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from google_crc32c import extend
 
@@ -109,8 +109,6 @@ def read_header(image: bytes) -> SegmentHeader | None:
     magic, version, number, first_frame, length, checksum = _SEGMENT.unpack_from(image)
     if magic not in (_SEGMENT_MAGIC, _CHECKPOINT_MAGIC):
         return None
-    if version == 1:
-        return SegmentHeader(number, first_frame, '', version)
     owner = image[_SEGMENT.size : _SEGMENT.size + length]
     header = SegmentHeader(
         number,
@@ -119,6 +117,10 @@ def read_header(image: bytes) -> SegmentHeader | None:
         version,
         is_checkpoint=magic == _CHECKPOINT_MAGIC,
     )
+    if version == 1:
+        later = (replace(header, version=one) for one in range(2, FORMAT_VERSION + 1))
+        is_damaged = any(one.checksum == checksum for one in later)
+        return None if is_damaged else SegmentHeader(number, first_frame, '', version)
     return header if header.checksum == checksum else None
 
 

@@ -163,7 +163,8 @@ class ProgressReferee:
         free = [
             robot
             for robot in sorted(fit & at_work)
-            if ledger.count_held(robot) <= config.auction.schedule_capacity
+            if sum(task.state is TaskState.AWARDED for task in ledger.held_by(robot))
+            < config.auction.schedule_capacity
             and self._shared.robots[robot].body.battery.level > CHARGED_ENOUGH
             and not (len(parts) > 1 and _is_promised(robot, ledger))
         ]

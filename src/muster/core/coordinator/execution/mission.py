@@ -17,7 +17,7 @@ from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.ledger.cargo import spec_for_attempt
-from muster.core.ledger.commands import BeginTask, NoteStep
+from muster.core.ledger.commands import NoteStep
 from muster.core.ledger.ledger import Ledger
 from muster.core.missions import DROP, is_same_step, open_pick, step_in_words, step_spec
 from muster.core.types import (
@@ -49,7 +49,6 @@ class MissionRun:
         self._is_body_busy = False
         self._waits_since: float | None = None
         running.has_begun = True
-        claims.make(BeginTask(running.task_id, running.attempt, me))
         self._note()
 
     def tick(self, now: float) -> SkillEnded | None:
