@@ -48,7 +48,7 @@ class MadeUpContact:
         self.stopped_by: list[str] = []
         self.is_deaf = False
 
-    def spec_of(self, task_id: TaskId) -> TaskSpec:
+    async def spec_of(self, task_id: TaskId) -> TaskSpec:
         if task_id == 'task_9999':
             raise MusterError(f'there is no task {task_id!r}')
         return TaskSpec(kind='inspect', stops=(Stop(place='shelf_a_north'),), deadline_s=90.0)

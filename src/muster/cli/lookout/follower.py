@@ -159,12 +159,9 @@ class Follower:
 
     # The page's requests
 
-    def spec_of(self, task_id: TaskId) -> TaskSpec:
-        """From the list that the page shows."""
-        for task in self._link.observer.tasks if self._link is not None else ():
-            if task.id == task_id:
-                return task.amended or task.spec
-        raise RefusedError(f'there is no task {task_id!r}')
+    async def spec_of(self, task_id: TaskId) -> TaskSpec:
+        task = await self.client.task(task_id)
+        return task.amended or task.spec
 
     async def explain(self, task_id: TaskId) -> Explanation:
         return await self.client.explain(task_id)

@@ -19,7 +19,7 @@ class Contact(Protocol):
     Every method raises a MusterError when there is no team to ask, or it says no.
     """
 
-    def spec_of(self, task_id: TaskId) -> TaskSpec:
+    async def spec_of(self, task_id: TaskId) -> TaskSpec:
         """What is asked for with a task, changes that wait included."""
 
     async def explain(self, task_id: TaskId) -> Explanation:

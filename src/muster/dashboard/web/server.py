@@ -132,7 +132,7 @@ class _Server:
         if wait_s:
             raise TooOftenError(wait_s)
         task_id = request.match_info['id']
-        spec = self._contact.spec_of(task_id)
+        spec = await self._contact.spec_of(task_id)
         return answer({'spec': spec, 'explanation': await self._contact.explain(task_id)})
 
     async def close(self, app: web.Application) -> None:
