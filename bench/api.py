@@ -54,6 +54,7 @@ def main() -> int:
     options.add_argument('--only', nargs='+', choices=tuple(FULL), default=tuple(FULL))
     options.add_argument('--domain', type=int, default=87, help='ROS domain of the team')
     options.add_argument('--folder', type=Path, help='for the logs; by default a temporary one')
+    options.add_argument('--timing', choices=('wifi', 'lan'), default='wifi')
     chosen = options.parse_args()
     report = Report(
         benchmark='api',
@@ -65,7 +66,7 @@ def main() -> int:
     for name in chosen.only:
         with contextlib.ExitStack() as stack:
             folder = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=chosen.folder)))
-            team = stack.enter_context(ServedTeam(folder, chosen.domain))
+            team = stack.enter_context(ServedTeam(folder, chosen.domain, timing=chosen.timing))
             report.figures |= parts[name](team, (QUICK if chosen.quick else FULL)[name])
     for name, value in report.figures.items():
         report.row(name, f'{value:.5g}', AIMS.get(name, ''))

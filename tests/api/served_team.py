@@ -59,6 +59,7 @@ class ServedTeam:
     squads : the squad of each robot; the robots are r1, r2 and so on.
     served : how many of the first robots have a server; by default all.
     prelude : Python that runs in each robot's process first.
+    timing : the profile of consensus; by default that of the shipped teams.
     """
 
     def __init__(
@@ -68,6 +69,7 @@ class ServedTeam:
         squads: Sequence[str] = ('alpha',) * 3,
         served: int | None = None,
         prelude: str = '',
+        timing: str = 'wifi',
     ) -> None:
         self.folder = folder
         self.names = [f'r{number + 1}' for number in range(len(squads))]
@@ -92,6 +94,7 @@ class ServedTeam:
             'inspect': {'requires': ['walk']},
         }
         team = {'team': 'served', 'world': 'hall.yaml', 'robots': robots, 'skills': skills}
+        team['coordination'] = {'timing': timing}
         (folder / 'hall.yaml').write_text(WORLD)
         (folder / 'team.yaml').write_text(json.dumps(team))
 
