@@ -145,9 +145,15 @@ def orders(team: ServedTeam, count: int) -> dict[str, float]:
         )
         try:
             for victim, share in ((leader, 0.25), (serving, 0.5)):
-                wait_for(lambda share=share: _made(watcher) >= share * count, 'more orders')
+                wait_for(
+                    lambda share=share: (
+                        command.poll() is not None or _made(watcher) >= share * count
+                    ),
+                    'more orders',
+                )
                 if command.poll() is not None:
-                    raise RuntimeError(f'the orders were through before {victim} was killed')
+                    said = Path(log.name).read_text()[-2000:]
+                    raise RuntimeError(f'submit-all ended before {victim} was killed: {said}')
                 team.kill(victim)
                 team.start(victim)
             if command.wait(600):
