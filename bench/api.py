@@ -144,6 +144,8 @@ def orders(team: ServedTeam, count: int) -> dict[str, float]:
             stderr=log,
         )
         try:
+            wait_for(lambda: command.poll() is not None or _made(watcher), 'the first order')
+            checked = time.monotonic()
             for victim, share in ((leader, 0.25), (serving, 0.5)):
                 wait_for(
                     lambda share=share: (
@@ -161,12 +163,14 @@ def orders(team: ServedTeam, count: int) -> dict[str, float]:
         finally:
             command.kill()
             command.wait()
-        seconds = time.monotonic() - began
+        ended = time.monotonic()
         made = Counter(task.spec.labels.get('order') for task in watcher.tasks(limit=None))
-        terms = watcher.status().team.term
+        terms, counted = watcher.status().team.term, _made(watcher)
     return {
         'orders': count,
-        'orders_per_second': count / seconds,
+        'orders_per_second': count / (ended - began),
+        'orders_per_second_after_check': count / (ended - checked),
+        'orders_counted_by_leader': counted,
         'orders_lost': sum(str(number) not in made for number in range(count)),
         'orders_doubled': sum(times - 1 for times in made.values()),
         'orders_last_term': terms,

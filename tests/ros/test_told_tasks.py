@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from muster_msgs import msg as ros
 from muster_msgs.msg import TaskArray, TaskRequest
 from test_team import ALL, agreed_leader, request, start_all, submit
 from wire import Body, RobotProcesses, Wire
@@ -81,3 +82,18 @@ def test_no_task_is_missing_or_falls_back_through_a_failover(
     wire.until(lambda: sees(*gone, last), 'a change under the new leader')
     late = latecomer(wire)
     assert (len(late.tasks), cancelled(late)) == (TASKS, {*gone, last})
+
+
+def test_changes_that_overtake_a_whole_list_leave_a_gap_until_it_comes() -> None:
+    def listed(index: int, *numbers: int) -> ros.TaskArray:
+        tasks = [ros.Task(id=f'task_{number:04d}') for number in numbers]
+        return ros.TaskArray(term=1, log_index=index, tasks=tasks)
+
+    told = ToldTasks()
+    told.hear_all(listed(1, 1, 3))
+    told.hear_changes(listed(2, 4))
+    assert not told.has_gap
+    told.hear_changes(listed(4, 7))
+    assert told.has_gap
+    told.hear_all(listed(3, 1, 3, 4, 5, 6))
+    assert not told.has_gap

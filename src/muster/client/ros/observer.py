@@ -119,6 +119,11 @@ class TeamObserver:
             self.is_current and self.team is not None and self._told_tasks.term >= self.team.term
         )
 
+    @property
+    def tasks_have_gap(self) -> bool:
+        """Some tasks are missing from `tasks` until a list arrives that is on its way."""
+        return self._told_tasks.has_gap
+
     def hear_records(self, listener: Callable[[Record], None]) -> None:
         """Have every event and alert handed on, in the order of arrival."""
         self._on_record.append(listener)

@@ -192,7 +192,8 @@ class TeamLink:
         def is_listed() -> bool:
             self.want_tasks()
             newest = task_number(observer.tasks[-1].id) if observer.tasks else 0
-            return observer.tasks_are_current and newest >= min(number or made, made)
+            is_whole = observer.tasks_are_current and not observer.tasks_have_gap
+            return is_whole and newest >= min(number or made, made)
 
         # A leader writes a long list a part at a time.
         if not (yield from until(is_listed, FIND_S + made / 500)):

@@ -12,6 +12,7 @@ from __future__ import annotations
 from muster_msgs import msg as ros
 
 from muster.client.ros.readings import tasks_of
+from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import TaskId
 from muster.ros.coordinator.task_news import SHORT
@@ -24,6 +25,7 @@ class ToldTasks:
         self.by_id: dict[TaskId, Task] = {}
         """In the order of submission."""
         self._awaits_changes = False
+        self._whole_count = self._whole_newest = 0
         self._whole_version = (-1, -1)
         self._changed: dict[TaskId, Task] = {}
         self._changed_version = (-1, -1)
@@ -35,6 +37,13 @@ class ToldTasks:
             return min(self._whole_version, self._changed_version)[0]
         return self._whole_version[0]
 
+    @property
+    def has_gap(self) -> bool:
+        """Changes have overtaken a whole list, and the tasks that were new in that are missing.
+        Only for the team's own list, whose tasks are numbered without gaps."""
+        added = task_number(next(reversed(self.by_id), '')) - self._whole_newest
+        return len(self.by_id) - self._whole_count < added
+
     def hear_all(self, message: ros.TaskArray) -> None:
         """Take in a whole list."""
         version = (message.term, message.log_index)
@@ -42,6 +51,8 @@ class ToldTasks:
             self._whole_version = version
             self._awaits_changes = len(message.tasks) > SHORT
             self.by_id = {task.id: task for task in tasks_of(message)}
+            self._whole_count = len(self.by_id)
+            self._whole_newest = task_number(next(reversed(self.by_id), ''))
             self._put_together()
 
     def hear_changes(self, message: ros.TaskArray) -> None:
