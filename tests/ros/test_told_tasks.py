@@ -12,6 +12,7 @@ from test_team import ALL, agreed_leader, request, start_all, submit
 from wire import Body, RobotProcesses, Wire
 
 from muster.client.ros.observer import TeamObserver
+from muster.client.ros.told_tasks import ToldTasks
 from muster.core.types import TaskState
 from muster.ros.base import names, qos
 
