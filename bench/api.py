@@ -54,6 +54,7 @@ def main() -> int:
     options.add_argument('--only', nargs='+', choices=tuple(FULL), default=tuple(FULL))
     options.add_argument('--domain', type=int, default=87, help='ROS domain of the team')
     options.add_argument('--folder', type=Path, help='for the logs; by default a temporary one')
+    options.add_argument('--timing', choices=('wifi', 'lan'), default='wifi')
     chosen = options.parse_args()
     report = Report(
         benchmark='api',
@@ -65,7 +66,7 @@ def main() -> int:
     for name in chosen.only:
         with contextlib.ExitStack() as stack:
             folder = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=chosen.folder)))
-            team = stack.enter_context(ServedTeam(folder, chosen.domain))
+            team = stack.enter_context(ServedTeam(folder, chosen.domain, timing=chosen.timing))
             report.figures |= parts[name](team, (QUICK if chosen.quick else FULL)[name])
     for name, value in report.figures.items():
         report.row(name, f'{value:.5g}', AIMS.get(name, ''))
@@ -143,10 +144,18 @@ def orders(team: ServedTeam, count: int) -> dict[str, float]:
             stderr=log,
         )
         try:
+            wait_for(lambda: command.poll() is not None or _made(watcher), 'the first order')
+            checked = time.monotonic()
             for victim, share in ((leader, 0.25), (serving, 0.5)):
-                wait_for(lambda share=share: _made(watcher) >= share * count, 'more orders')
+                wait_for(
+                    lambda share=share: (
+                        command.poll() is not None or _made(watcher) >= share * count
+                    ),
+                    'more orders',
+                )
                 if command.poll() is not None:
-                    raise RuntimeError(f'the orders were through before {victim} was killed')
+                    said = Path(log.name).read_text()[-2000:]
+                    raise RuntimeError(f'submit-all ended before {victim} was killed: {said}')
                 team.kill(victim)
                 team.start(victim)
             if command.wait(600):
@@ -154,12 +163,14 @@ def orders(team: ServedTeam, count: int) -> dict[str, float]:
         finally:
             command.kill()
             command.wait()
-        seconds = time.monotonic() - began
+        ended = time.monotonic()
         made = Counter(task.spec.labels.get('order') for task in watcher.tasks(limit=None))
-        terms = watcher.status().team.term
+        terms, counted = watcher.status().team.term, _made(watcher)
     return {
         'orders': count,
-        'orders_per_second': count / seconds,
+        'orders_per_second': count / (ended - began),
+        'orders_per_second_after_check': count / (ended - checked),
+        'orders_counted_by_leader': counted,
         'orders_lost': sum(str(number) not in made for number in range(count)),
         'orders_doubled': sum(times - 1 for times in made.values()),
         'orders_last_term': terms,
