@@ -215,7 +215,8 @@ class Bulletin:
                 draft.others.extend(map(draft.cache.of, some))
             if not draft.left:
                 del self._drafts[key]
-                data = draft.first and joined(draft.message, draft.first, draft.others)
+                first = draft.first
+                data = None if first is None else joined(draft.message, first, draft.others)
                 self._tell(draft.topic, draft.message, data)
                 if draft.sequel is not None:
                     self._tell(*draft.sequel)
