@@ -61,6 +61,7 @@ nav:
       - integrations.md
       - operations.md
       - dashboard.md
+      - api.md
       - extending.md
       - simulation.md
       - inference.md
@@ -80,6 +81,7 @@ nav:
       - reference/topics.md
       - reference/services.md
       - reference/events.md
+      - reference/metrics.md
       - reference/parameters.md
       - reference/simulation.md
       - reference/allocation.md

@@ -56,10 +56,17 @@ def is_crowded(seed: int) -> bool:
 
 
 def run_of(
-    seed: int, robots: int, seconds: float, faults: Sequence[Fault] | None = None, squads: int = 1
+    seed: int,
+    robots: int,
+    seconds: float,
+    faults: Sequence[Fault] | None = None,
+    squads: int = 1,
+    has_jobs: bool | None = None,
 ) -> TeamRun:
     """The run that a seed stands for in a campaign."""
-    return TeamRun(seed, robots, seconds, faults, squads, has_aisles=is_crowded(seed))
+    return TeamRun(
+        seed, robots, seconds, faults, squads, has_jobs=has_jobs, has_aisles=is_crowded(seed)
+    )
 
 
 def run_campaign(
@@ -128,7 +135,12 @@ def shrink_failure(result: RunResult) -> RunResult:
     return shrink.shrink_failure(
         result,
         lambda faults: run_of(
-            result.seed, result.robots, result.seconds, faults, result.squads
+            result.seed,
+            result.robots,
+            result.seconds,
+            faults,
+            result.squads,
+            has_jobs=result.has_jobs,
         ).run(),
     )
 

@@ -29,6 +29,8 @@ WALK_SHARE = 0.7
 class OpenDoor:
     """One attempt. Parameters: none; the stop is a place at either end of the door's lane."""
 
+    PARAMETERS = ()
+
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1 or not spec.stops[0].place:
             raise ConfigurationError('open_door needs exactly one stop, a place by its name')
@@ -42,7 +44,7 @@ class OpenDoor:
         self._name = door.name
         self._spot = _before(world.door_pose(door), at_start=door.lane[:1] == (self._side,))
         self._navigator = Navigator(Router(world), self._spot)
-        self._approach = Approach(WALK_SHARE)
+        self._approach = Approach(WALK_SHARE, carries=spec.first_step > 0)
         self._progress = 0.0
         self._arrived_s: float | None = None
         self._took_s: float | None = None

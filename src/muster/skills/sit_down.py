@@ -25,6 +25,8 @@ WALK_SHARE = 0.8
 class SitDown:
     """One attempt. Parameters: none; `duration_s` of the task is how long it has to stay."""
 
+    PARAMETERS = ()
+
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1 or not spec.stops[0].place:
             raise ConfigurationError('sit_down needs exactly one stop, a seat by its name')
@@ -38,7 +40,7 @@ class SitDown:
         self._navigator = Navigator(router, self._goal)
         self._duration_s = spec.duration_s
         self._arrival: Arrival | None = None
-        self._approach = Approach(WALK_SHARE)
+        self._approach = Approach(WALK_SHARE, carries=spec.first_step > 0)
         self._progress = 0.0
         self._ready_s: float | None = None
         self._sat_s: float | None = None

@@ -14,6 +14,7 @@ import math
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.floor import BODY_M
 from muster.runtime.files.world_file import World
+from muster.runtime.skill_parameters import Parameter
 from muster.runtime.skills import FALLEN, BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
@@ -39,6 +40,8 @@ WALK_SHARE = 0.5
 class StandBy:
     """One attempt. Parameters: `robot`, who has fallen; the stop is where."""
 
+    PARAMETERS = (Parameter('robot', 'The robot that has fallen', type='robot', is_required=True),)
+
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1:
             raise ConfigurationError(f'stand_by needs exactly one stop, not {len(spec.stops)}')
@@ -48,7 +51,7 @@ class StandBy:
         self._router = Router(world)
         self._navigator: Navigator | None = None
         self._lies_at = Pose2D(math.inf, math.inf)
-        self._approach = Approach(WALK_SHARE)
+        self._approach = Approach(WALK_SHARE, carries=spec.first_step > 0)
         self._progress = 0.0
         self._seen_s: float | None = None
         """When it was last seen on the floor, or looked for first."""

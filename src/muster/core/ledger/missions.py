@@ -50,25 +50,20 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
     progress = msgspec.structs.replace(
         command.progress, is_cleared=is_top and not needs_confirmation
     )
+    changes = []
+    if task.state is TaskState.AWARDED:  # word of its start is sent lazily, and may be lost
+        task = state.move(task, TaskState.EXECUTING, started_at=command.at)
+        changes.append(Change('task_started', task.id, task.attempt, task.robot))
     task = state.move(task, task.state, progress=progress)
     if task.cargo is not None and is_handed_over(task, task.cargo):
         state.move(task, task.state, cargo=None)
-    if not is_top:
-        return Applied()
-    data = {'step': index + 1, 'kind': steps[index].kind, 'robot': progress.robot}
-    detail = step_in_words(steps, index)
-    return Applied(
-        (
-            Change(
-                'confirmation_needed' if needs_confirmation else 'step_started',
-                task.id,
-                task.attempt,
-                task.robot,
-                detail,
-                data,
-            ),
+    if is_top:
+        data = {'step': index + 1, 'kind': steps[index].kind, 'robot': progress.robot}
+        about = task.id, task.attempt, task.robot, step_in_words(steps, index), data
+        changes.append(
+            Change('confirmation_needed' if needs_confirmation else 'step_started', *about)
         )
-    )
+    return Applied(tuple(changes))
 
 
 def clear_step(state: LedgerState, command: ClearStep) -> Applied:
@@ -88,6 +83,14 @@ def awaits_confirmation(task: Task) -> bool:
     """A robot stands at a `CONFIRM` step. To be asked of the top group's task."""
     is_at_work = task.state is TaskState.EXECUTING and not task.trouble
     return is_at_work and task.progress is not None and not task.progress.is_cleared
+
+
+def steps_done(task: Task) -> int:
+    """How many steps of a mission are done and stay so: the index of the current or next one."""
+    if task.state is TaskState.DONE:
+        return len(task.spec.steps)
+    is_current = task.state is TaskState.EXECUTING or task.state.is_final
+    return task.progress.step if task.progress and is_current else task.spec.first_step
 
 
 def next_attempt(task: Task, amended: TaskSpec | None) -> tuple[TaskSpec, Progress | None]:

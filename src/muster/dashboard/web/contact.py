@@ -19,8 +19,11 @@ class Contact(Protocol):
     Every method raises a MusterError when there is no team to ask, or it says no.
     """
 
-    def spec_of(self, task_id: TaskId) -> TaskSpec:
+    async def spec_of(self, task_id: TaskId) -> TaskSpec:
         """What is asked for with a task, changes that wait included."""
+
+    def metrics(self) -> bytes:
+        """In Prometheus's text format; also without a team."""
 
     async def explain(self, task_id: TaskId) -> Explanation:
         """Why a task is where it is."""

@@ -15,7 +15,9 @@ from pathlib import Path
 
 from aiohttp import WSMsgType, web
 
+from muster.api.pace import Pace
 from muster.core.types import MusterError
+from muster.dashboard.metrics import CONTENT_TYPE
 from muster.dashboard.web.access import (
     Access,
     reason_not_to_act,
@@ -26,7 +28,6 @@ from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.contact import Contact
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.desk import BODY_BYTES, Desk
-from muster.dashboard.web.pace import Pace
 from muster.dashboard.web.visitor import VISITOR
 
 PAGE = Path(__file__).parent / 'page'
@@ -59,14 +60,20 @@ def application(
     app.router.add_get('/', server.index)
     app.router.add_get('/live', server.live)
     app.router.add_get('/tasks/{id}', server.task)
+    app.router.add_get('/metrics', server.metrics)
     app.router.add_post('/sign-in', desk.sign_in)
     app.router.add_post('/sign-out', desk.sign_out)
     app.router.add_post('/requests', desk.request)
     app.router.add_post('/estop', desk.estop)
     app.router.add_post('/failures', desk.failure)
-    app.router.add_static('/', PAGE)
+    app.on_startup.append(_add_files)
     app.on_shutdown.append(server.close)
     return app
+
+
+async def _add_files(app: web.Application) -> None:
+    """Last of all routes: in aiohttp 3.9 it hides every later one, such as the API's."""
+    app.router.add_static('/', PAGE)
 
 
 class _Server:
@@ -81,6 +88,8 @@ class _Server:
     @web.middleware
     async def guard(self, request: web.Request, handler: Handler) -> web.StreamResponse:
         """See who is there, turn away other web sites, and put errors into words."""
+        if request.match_info.apps[-1] is not request.match_info.apps[0]:
+            return await handler(request)  # the API takes only tokens, which no browser adds
         reason = self._access.reason_not_to_look(request)
         if reason:
             return _dressed(answer({'error': reason}, 403))
@@ -98,6 +107,9 @@ class _Server:
 
     async def index(self, request: web.Request) -> web.StreamResponse:
         return web.FileResponse(PAGE / 'index.html')
+
+    async def metrics(self, request: web.Request) -> web.StreamResponse:
+        return web.Response(body=self._contact.metrics(), headers={'Content-Type': CONTENT_TYPE})
 
     async def live(self, request: web.Request) -> web.StreamResponse:
         """The document, and what changes of it, for as long as the browser listens."""
@@ -130,7 +142,7 @@ class _Server:
         if wait_s:
             raise TooOftenError(wait_s)
         task_id = request.match_info['id']
-        spec = self._contact.spec_of(task_id)
+        spec = await self._contact.spec_of(task_id)
         return answer({'spec': spec, 'explanation': await self._contact.explain(task_id)})
 
     async def close(self, app: web.Application) -> None:
