@@ -151,6 +151,7 @@ def test_a_log_in_the_first_format_is_refused_by_name(specimen: Specimen) -> Non
     first = min(specimen.images)
     old = bytearray(specimen.images[first])
     old[10:12] = (1).to_bytes(2, 'little')
+    old[30] ^= 0xFF  # with the checksum of a later format, it would be a damaged header
     refusal = specimen.refusal(first, bytes(old))
     assert refusal == (
         f'{FOLDER}/{first}: has format 1, but this muster reads format 2: start the version of '

@@ -14,7 +14,7 @@ import msgspec
 import pytest
 
 from muster.core.allocation import kernel
-from muster.simulation.campaign import run_campaign, shrink_failure
+from muster.simulation.campaign import run_campaign, run_of, shrink_failure
 from muster.simulation.faults import Crash, Partition, Visit
 from muster.simulation.run import RunResult, TeamRun
 
@@ -149,7 +149,7 @@ def test_a_campaign_adds_up_and_tells_its_progress() -> None:
         told.append((done, result.seed))
 
     total = run_campaign(range(2, 4), 3, SHORT_S, on_progress=tell)
-    runs = [TeamRun(seed, 3, SHORT_S).run() for seed in (2, 3)]
+    runs = [run_of(seed, 3, SHORT_S).run() for seed in (2, 3)]
     assert total.failure is None
     assert told == [(1, 2), (2, 3)]
     assert total.events == sum(run.events for run in runs)
