@@ -10,6 +10,8 @@ import socket
 import pytest
 from hypothesis import HealthCheck, settings
 
+from muster.core.allocation import kernel
+
 # `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
 TEST_DOMAINS = range(30, 80)
 DDS_PORT_BASE = 7400
@@ -107,3 +109,11 @@ def domain(domain_id, monkeypatch):
     """Puts this process and its children into the reserved domain, on this host only."""
     monkeypatch.setenv('ROS_DOMAIN_ID', str(domain_id))
     monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
+
+
+@pytest.fixture(autouse=True)
+def kernels_as_they_were():
+    """Warm kernels change what leaders plan, and so the seeded runs of later tests."""
+    was_compiled = kernel.is_compiled()
+    yield
+    kernel.use_compiled(was_compiled)

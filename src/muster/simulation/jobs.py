@@ -75,12 +75,14 @@ class JobSystem:
 
     def _submit(self) -> None:
         rng = self._rng
-        steps = tuple(self._step(index) for index in range(rng.randint(2, 4)))
+        # Two places, as with plain tasks: a longer walk could outlast the small batteries.
+        count, first, last = rng.randint(2, 4), self._plain().stops, self._plain().stops
+        steps = tuple(self._step(n, first if 2 * n < count else last) for n in range(count))
         spec = TaskSpec(
             kind=MISSION,
             steps=steps,
-            on_cancel=(self._step(0),) if rng.random() < 0.5 else (),
-            on_failure=(self._step(0),) if rng.random() < 0.5 else (),
+            on_cancel=(self._step(0, first),) if rng.random() < 0.5 else (),
+            on_failure=(self._step(0, first),) if rng.random() < 0.5 else (),
             robot=rng.choice(self._robots) if rng.random() < 0.2 else '',
             is_interruptible=rng.random() < 0.3,
             retries=rng.choice((0, 2)),
@@ -90,13 +92,13 @@ class JobSystem:
     def _plain(self) -> TaskSpec:
         return TaskSpec(kind='go_to', stops=(Stop(place=self._rng.choice(PLACES)),))
 
-    def _step(self, index: int) -> Step:
+    def _step(self, index: int, stops: tuple[Stop, ...]) -> Step:
         rng = self._rng
         restart_from = rng.randint(1, index + 1) if rng.random() < 0.2 else 0
         if index and rng.random() < 0.25:
             return Step(kind=CONFIRM, duration_s=2.0, restart_from=restart_from)
         kind = rng.choice(('go_to', 'inspect'))
-        return Step(kind=kind, stops=self._plain().stops, restart_from=restart_from)
+        return Step(kind=kind, stops=stops, restart_from=restart_from)
 
     def _look(self) -> None:
         ledger = self._newest()

@@ -282,6 +282,7 @@ PLAIN = TaskSpec(kind='go_to', stops=GO.stops)
         (mission(replace(WAIT, timeout_s=float('nan'))), 'steps[0].timeout_s:'),
         (mission(step('confirm', 'dock')), 'steps[0].stops:'),
         (mission(*[WAIT] * 201), 'steps:'),
+        (mission(*[HOME, BENCH] * 100), 'steps: at least 3980 m'),
         (mission(GO, robots_needed=2), 'steps:'),
         (mission(GO, exclusive=False), 'exclusive:'),
         (replace(PLAIN, on_cancel=(GO,)), 'steps:'),

@@ -171,7 +171,9 @@ def state_for(
         + tab.task[None, :, WORK_J]
         + tab.robot[:, IDLE_W, None] * tab.task[None, :, WORK_S]
     )
-    fixed = tab.own + p.w_sum * seconds + p.w_energy * joules
+    with np.errstate(invalid='ignore'):  # a weight of 0, and no way between a task's stops
+        fixed = tab.own + p.w_sum * seconds + p.w_energy * joules
+    fixed[np.isnan(fixed)] = np.inf
     nxt = np.arange(nodes, dtype=np.int64)
     prv = np.arange(nodes, dtype=np.int64)
     route = np.full(tasks, -1, dtype=np.int64)

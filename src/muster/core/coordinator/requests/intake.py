@@ -45,6 +45,7 @@ from muster.core.types import (
     Submit,
     TaskSpec,
     TaskState,
+    separation,
 )
 
 MAX_REQUEST_BYTES = 16 * 1024
@@ -191,7 +192,9 @@ def _amounts(spec: TaskSpec) -> Iterator[str]:
 
 
 def _energy(spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> Iterator[str]:
-    motions = [config.motion.of(robot.motion) for robot in Roster(config, ledger).values()]
+    roster = Roster(config, ledger)
+    robots = [roster[spec.robot]] if spec.robot in roster else roster.values()
+    motions = [config.motion.of(robot.motion) for robot in robots]
     usable_j = max(motion.usable_j for motion in motions)
     if spec.energy_j > usable_j:
         yield f'energy_j: {spec.energy_j:.3g}, but a full battery yields {usable_j:.3g}'
@@ -205,6 +208,21 @@ def _energy(spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> Iterat
             f'duration_s: {work_s:.0f} s of work outlast a full battery; make several tasks of '
             'it, one after the other'
         )
+    way_m = _shortest_way_m(spec, config) if spec.steps else 0.0
+    if way_m and all(
+        way_m / motion.speed * motion.walking_w + work_s * motion.idle_w > motion.usable_j
+        for motion in motions
+    ):
+        yield (
+            f'steps: at least {way_m:.0f} m and {work_s:.0f} s of work outlast a full battery, '
+            'and robots charge only between tasks; make several missions of it'
+        )
+
+
+def _shortest_way_m(spec: TaskSpec, config: CoordinatorConfig) -> float:
+    """In straight lines, which no closed lane makes longer: a refusal is for ever."""
+    poses = [pose for pose in map(config.roadmap.pose_of, spec.stops) if pose is not None]
+    return sum(filter(math.isfinite, map(separation, poses, poses[1:])))
 
 
 def _parameters(spec: TaskSpec) -> Iterator[str]:
