@@ -25,6 +25,8 @@ from .test_requests import transfer
 from .tools import FLEET, NOW, compose, direct, dispatch
 
 CONFIG = coordinator_config(*read_team(find_config('warehouse', 'teams')), 'g1_1')
+CONFIG = replace(CONFIG, motion=replace(CONFIG.motion, battery_j=3e6))
+"""With a battery that lasts for the longest patrol here, 4 km."""
 A, B, C = 'pick_north', 'shelf_a_north', 'south_east'
 
 
