@@ -11,7 +11,6 @@ skills, places and robots.
 from __future__ import annotations
 
 import json
-import math
 import re
 from collections.abc import Mapping
 from datetime import datetime
@@ -21,34 +20,11 @@ import pydantic
 from pydantic import AfterValidator, BeforeValidator, ConfigDict, Discriminator, Field, Tag
 
 from muster.client.errors import InvalidRequestError
-from muster.core.types import LEVEL_MARK, MISSION, Pose2D, Role, Schedule, Step, Stop, TaskSpec
-from muster.runtime.files.units import parse_angle
+from muster.core.types import MISSION, Pose2D, Role, Schedule, Step, Stop, TaskSpec
+from muster.runtime.files.stops import stop_of
 
-PLACE_PREFIX = 'place:'
-"""Marks a name that looks like coordinates."""
-_NUMBER = r'\s*[-+]?(?:[\d._]+(?:e[-+]?\d+)?|nan|inf(?:inity)?)\s*'
-_COORDINATES = re.compile(rf'{_NUMBER},(?:{_NUMBER})?(?:[,@]|$)', re.IGNORECASE)
 _MOST = 1e12
 Parsed = TypeVar('Parsed', bound='Model')
-
-
-def stop_of(text: str) -> Stop:
-    """A place by name, or `x,y[,yaw][@level]`; ValueError if the coordinates are wrong."""
-    if text.startswith(PLACE_PREFIX) or not _COORDINATES.match(text):
-        return Stop(place=text.removeprefix(PLACE_PREFIX))
-    coordinates, _, level = text.partition(LEVEL_MARK)
-    x, y, *yaw = coordinates.split(',')
-    try:
-        numbers = [float(x), float(y), *(parse_angle(one.strip())[0] for one in yaw)]
-    except ValueError:
-        numbers = []
-    if len(numbers) not in (2, 3) or not all(map(math.isfinite, numbers)):
-        raise ValueError(
-            f'{text!r} is neither the name of a place nor x,y or x,y,yaw; if it is a name, '
-            f'write {PLACE_PREFIX}{text}'
-        )
-    east, north, heading = (*numbers, 0.0)[:3]
-    return Stop(pose=Pose2D(east, north, heading, level))
 
 
 def _checked_stop(text: str) -> str:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from muster.client.models import PLACE_PREFIX, stop_of
+from muster.runtime.files.stops import PLACE_PREFIX, stop_of
 from muster.runtime.files.table import Row, Table
 from muster.runtime.files.units import parse_angle
 
