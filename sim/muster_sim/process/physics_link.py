@@ -43,8 +43,8 @@ class PhysicsLink:
     verdict from `receive`; those still open when the process ends fail with PhysicsEndedError.
     """
 
-    def __init__(self, setup: Setup, rate: float = 1.0) -> None:
-        self._child = ChildProcess('muster_sim.process.physics_process')
+    def __init__(self, setup: Setup, rate: float = 1.0, *, may_fork: bool = False) -> None:
+        self._child = ChildProcess('muster_sim.process.physics_process', may_fork=may_fork)
         self._connection = self._child.connection
         self._sending = threading.Lock()
         self._numbers = itertools.count(1)

@@ -52,17 +52,21 @@ def up(
 
     With --json, where it is to be found is printed once it is ready, and nothing else.
     """
-    from muster.cli.runs.standing_team import run_until_stopped
+    from muster.runtime.processes.fork_server import TEAM_MODULES, ForkServer
 
-    run_until_stopped(
-        team,
-        seed=seed,
-        rate=rate,
-        has_window=gui,
-        has_dashboard=dashboard,
-        allows_network=allow_network,
-        is_quiet=quiet or as_json,
-        runs=runs,
-        as_json=as_json,
-        work=work,
-    )
+    with ForkServer(TEAM_MODULES) as fork_server:  # first, so that both import at the same time
+        from muster.cli.runs.standing_team import run_until_stopped
+
+        run_until_stopped(
+            team,
+            seed=seed,
+            rate=rate,
+            has_window=gui,
+            has_dashboard=dashboard,
+            allows_network=allow_network,
+            is_quiet=quiet or as_json,
+            runs=runs,
+            as_json=as_json,
+            work=work,
+            fork_server=fork_server,
+        )

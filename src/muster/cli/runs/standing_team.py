@@ -21,6 +21,7 @@ from muster.dashboard.views import Board, view_of
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.fork_server import ForkServer
 from muster.runtime.processes.process_specs import RestartPolicy, SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
 
@@ -40,6 +41,7 @@ def run_until_stopped(
     as_json: bool,
     work: Path | None = None,
     allows_network: bool = False,
+    fork_server: ForkServer | None = None,
 ) -> None:
     """Start a team and keep it running until a signal comes. It is asked for the tasks of the
     scenario `work`, without its faults.
@@ -62,6 +64,7 @@ def run_until_stopped(
         free_port() if has_dashboard else None,
         allows_network,
         ROTATE_BYTES,
+        fork_server,
     )
     director = None
     if work is not None:

@@ -10,7 +10,7 @@ import contextlib
 import os
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from pathlib import Path
 from types import TracebackType
@@ -27,6 +27,7 @@ from muster.dashboard.resources import ResourceObserver
 from muster.invariants.record import PROCESS_EXITED, PROCESS_GIVEN_UP, PROCESS_STARTED
 from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.team_file import Team
+from muster.runtime.processes.fork_server import TEAM_MODULES, ForkServer
 from muster.runtime.processes.isolation import RANGE, simulation_environment
 from muster.runtime.processes.process_specs import (
     SIMULATOR,
@@ -61,6 +62,8 @@ class RunPlan:
     """The simulation may discover other computers."""
     rotate_bytes: int = 0
     """Size at which the event log is rotated; 0: it is kept whole, also in memory."""
+    fork_server: ForkServer | None = None
+    """One that has begun its imports already; None: the run starts its own."""
 
 
 def new_folder(parent: Path = Path('runs')) -> Path:
@@ -124,6 +127,7 @@ class TeamRun:
         plan = self.plan
         names = [robot.name for robot in plan.team.robots]
         self._cleanup.callback(_remove_if_empty, plan.folder)
+        fork_server = plan.fork_server or self._cleanup.enter_context(ForkServer(TEAM_MODULES))
         self.live: LiveRun = self._cleanup.enter_context(
             LiveRuns(run_folder()).claim(
                 plan.team.team,
@@ -135,15 +139,6 @@ class TeamRun:
             )
         )
         require_unused_names(names, self.live.environment)
-        self.session = self._cleanup.enter_context(
-            RosSession('muster_recorder', self.live.environment, use_sim_time=True)
-        )
-        self.recorder = self._cleanup.enter_context(
-            Recorder(plan.folder / 'events.jsonl', self.session.now, plan.rotate_bytes)
-        )
-        self.observer = TeamObserver(self.session.node, names, hears_past=True)
-        self.observer.hear_records(self.recorder.add)
-        self._resources = ResourceObserver(self.session.node)
         specs = process_specs(
             plan.team,
             plan.team_file,
@@ -155,8 +150,25 @@ class TeamRun:
             inherited=os.environ,
             allows_network=plan.allows_network,
         )
-        self._supervisor = self._cleanup.enter_context(Supervisor(specs, plan.folder / 'logs'))
-        for started in self._supervisor.start():
+        specs = tuple(
+            replace(spec, environment={**self.live.environment, **spec.environment})
+            for spec in specs
+        )
+        # The processes start while the node is made, and end while it still records.
+        self._supervisor = Supervisor(specs, plan.folder / 'logs', fork_server=fork_server)
+        self._cleanup.enter_context(self._supervisor)
+        all_started = self._supervisor.start()
+        self.session = self._cleanup.enter_context(
+            RosSession('muster_recorder', self.live.environment, use_sim_time=True)
+        )
+        self.recorder = self._cleanup.enter_context(
+            Recorder(plan.folder / 'events.jsonl', self.session.now, plan.rotate_bytes)
+        )
+        self.observer = TeamObserver(self.session.node, names, hears_past=True)
+        self.observer.hear_records(self.recorder.add)
+        self._resources = ResourceObserver(self.session.node)
+        self._cleanup.callback(self._supervisor.stop)
+        for started in all_started:
             self._note(started)
 
     @property

@@ -11,3 +11,8 @@ process. Which model answers is decided by `muster.core.inference`.
 
 May import `core`, and the rest of `runtime`.
 """
+
+import os
+
+# Otherwise ONNX Runtime starts a thread on import that sends usage data to its maker.
+os.environ.setdefault('ORT_DISABLE_TELEMETRY', '1')

@@ -16,6 +16,8 @@ import signal
 import socket
 import subprocess
 import sys
+import time
+import traceback
 from collections.abc import Callable, Sequence
 from multiprocessing.connection import Connection
 
@@ -26,23 +28,63 @@ SINGLE_THREADED = {'OMP_NUM_THREADS': '1', 'OPENBLAS_NUM_THREADS': '1', 'MKL_NUM
 """Arrays of four robots are too small to share between threads, which then only spin."""
 
 
+class ForkedProcess:
+    """A child that was forked, with the methods of `subprocess.Popen` that supervise one."""
+
+    def __init__(self, pid: int) -> None:
+        self.pid = pid
+        self.returncode: int | None = None
+
+    def poll(self) -> int | None:
+        return self._reap(os.WNOHANG)
+
+    def wait(self, timeout: float | None = None) -> int:
+        deadline = time.monotonic() + (timeout or 0.0)
+        while (status := self._reap(0 if timeout is None else os.WNOHANG)) is None:
+            if time.monotonic() > deadline:
+                raise subprocess.TimeoutExpired(str(self.pid), timeout or 0.0)
+            time.sleep(0.01)
+        return status
+
+    def kill(self) -> None:
+        if self.returncode is None:
+            os.kill(self.pid, signal.SIGKILL)
+
+    def _reap(self, options: int) -> int | None:
+        if self.returncode is None:
+            with contextlib.suppress(ChildProcessError):  # another thread is storing the status
+                pid, status = os.waitpid(self.pid, options)
+                if pid:
+                    self.returncode = os.waitstatus_to_exitcode(status)
+        return self.returncode
+
+
 class ChildProcess:
     """One running module, `python -m module`, whose `main` calls `run_child`.
 
     Parameters
     ----------
     descriptors : of open files, which it has under the same numbers.
+    may_fork : this process has no other thread and no DDS participant yet. If it has imported the
+        module, it then forks and runs the module's `serve`, which saves the imports.
     """
 
-    def __init__(self, module: str, descriptors: Sequence[int] = ()) -> None:
+    def __init__(
+        self, module: str, descriptors: Sequence[int] = (), *, may_fork: bool = False
+    ) -> None:
         ours, theirs = socket.socketpair()
+        arguments = [str(theirs.fileno()), str(os.getpid())]
+        self.process: subprocess.Popen[bytes] | ForkedProcess
         with theirs:
-            self.process = subprocess.Popen(
-                [sys.executable, '-m', module, str(theirs.fileno()), str(os.getpid())],
-                pass_fds=[theirs.fileno(), *descriptors],
-                env={**os.environ, **SINGLE_THREADED},
-                stdin=subprocess.DEVNULL,
-            )
+            if may_fork and module in sys.modules:
+                self.process = _fork(module, arguments, ours)
+            else:
+                self.process = subprocess.Popen(
+                    [sys.executable, '-m', module, *arguments],
+                    pass_fds=[theirs.fileno(), *descriptors],
+                    env={**os.environ, **SINGLE_THREADED},
+                    stdin=subprocess.DEVNULL,
+                )
         self.connection = Connection(ours.detach())
 
     def close(self) -> None:
@@ -63,6 +105,20 @@ class ChildProcess:
         self.connection.close()
         self.process.kill()
         self.process.wait()
+
+
+def _fork(module: str, arguments: list[str], parents_end: socket.socket) -> ForkedProcess:
+    if pid := os.fork():
+        return ForkedProcess(pid)
+    try:
+        parents_end.close()
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        sys.argv = [module, *arguments]
+        run_child(sys.modules[module].serve)
+    except BaseException:  # nothing may return into the parent's code
+        traceback.print_exc()
+        os._exit(1)
+    os._exit(0)
 
 
 def run_child(serve: Callable[[Connection], None]) -> None:

@@ -67,6 +67,8 @@ class ProcessSpec:
     """It takes ROS arguments; `ros2 launch` adds some to every node."""
     is_module: bool = False
     """`executable` is a Python module, run with `python -m`."""
+    may_fork: bool = False
+    """A fork server may start it."""
 
 
 @dataclass(frozen=True)
@@ -152,6 +154,7 @@ def process_specs(
                 environment=environment,
                 robot=name,
                 restart=restart,
+                may_fork=True,
             )
         )
     if dashboard_port is not None:
@@ -284,6 +287,7 @@ def _simulator_spec(
         arguments=('--team', str(team_file), *world, *network),
         environment=environment,
         restart=RestartPolicy(limit=0),
+        may_fork=not options.has_window,
     )
 
 

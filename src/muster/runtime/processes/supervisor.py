@@ -36,6 +36,8 @@ from types import TracebackType
 from typing import IO, TypeAlias
 
 from muster.core.types import ConfigurationError
+from muster.runtime.processes.child_process import ForkedProcess
+from muster.runtime.processes.fork_server import ForkServer
 from muster.runtime.processes.process_specs import ProcessSpec
 
 STOP_SEQUENCE = ((signal.SIGINT, 4.0), (signal.SIGTERM, 2.0), (signal.SIGKILL, 2.0))
@@ -85,7 +87,7 @@ class _Child:
     spec: ProcessSpec
     command: list[str]
     log_file: Path
-    process: subprocess.Popen[bytes] | None = None
+    process: subprocess.Popen[bytes] | ForkedProcess | None = None
     log: IO[bytes] | None = None
     starts: int = 0
     restart_at: float | None = None
@@ -100,6 +102,7 @@ class Supervisor:
     specs : what to run; started in this order.
     log_folder : gets one `<name>.log` per process, appended to; made if missing.
     clock : steady seconds.
+    fork_server : starts the specs that allow it, for as long as it lives.
 
     Raises
     ------
@@ -112,7 +115,9 @@ class Supervisor:
         specs: Iterable[ProcessSpec],
         log_folder: Path,
         clock: Callable[[], float] = time.monotonic,
+        fork_server: ForkServer | None = None,
     ) -> None:
+        self._fork_server = fork_server
         self._clock = clock
         self._children = {
             spec.name: _Child(
@@ -201,9 +206,12 @@ class Supervisor:
         child.restart_at = None
         child.starts += 1
         child.log = child.log_file.open('ab')
-        child.process = subprocess.Popen(
+        environment = {**os.environ, **child.spec.environment}
+        if self._fork_server is not None and child.spec.may_fork:
+            child.process = self._fork_server.spawn(child.command, environment, child.log.fileno())
+        child.process = child.process or subprocess.Popen(
             child.command,
-            env={**os.environ, **child.spec.environment},
+            env=environment,
             stdin=subprocess.DEVNULL,
             stdout=child.log,
             stderr=subprocess.STDOUT,
