@@ -19,6 +19,7 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   msg/Event.msg
   msg/Explanation.msg
   msg/GroupStatus.msg
+  msg/NamedTensor.msg
   msg/Offer.msg
   msg/Quantity.msg
   msg/Refusal.msg
@@ -39,6 +40,7 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   msg/Tensor.msg
   srv/ExplainTask.srv
   srv/Infer.srv
+  srv/InferTensors.srv
   srv/InjectFailure.srv
   DEPENDENCIES action_msgs builtin_interfaces
 )

@@ -21,6 +21,8 @@ uint8 RESUME_TASK=16          # after INTERRUPT: it is awarded again; a mission 
 uint8 SET_SCHEDULE=17         # spec recurs; task_id names the schedule. See docs/missions.md
 uint8 REMOVE_SCHEDULE=18      # the schedule that task_id names makes no more tasks
 uint8 CHECK=19                # answer as to a SUBMIT of spec with the request id task_id, and change nothing
+uint8 ROLLOUT=20              # start or steer the roll-out of the ladder task_id. See docs/rollouts.md
+uint8 LEARNING=21             # freeze, thaw or reset what the team has learned, as task_id says
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
 uint8 operation               # one of the above
