@@ -15,6 +15,7 @@ import signal
 import sys
 import threading
 from collections.abc import Sequence
+from pathlib import Path
 
 from muster.core.inference.sharing.balance import BALANCES
 from muster.core.inference.sharing.caller import Terms
@@ -44,7 +45,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: stopping.set())
     rclpy.init(args=command_line, signal_handler_options=SignalHandlerOptions.NO)
-    node = InferenceNode(options.robot, ladders, options.share_with, Terms(options.balance))
+    terms = Terms(options.balance)
+    node = InferenceNode(options.robot, ladders, options.share_with, terms, options.data)
     try:
         require_own_namespace(node, options.robot)
     except ConfigurationError as error:
@@ -71,6 +73,9 @@ def _parser() -> argparse.ArgumentParser:
         metavar='FILE',
         help='which models answer a question: a file, or the name of one in config/ladders; may '
         'be repeated',
+    )
+    parser.add_argument(
+        '--data', type=Path, metavar='FOLDER', help='the data folder that muster_robot is given'
     )
     parser.add_argument(
         '--share-with',

@@ -13,7 +13,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-Values = NDArray[np.float32]
+Values = NDArray[Any]
 Shapes = tuple[tuple[int, ...], ...]
 """Of the inputs of a model; 0 stands for any size."""
 

@@ -54,6 +54,7 @@ class InferenceNode(BaseLifecycleNode):
     robot : whose models they are; its name is the namespace.
     colleagues : robots that may be asked in its place, and for ladders that it lacks.
     terms : on which they are.
+    data : the team's data folder, with one folder per robot; None: nothing is stored.
     """
 
     def __init__(
@@ -62,6 +63,7 @@ class InferenceNode(BaseLifecycleNode):
         ladders: Sequence[Path],
         colleagues: Sequence[str] = (),
         terms: Terms = Terms(),
+        data: Path | None = None,
     ) -> None:
         super().__init__(names.INFERENCE_NODE, namespace=f'/{robot}')
         declare(self, AUTOSTART)
@@ -71,6 +73,7 @@ class InferenceNode(BaseLifecycleNode):
         self._files = ladders
         self._colleagues = colleagues
         self._terms = terms
+        self._data = data
         self._desks: dict[str, ModelDesk] = {}
         self._exchanges: dict[str, ModelExchange] = {}
         self._cache: ModelCache | None = None

@@ -91,6 +91,8 @@ class RobotEntry(Strict):
     """State of charge at the start (simulation)."""
     tier: Literal['dynamic', 'kinematic'] = 'dynamic'
     """How its body is simulated: on its own feet, or as a base that follows its commands."""
+    ladders: tuple[str, ...] | None = None
+    """Ladder files that its inference node serves; left out, the team's."""
 
     @property
     def own_motion(self) -> dict[str, float]:
@@ -252,6 +254,9 @@ class Team(Strict):
     """Names of things that one robot at a time can use."""
     costs: tuple[str, ...] = ()
     """The team's own costs: names of entry points in the group `muster.costs`."""
+    ladders: tuple[str, ...] = ()
+    """Ladder files of robots that name none: names in config/ladders, or paths relative to the
+    team file."""
 
     @model_validator(mode='after')
     def _entries_go_together(self) -> Team:
@@ -295,6 +300,11 @@ class Team(Strict):
     def motion_of(self, robot: RobotEntry) -> Motion:
         """How one robot moves: as the team does, but for what its entry names."""
         return self.motion.model_copy(update=robot.own_motion)
+
+    def ladders_of(self, robot: RobotEntry | str) -> tuple[str, ...]:
+        """The ladder files of a robot, given by its entry or its name, as the file writes them."""
+        entry = self.robot(robot) if isinstance(robot, str) else robot
+        return self.ladders if entry.ladders is None else entry.ladders
 
     def unheard_of(self) -> str:
         """What skills require and no robot of the file has, in words; empty for nothing. No error,

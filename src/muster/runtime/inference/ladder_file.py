@@ -37,6 +37,10 @@ class RungEntry(Strict):
     """It answers in the process that asks, and needs none of its own."""
     trained_on: str = ''
     """Statistics of its training, found like `model`; empty: it is trusted with any question."""
+    providers: tuple[str, ...] = ()
+    """Execution providers of ONNX Runtime, preferred first. The CPU is the fallback."""
+    threads: int = Field(default=1, ge=1, le=256)
+    """That ONNX Runtime uses for one call."""
 
 
 class LadderFile(Strict):

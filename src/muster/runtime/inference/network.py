@@ -8,36 +8,51 @@ from __future__ import annotations
 import hashlib
 import importlib.util
 import itertools
+import logging
 import zlib
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import Any
 
 import numpy as np
 
 from muster.core.inference.verdict import Shapes, Values
 from muster.core.types import ConfigurationError
+from muster.runtime.inference.onnx_network import OnnxNetwork
 
 Network = Callable[[Sequence[Values]], tuple[Values, ...]]
 """One array for each input and output of the model, in their order."""
-BESIDE = 'session.model_external_initializers_file_folder_path'
+
+_log = logging.getLogger(__name__)
 
 
-def open_network(path: Path, sha256: str = '') -> tuple[Network, Shapes]:
+def open_network(
+    path: Path, sha256: str = '', *, providers: Sequence[str] = (), threads: int = 1
+) -> tuple[Network, Shapes]:
     """A model, and what it takes.
 
     Parameters
     ----------
-    path : `.onnx`, which ONNX Runtime answers on one thread; `.npz`, the layers of a small
+    path : `.onnx`, which ONNX Runtime runs; `.npz`, the layers of a small
         dense network (`DenseNetwork`), which needs nothing but numpy; or `.py`, a program that
         answers without a network (`open_program`).
     sha256 : that the file must have; empty for any.
+    providers, threads : of ONNX Runtime. A provider that is absent is left out with a warning.
 
     Raises
     ------
     ConfigurationError
         the file cannot be read, is another one, or is no model.
     """
+    network, inputs = load_network(path, sha256, providers, threads)
+    if isinstance(network, OnnxNetwork) and network.warning:
+        _log.warning('%s', network.warning)
+    return network, inputs
+
+
+def load_network(
+    path: Path, sha256: str, providers: Sequence[str], threads: int
+) -> tuple[Network, Shapes]:
+    """`open_network` for a caller that reports `OnnxNetwork.warning` itself."""
     try:
         data = path.read_bytes()
     except OSError as error:
@@ -52,7 +67,7 @@ def open_network(path: Path, sha256: str = '') -> tuple[Network, Shapes]:
         return dense, ((0, dense.features),)
     if path.suffix == '.py':
         return open_program(path)
-    return open_bytes(data, path.name, path.parent)
+    return _with_shapes(OnnxNetwork(data, path.name, path.parent, providers, threads))
 
 
 def open_program(path: Path) -> tuple[Network, Shapes]:
@@ -115,42 +130,8 @@ def open_bytes(data: bytes, name: str, folder: Path = Path()) -> tuple[Network, 
     ----------
     folder : where weights are that it has not in itself.
     """
-    try:
-        import onnxruntime
-    except ImportError as error:
-        raise ConfigurationError(
-            f'{name} needs the Python package onnxruntime: pip install onnxruntime'
-        ) from error
-    options = onnxruntime.SessionOptions()
-    # More threads spin between calls, and take a core from everything else.
-    options.intra_op_num_threads = 1
-    options.inter_op_num_threads = 1
-    options.add_session_config_entry(BESIDE, str(folder.absolute()))
-    try:
-        session = onnxruntime.InferenceSession(data, options, providers=['CPUExecutionProvider'])
-    except Exception as error:  # the library's own errors have no common base
-        raise ConfigurationError(f'{name} is no ONNX model that can be run: {error}') from error
-    inputs = session.get_inputs()
-    kinds = [(one.name, _kind(name, one.type)) for one in inputs]
-
-    def answer(question: Sequence[Values]) -> tuple[Values, ...]:
-        told = {
-            input_name: values.astype(kind, copy=False)
-            for (input_name, kind), values in zip(kinds, question, strict=True)
-        }
-        return tuple(session.run(None, told))
-
-    return answer, tuple(
-        tuple(size if isinstance(size, int) else 0 for size in one.shape) for one in inputs
-    )
+    return _with_shapes(OnnxNetwork(data, name, folder))
 
 
-def _kind(model: str, kind: str) -> np.dtype[Any]:
-    """Of the numbers that ONNX Runtime calls so."""
-    word = kind.removeprefix('tensor(').removesuffix(')')
-    try:
-        return np.dtype({'float': 'float32', 'double': 'float64'}.get(word, word))
-    except TypeError:
-        raise ConfigurationError(
-            f'{model} takes {kind}, but questions are arrays of numbers'
-        ) from None
+def _with_shapes(network: OnnxNetwork) -> tuple[Network, Shapes]:
+    return network, tuple(one.shape for one in network.signature.inputs)

@@ -1,0 +1,116 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The names, types and shapes of a model's tensors, and the checks of an input against them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+from numpy.typing import ArrayLike, NDArray
+
+NUMBERS = 'biuf'
+"""Kinds of numpy arrays that models take and give."""
+
+
+class InputError(ValueError):
+    """The models cannot take this input. The caller is at fault, and no model is demoted."""
+
+
+@dataclass(frozen=True)
+class TensorSpec:
+    """One input or output of a model."""
+
+    name: str
+    dtype: str
+    """As numpy names it."""
+    shape: tuple[int, ...]
+    """0 stands for a dynamic axis."""
+    axes: tuple[str, ...] = ()
+    """Names of the axes, empty where the model gives none. Axes of one name have one size."""
+
+
+@dataclass(frozen=True)
+class Signature:
+    """The inputs and outputs of a model, in its order."""
+
+    inputs: tuple[TensorSpec, ...] = ()
+    outputs: tuple[TensorSpec, ...] = ()
+
+
+def in_order(
+    specs: Sequence[TensorSpec], positional: Sequence[ArrayLike], named: Mapping[str, ArrayLike]
+) -> list[ArrayLike]:
+    """Inputs in the model's order. Those without a name fill the places that are not named.
+
+    Raises
+    ------
+    InputError
+        a name is unknown, or an input is missing or surplus.
+    """
+    names = [spec.name for spec in specs]
+    expected = f'the models take {", ".join(names)}'
+    for name in named:
+        if name not in names:
+            raise InputError(f'there is no input {name!r}; {expected}')
+    free = [name for name in names if name not in named]
+    if len(positional) < len(free):
+        raise InputError(f'{", ".join(free[len(positional) :])} is missing; {expected}')
+    if len(positional) > len(free):
+        raise InputError(f'{len(positional) + len(named)} tensors were given, but {expected}')
+    given = {**named, **dict(zip(free, positional, strict=True))}
+    return [given[name] for name in names]
+
+
+def converted(values: ArrayLike, spec: TensorSpec) -> NDArray[Any]:
+    """An input in the type that the model takes. Floats may be rounded to a narrower float;
+    integers stay exact.
+
+    Raises
+    ------
+    InputError
+        it is no array of numbers, or the type cannot hold its values.
+    """
+    try:
+        given = np.asarray(values, order='C')
+    except (TypeError, ValueError) as error:
+        raise InputError(f'{spec.name} is no array of numbers: {error}') from error
+    if given.dtype == spec.dtype:
+        return given
+    if given.dtype.kind not in NUMBERS:
+        raise InputError(f'{spec.name} has the type {given.dtype}, but must be {spec.dtype}')
+    with np.errstate(invalid='ignore', over='ignore'):
+        result = given.astype(spec.dtype)
+        if result.dtype.kind == 'f':
+            is_kept = np.isfinite(result) == np.isfinite(given)
+        else:
+            is_kept = (result == given) & (result.astype(given.dtype) == given)
+    if not is_kept.all():
+        raise InputError(
+            f'{spec.name} has the {given.dtype} value {given[~is_kept].flat[0]}, which its type '
+            f'{spec.dtype} cannot hold'
+        )
+    if given.dtype.kind == 'f' and result.dtype.kind in 'iu' and given.size:
+        digits = np.finfo(given.dtype).nmant + 1
+        if (largest := float(np.abs(given).max())) >= 2**digits:
+            raise InputError(
+                f'{spec.name} has the {given.dtype} value {largest:.0f}, which may have been '
+                f'rounded; send it as {spec.dtype}'
+            )
+    return result
+
+
+def check_axes(values: Sequence[NDArray[Any]], specs: Sequence[TensorSpec]) -> None:
+    """Raise InputError if axes of one name have different sizes."""
+    seen: dict[str, tuple[str, int]] = {}
+    for one, spec in zip(values, specs, strict=True):
+        for axis, size in zip(spec.axes, one.shape, strict=False):
+            other, other_size = seen.setdefault(axis, (spec.name, size))
+            if axis and size != other_size:
+                raise InputError(
+                    f'the axis {axis} has the size {other_size} in {other} and {size} in '
+                    f'{spec.name}, but must have one size'
+                )
