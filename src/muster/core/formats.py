@@ -46,6 +46,7 @@ OPERATORS = Format('operators file', 2)
 SIGNING = Format('signing key and signer list', 1)
 RECORDING = Format('recording', 1)
 EVENT_LOG = Format('event log', 1)
+MODEL_STORE = Format('model store', 1)
 YAML = Format('YAML file', 1)
 
 

@@ -17,6 +17,8 @@ from typing import Annotated, TypeAlias
 import msgspec
 from msgspec.structs import force_setattr
 
+from muster.core.model_versions import ModelReport, RolloutAction, RolloutPlan
+
 RobotId: TypeAlias = str
 TaskId: TypeAlias = str
 GroupId: TypeAlias = str
@@ -413,6 +415,21 @@ class RemoveSchedule(msgspec.Struct, frozen=True, tag='remove_schedule'):
     name: str
 
 
+class StartRollout(msgspec.Struct, frozen=True, tag='start_rollout'):
+    """Give the team a new version of a ladder, in stages."""
+
+    request_id: RequestId
+    plan: RolloutPlan
+
+
+class SteerRollout(msgspec.Struct, frozen=True, tag='steer_rollout'):
+    """Pause, resume, promote or roll back the roll-out of a ladder."""
+
+    request_id: RequestId
+    ladder: str
+    action: RolloutAction
+
+
 Request: TypeAlias = (
     Submit
     | Cancel
@@ -428,6 +445,8 @@ Request: TypeAlias = (
     | Interrupt
     | SetSchedule
     | RemoveSchedule
+    | StartRollout
+    | SteerRollout
 )
 
 
@@ -545,6 +564,8 @@ class RobotReport(_Sparse, frozen=True, kw_only=True):
     """It finishes its current task, returns the rest and takes no other."""
     is_battery_known: bool = True
     """If not, `battery` is the last known charge, or 1, and is used for planning only."""
+    models: tuple[ModelReport, ...] = ()
+    """Added by the coordinator while a roll-out is under way."""
 
     @property
     def mode(self) -> tuple[object, ...]:

@@ -31,6 +31,8 @@ COUNTED = (
 """What is added up over all runs."""
 CROWDED = 0.15
 """Share of the runs that are among shelves, with bodies that take up room."""
+WITH_ROLLOUTS = 0.15
+"""Share of the runs in which models are rolled out."""
 
 
 class CampaignResult(msgspec.Struct, frozen=True, kw_only=True):
@@ -65,7 +67,14 @@ def run_of(
 ) -> TeamRun:
     """The run that a seed stands for in a campaign."""
     return TeamRun(
-        seed, robots, seconds, faults, squads, has_jobs=has_jobs, has_aisles=is_crowded(seed)
+        seed,
+        robots,
+        seconds,
+        faults,
+        squads,
+        has_jobs=has_jobs,
+        has_aisles=is_crowded(seed),
+        has_rollouts=random.Random(f'{seed}/with roll-outs').random() < WITH_ROLLOUTS,
     )
 
 

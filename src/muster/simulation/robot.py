@@ -34,6 +34,7 @@ from muster.core.coordinator.base.effects import (
 from muster.core.coordinator.base.events import (
     EnvelopeReceived,
     Event,
+    ModelsSensed,
     Persisted,
     RequestReceived,
     SearchEnded,
@@ -46,6 +47,7 @@ from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
+from muster.core.rollout.agent import LadderStatus
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.types import GroupId, Instant, Request, Response, RobotId, StrangerError
 from muster.simulation.agenda import Agenda
@@ -228,6 +230,9 @@ class SimulatedRobot:
 
     def request(self, request: Request) -> None:
         self._step(RequestReceived(request))
+
+    def sense_models(self, statuses: tuple[LadderStatus, ...]) -> None:
+        self._step(ModelsSensed(statuses))
 
     def _from_body(self, life: int, event: Event) -> None:
         if life == self._lives:

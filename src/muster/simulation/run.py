@@ -86,6 +86,7 @@ from muster.simulation.referees.team_progress import AdoptionProgress, SquadProg
 from muster.simulation.referees.traffic import LAMP, TOOLED, TROLLEY, TrafficReferee, draw_zones
 from muster.simulation.referees.zone_progress import TeamZoneProgress, ZoneProgress
 from muster.simulation.robot import SimulatedRobot, Surroundings
+from muster.simulation.rollouts.releases import ReleaseManager
 from muster.simulation.route_referee import RouteReferee
 from muster.simulation.sites import among_shelves, grid
 from muster.simulation.terrain import Terrain
@@ -186,6 +187,8 @@ class TeamRun:
     What is None is drawn from the seed.
     """
 
+    _releases: ReleaseManager | None = None
+
     def __init__(
         self,
         seed: int,
@@ -199,6 +202,7 @@ class TeamRun:
         has_levels: bool = False,
         has_jobs: bool | None = False,
         has_aisles: bool = False,
+        has_rollouts: bool = False,
     ) -> None:
         self._has_aisles = has_aisles
         self.seed, self.seconds, self.squads = seed, seconds, squads
@@ -255,6 +259,9 @@ class TeamRun:
             self.referee.on_began = self._jobs.began
             rng = self._stream('jobs')
             JobSystem(self.agenda, rng, names, quiet_from, self.operators.ask, self._newest)
+        if has_rollouts:
+            asks = self._stream('roll-outs'), quiet_from, self.operators.ask, self._newest
+            self._releases = ReleaseManager(self.shared, names, *asks)
 
     def run(self) -> RunResult:
         """Run to the end, or to the first violation."""
@@ -307,7 +314,9 @@ class TeamRun:
         """Let the time pass, and judge the end."""
         self.agenda.run(self.seconds)
         extra_s = CROWDED_EXTRA_S if self._has_aisles else EXTRA_S
-        while not self._is_finished() and self.agenda.now < self.seconds + extra_s:
+        while self.agenda.now < self.seconds + extra_s and not (
+            self._is_finished() and (self._releases is None or self._releases.is_finished)
+        ):
             self.agenda.run(self.agenda.now + 1.0)
             if self.agenda.now > self.seconds + PATIENCE_S and not self.groups:
                 self._give_up_the_hopeless()
@@ -315,6 +324,8 @@ class TeamRun:
         self._maintenance.check_at_end()
         if self._jobs is not None:
             self._jobs.check_at_end(EVERY_S)
+        if self._releases is not None:
+            self._releases.check_at_end()
 
     def _give_up_the_hopeless(self) -> None:
         """Guests have left since it was taken up, and nobody will come in their place; or all

@@ -19,6 +19,7 @@ from hypothesis import strategies as st
 
 from muster.core.ledger.commands import (
     AdmitRobot,
+    AdvanceRollout,
     AmendTask,
     Award,
     AwardTasks,
@@ -39,6 +40,7 @@ from muster.core.ledger.commands import (
     FollowHomes,
     FollowLanes,
     FollowPins,
+    FollowRollouts,
     FollowSeats,
     FollowTurns,
     ForgetRobot,
@@ -68,6 +70,8 @@ from muster.core.ledger.commands import (
     SetPause,
     SetSchedule,
     SplitUnit,
+    StartRollout,
+    SteerRollout,
     SubmitTask,
     TakeBackTask,
     TakeOrders,
@@ -77,6 +81,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import LIFE, Task
+from muster.core.model_versions import RolloutPlan, Rollouts, Stage, Version
 from muster.core.types import (
     Blocker,
     Cargo,
@@ -147,6 +152,16 @@ class Dice:
             SetSchedule: lambda: SetSchedule(request, schedule, at),
             RemoveSchedule: lambda: RemoveSchedule(request, one(DOCKS), at),
             FireSchedule: lambda: FireSchedule(one(DOCKS), at, 10.0, one((0.0, 20.0)), 11.0),
+            StartRollout: lambda: StartRollout(
+                request, RolloutPlan(ladder=one(DOCKS), version=Version(one(DOCKS), ())), at
+            ),
+            SteerRollout: lambda: SteerRollout(
+                request, one(DOCKS), one(('pause', 'resume', 'promote', 'rollback')), at
+            ),
+            AdvanceRollout: lambda: AdvanceRollout(
+                one(DOCKS), number(1, 2), number(0, 1), one(tuple(Stage)), (robot,), why, at
+            ),
+            FollowRollouts: lambda: FollowRollouts(Rollouts(number(0, 3)), at),
             RefuseRequest: lambda: RefuseRequest(request, why, at),
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),
             ReturnTask: lambda: ReturnTask(task, number(0, 3), why, at),
@@ -283,6 +298,7 @@ def answers_of(ledger: Ledger) -> dict[str, Any]:
         'docks': ledger.queues(),
         'reservations': dict(ledger.reservations),
         'schedules': dict(ledger.schedules),
+        'rollouts': ledger.rollouts,
         'lanes': ledger.closed_lanes,
         'open': ledger.open_tasks(),
         'counts of tasks': ledger.count_tasks(),

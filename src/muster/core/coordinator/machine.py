@@ -27,6 +27,7 @@ from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
     Event,
+    ModelsSensed,
     Persisted,
     RequestReceived,
     SearchEnded,
@@ -85,11 +86,13 @@ from muster.core.membership.units import (
 )
 from muster.core.membership.watch import Watch
 from muster.core.raft.messages import Append
+from muster.core.rollout.agent import ModelOrder, RolloutAgent
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guidance import expected_delays
 from muster.core.types import (
     Blocker,
     Instant,
+    Outcome,
     Pose2D,
     ProtocolError,
     RobotId,
@@ -167,6 +170,7 @@ class Coordinator:
         parts = (config, self._replica, self._outbox)
         self._lookout = Lookout(*parts, lambda: self.peers, rng, now.steady)
         self.release_alert = ReleaseAlert(self._outbox)
+        self._models = RolloutAgent(config.me, config.profile.squad)
         self._position_alert = PositionAlert(roadmap, self._outbox)
         self._leader_in_way: dict[RobotId, Pose2D] = {}
         """Where the newest leader stood by its last grant, if that blocks a lane."""
@@ -231,6 +235,11 @@ class Coordinator:
         """What the body said last."""
         return self._performer.state.report
 
+    @property
+    def model_orders(self) -> tuple[ModelOrder, ...]:
+        """Which versions of its ladders the robot is to run, as far as its ledger knows."""
+        return self._models.orders(self.ledger.rollouts)
+
     def has_lease(self, now: float) -> bool:
         """Whether the robot may do exclusive work."""
         return self._performer.lease.remaining(now) > 0
@@ -263,13 +272,21 @@ class Coordinator:
             case BodySensed(report=report, whereabouts=whereabouts, cargo=cargo):
                 if trouble := self._name_watch.trouble:
                     report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
+                if (rollouts := self.ledger.rollouts).number:
+                    self._models.body_sensed(report.has_fallen, rollouts)
+                    report = msgspec.structs.replace(report, models=self._models.reports(rollouts))
                 self._performer.sensed(report, whereabouts)
                 if cargo is not None:
                     self._performer.carried(*cargo)
                 self._position_alert.sensed(report, now.steady)
             case SkillProgressed():
                 self._performer.progressed(event)
+            case ModelsSensed(statuses=statuses):
+                self._models.sensed(statuses)
             case SkillEnded():
+                has_failed = event.outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
+                if has_failed and not event.is_impossible:
+                    self._models.task_failed(self.ledger.rollouts)
                 self._performer.ended(event, now.steady)
             case RequestReceived(request=request):
                 self._role.requested(request, self._replica, now)

@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 import msgspec
 
+from muster.core.model_versions import RolloutAction, RolloutPlan, Rollouts, Stage
 from muster.core.types import (
     UNREADABLE,
     Blocker,
@@ -432,6 +433,42 @@ class FireSchedule(msgspec.Struct, frozen=True, tag='fire_schedule'):
     at: float
 
 
+class StartRollout(msgspec.Struct, frozen=True, tag='start_rollout'):
+    """An operator's request of that name."""
+
+    request_id: RequestId
+    plan: RolloutPlan
+    at: float
+
+
+class SteerRollout(msgspec.Struct, frozen=True, tag='steer_rollout'):
+    """An operator's request of that name."""
+
+    request_id: RequestId
+    ladder: str
+    action: RolloutAction
+    at: float
+
+
+class AdvanceRollout(msgspec.Struct, frozen=True, tag='advance_rollout'):
+    """A roll-out that is at this run and step goes on, or back."""
+
+    ladder: str
+    run: int
+    step: int
+    stage: Stage
+    joining: tuple[RobotId, ...]
+    reason: str
+    at: float
+
+
+class FollowRollouts(msgspec.Struct, frozen=True, tag='follow_rollouts'):
+    """The roll-outs of the group above."""
+
+    rollouts: Rollouts
+    at: float
+
+
 class ForgetTasks(msgspec.Struct, frozen=True, tag='forget_tasks'):
     """What has been over for long is in the ledger no more."""
 
@@ -583,6 +620,10 @@ Command: TypeAlias = (
     | InterruptTask
     | SetSchedule
     | RemoveSchedule
+    | StartRollout
+    | SteerRollout
+    | AdvanceRollout
+    | FollowRollouts
     | FireSchedule
     | ClearStep
     | RefuseRequest

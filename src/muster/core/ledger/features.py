@@ -31,6 +31,8 @@ class Feature(enum.IntFlag):
     """Reservations of the kind `AISLE`."""
     MISSIONS = enum.auto()
     """Tasks with steps, labels or a named robot; interruptions; schedules."""
+    ROLLOUTS = enum.auto()
+    """Roll-outs of models."""
 
 
 SUPPORTED = sum(Feature)

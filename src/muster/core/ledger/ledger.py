@@ -29,6 +29,7 @@ from muster.core.ledger import (
     requests,
     resources,
     robots,
+    rollouts,
     schedules,
     work,
 )
@@ -56,6 +57,10 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.SetSchedule: schedules.set_schedule,
     commands.RemoveSchedule: schedules.remove_schedule,
     commands.FireSchedule: schedules.fire,
+    commands.StartRollout: rollouts.start,
+    commands.SteerRollout: rollouts.steer,
+    commands.AdvanceRollout: rollouts.advance,
+    commands.FollowRollouts: rollouts.follow,
     commands.NoteStep: missions.note_step,
     commands.ClearStep: missions.clear_step,
     commands.RefuseRequest: requests.refuse,

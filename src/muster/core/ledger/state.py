@@ -23,6 +23,7 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.missions import from_step
+from muster.core.model_versions import Rollouts
 from muster.core.types import (
     Blocker,
     Duty,
@@ -217,6 +218,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     crowding: float | msgspec.UnsetType = msgspec.UNSET
     format_version: int = SNAPSHOT.version
     schedules: tuple[ScheduleEntry, ...] | msgspec.UnsetType = msgspec.UNSET
+    rollouts: Rollouts | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -274,6 +276,7 @@ class LedgerState:
         self.crowding = 0.0
         """[robots/m] in the aisles."""
         self.schedules: dict[str, ScheduleEntry] = {}
+        self.rollouts = Rollouts()
         self.duty = Duty()
         """Who is to work at present."""
         self.awards_made = 0
@@ -322,6 +325,7 @@ class LedgerState:
             outcomes=self.outcomes or msgspec.UNSET,
             crowding=self.crowding or msgspec.UNSET,
             schedules=tuple(self.schedules.values()) or msgspec.UNSET,
+            rollouts=self.rollouts if self.rollouts.number else msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -342,6 +346,7 @@ class LedgerState:
         self.blockers = contents.blockers or ()
         self.crowding = contents.crowding or 0.0
         self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
+        self.rollouts = contents.rollouts or Rollouts()
         self.awards_made = contents.awards_made
         self.turns_taken = contents.turns_taken
         self.members = dict(contents.members)

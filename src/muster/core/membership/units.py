@@ -17,6 +17,7 @@ from collections.abc import Collection, Mapping
 import msgspec
 
 from muster.core.membership.admission import Admission
+from muster.core.model_versions import ModelReport, Rollouts
 from muster.core.types import (
     Blocker,
     Cargo,
@@ -169,6 +170,10 @@ class UnitReport(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """The ledger features that all its robots have, as bits."""
     steps: tuple[tuple[TaskId, int, Progress], ...] = ()
     """Steps of missions that are not cleared yet, each with the number of its order."""
+    rollouts: int = 0
+    """`Rollouts.number`, as far as it knows."""
+    models: tuple[ModelReport, ...] = ()
+    """Of its robots, while a roll-out is under way."""
 
 
 class OrderGiven(msgspec.Struct, frozen=True, array_like=True):
@@ -234,6 +239,8 @@ class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """Those of `UnitReport.steps` that the robots may go ahead with."""
     asked_back: tuple[tuple[TaskId, int], ...] = ()
     """Orders that another squad can do sooner: the unit returns those that have not begun."""
+    rollouts: Rollouts | None = None
+    """None when the unit knows them."""
 
 
 class AskThere(msgspec.Struct, frozen=True, array_like=True):

@@ -16,6 +16,7 @@ import msgspec
 
 from muster.core.membership.config import MembershipConfig
 from muster.core.membership.messages import Heartbeat
+from muster.core.model_versions import ModelReport
 from muster.core.types import Outlook, RobotId, RobotReport
 
 FRESH_REPORTS = 3
@@ -81,6 +82,15 @@ class Watch:
 
     def sighting(self, robot: RobotId) -> Sighting | None:
         return self._sightings.get(robot)
+
+    def model_reports(self, now: float) -> tuple[ModelReport, ...]:
+        """What the robots that are heard say of roll-outs."""
+        return tuple(
+            one
+            for robot, seen in self._sightings.items()
+            for one in seen.report.models
+            if one.robot == robot and self.is_alive(robot, now)
+        )
 
     def silence(self, robot: RobotId, now: float) -> float:
         """[s] since the robot was heard, or since the watch began."""

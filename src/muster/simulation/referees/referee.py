@@ -252,5 +252,6 @@ def ledger_digest(ledger: Ledger) -> bytes:
         list(ledger.reservations.items()),
         list(ledger.overtaken.items()),
         list(ledger.schedules.items()),
+        ledger.rollouts,
     )
     return hashlib.sha256(msgspec.msgpack.encode(state)).digest()

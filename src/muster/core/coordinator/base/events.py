@@ -10,6 +10,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.allocation.search import Plan
+from muster.core.rollout.agent import LadderStatus
 from muster.core.traffic.guide import Demand
 from muster.core.types import Cargo, GroupId, Outcome, Request, RobotId, RobotReport, TaskId
 
@@ -87,6 +88,12 @@ class SkillEnded(msgspec.Struct, frozen=True):
     """The task has failed, and would on any robot: it is not possible as it is described."""
 
 
+class ModelsSensed(msgspec.Struct, frozen=True):
+    """How the ladders fare that the robot runs."""
+
+    statuses: tuple[LadderStatus, ...]
+
+
 class SearchEnded(msgspec.Struct, frozen=True):
     """The search for a better plan is over; `plan` is None if it could not be made."""
 
@@ -105,4 +112,5 @@ Event: TypeAlias = (
     | SkillProgressed
     | SkillEnded
     | SearchEnded
+    | ModelsSensed
 )

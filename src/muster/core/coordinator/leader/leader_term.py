@@ -26,9 +26,11 @@ from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
 from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.status.occurrences import due_occurrences
-from muster.core.ledger.commands import EnableFeatures, SetBlockers
+from muster.core.ledger.commands import AdvanceRollout, EnableFeatures, SetBlockers
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
+from muster.core.model_versions import ModelReport
+from muster.core.rollout.stages import StagePlanner
 from muster.core.types import Blocker, Instant, Pose2D, Request, RobotId, Severity
 
 MAX_DETAIL_LENGTH = 500
@@ -39,6 +41,7 @@ SEVERITIES = {
     'parcel_left': Severity.WARNING,
     'task_troubled': Severity.WARNING,
     'schedule_missed': Severity.WARNING,
+    'rollout_rolled_back': Severity.WARNING,
     'trade_void': Severity.DEBUG,
     'resources_assigned': Severity.DEBUG,
     'circle_broken': Severity.WARNING,
@@ -86,6 +89,7 @@ class LeaderTerm(abc.ABC):
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
         self._house_kept_at = -math.inf
+        self._stages = StagePlanner()
         self._crowding = CrowdingMeter(config.aisles, replica.ledger)
 
     def requested(self, request: Request, now: Instant) -> None:
@@ -132,6 +136,12 @@ class LeaderTerm(abc.ABC):
             self._replica.propose('blockers', SetBlockers(blockers, now.node, crowding=crowding))
         for one in due_occurrences(self._ledger, self._config, now.node):
             self._replica.propose(f'schedule {one.name} {one.after}', one)
+        for ladder, rollout in self._ledger.rollouts.by_ladder.items():
+            if rollout.stage.is_final:
+                continue
+            if step := self._stages.next(rollout, self.model_reports(now), now.steady):
+                advance = AdvanceRollout(ladder, rollout.run, rollout.step, *step, now.node)
+                self._replica.propose(f'rollout {ladder}', advance)
         if old := self._oblivion.due(now):
             self._replica.propose('forget tasks', old)
 
@@ -146,6 +156,10 @@ class LeaderTerm(abc.ABC):
     @abc.abstractmethod
     def blockers(self, now: Instant) -> tuple[Blocker, ...]:
         """Blockers that the group's robots are, or have met."""
+
+    @abc.abstractmethod
+    def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
+        """What the group's robots that are heard say of roll-outs."""
 
     @abc.abstractmethod
     def _heard_robots(self, now: Instant) -> Collection[RobotId]:

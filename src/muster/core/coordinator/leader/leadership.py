@@ -51,9 +51,11 @@ from muster.core.ledger.commands import (
     ReserveResources,
 )
 from muster.core.ledger.ledger import Applied, Change
+from muster.core.ledger.requests import no_such_robot
 from muster.core.membership.admission import Farewell, JoinAsked
 from muster.core.membership.messages import Grant, Heartbeat, Namesake
 from muster.core.membership.watch import Watch
+from muster.core.model_versions import ModelReport
 from muster.core.types import (
     Amend,
     Blocker,
@@ -233,6 +235,9 @@ class Leadership(LeaderTerm):
     def blockers(self, now: Instant) -> tuple[Blocker, ...]:
         return self._blockers.found
 
+    def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
+        return self.watch.model_reports(now.steady)
+
     def _heard_robots(self, now: Instant) -> list[RobotId]:
         return [robot for robot in self._roster if self.watch.is_alive(robot, now.steady)]
 
@@ -373,6 +378,8 @@ class Leadership(LeaderTerm):
                 return reason_to_refuse_schedule(request, self._config, self._ledger, now.node)
             case types.SetLane(a=a, b=b):
                 return reason_to_refuse_lane(a, b, self._config)
+            case types.StartRollout(plan=plan) if plan.canary and plan.canary not in self._roster:
+                return no_such_robot(plan.canary)
             case Pin():
                 return 'the team has one squad, and all its robots stay in that'
         return ''

@@ -28,6 +28,8 @@ from muster.core.ledger.commands import (
     SetLane,
     SetPause,
     SetSchedule,
+    StartRollout,
+    SteerRollout,
     SubmitTask,
     TakeBackTask,
     decode_command,
@@ -35,6 +37,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.features import Feature
 from muster.core.ledger.receipts import refusal_of_reuse, work_digest
+from muster.core.rollout.plans import plan_flaws
 from muster.core.types import (
     Amend,
     Cancel,
@@ -59,6 +62,10 @@ TURN_S = 0.02
 STARTING_S = 20.0
 """[s] after its election for which a leader waits for the other robots' features, before it
 refuses requests that need them."""
+NO_ROLLOUTS = (
+    'roll-outs need every robot of the team to have run a release that knows them: upgrade or '
+    'start the others, or have them leave'
+)
 
 
 class Reception:
@@ -156,12 +163,18 @@ class Reception:
         return Response(check.request_id, answer.accepted, answer.task_id, answer.reason)
 
     def _reason(self, request: Request, now: Instant) -> str:
-        return (
-            NOT_UPGRADED if self._lacks_feature(request) else self._reason_to_refuse(request, now)
-        )
+        if missing := self._lacks_feature(request):
+            return missing
+        if isinstance(request, types.StartRollout):
+            return next(plan_flaws(request.plan), '') or self._reason_to_refuse(request, now)
+        return self._reason_to_refuse(request, now)
 
-    def _lacks_feature(self, request: Request) -> bool:
-        return needs_missions(request) and not self._replica.ledger.all_have(Feature.MISSIONS)
+    def _lacks_feature(self, request: Request) -> str:
+        """Why some robots would misread a request; empty if none would."""
+        has = self._replica.ledger.all_have
+        if isinstance(request, types.StartRollout | types.SteerRollout):
+            return '' if has(Feature.ROLLOUTS) else NO_ROLLOUTS
+        return NOT_UPGRADED if needs_missions(request) and not has(Feature.MISSIONS) else ''
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
         """Any leader would refuse this for its form or its id, so the ledger need not know."""
@@ -218,3 +231,7 @@ def _command_for(request: Request, now: Instant) -> Command:
             return SetSchedule(request_id, schedule, now.node)
         case types.RemoveSchedule(request_id=request_id, name=name):
             return RemoveSchedule(request_id, name, now.node)
+        case types.StartRollout(request_id=request_id, plan=plan):
+            return StartRollout(request_id, plan, now.node)
+        case types.SteerRollout(request_id=request_id, ladder=ladder, action=action):
+            return SteerRollout(request_id, ladder, action, now.node)

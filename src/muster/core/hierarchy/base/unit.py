@@ -11,6 +11,7 @@ from typing import Protocol
 from muster.core.allocation.messages import Lot
 from muster.core.coordinator.base.replica import Replica
 from muster.core.membership.units import Headcount, Summary
+from muster.core.model_versions import ModelReport
 from muster.core.types import Blocker, GroupId, Instant, Pose2D, RobotId, RobotProfile
 
 
@@ -41,6 +42,9 @@ class Unit(Protocol):
 
     def blockers(self, now: Instant) -> tuple[Blocker, ...]:
         """Blockers that robots beneath are, or have met."""
+
+    def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
+        """What the robots beneath that are heard say of roll-outs."""
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Robots beneath that are not heard."""

@@ -32,6 +32,7 @@ from muster.core.ledger.commands import (
     FollowHomes,
     FollowLanes,
     FollowPins,
+    FollowRollouts,
     FollowSeats,
     Order,
     ReturnTask,
@@ -163,6 +164,9 @@ class Agent:
         if grant.duty is not None:
             duty = FollowDuty(grant.duty, now.node)
             self.unit.replica.propose(f'duty {grant.duty.number}', duty)
+        if grant.rollouts is not None and ledger.all_have(Feature.ROLLOUTS):
+            rollouts = FollowRollouts(grant.rollouts, now.node)
+            self.unit.replica.propose(f'rollouts {grant.rollouts.number}', rollouts)
         if grant.seats:
             seats = FollowSeats(grant.seats, now.node)
             self.unit.replica.propose(f'seats {fingerprint(grant.seats)}', seats)
@@ -306,6 +310,8 @@ class Agent:
             cargo=recent_notes(ledger, now.node)[:MOST_NEWS],
             features=self.unit.common_features(),
             steps=self._uncleared(),
+            rollouts=ledger.rollouts.number,
+            models=self.unit.model_reports(now),
         )
         self._outbox.send(self.contact, report)
 

@@ -26,6 +26,7 @@ from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
 from muster.core.membership.units import Headcount, RobotSchedule, Summary
 from muster.core.membership.watch import Watch
+from muster.core.model_versions import ModelReport
 from muster.core.squads.forming import halve
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import (
@@ -115,6 +116,10 @@ class Squad:
     def blockers(self, now: Instant) -> tuple[Blocker, ...]:
         """Blockers that its robots are, or have met."""
         return self._coordinator.own_blockers
+
+    def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
+        """What the robots beneath that are heard say of roll-outs."""
+        return self._watch.model_reports(now.steady)
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Who of it is not heard."""

@@ -52,6 +52,7 @@ from muster.core.membership.units import (
     fingerprint_of_crews,
 )
 from muster.core.missions import is_same_step
+from muster.core.model_versions import ModelReport
 from muster.core.types import (
     Blocker,
     GroupId,
@@ -84,6 +85,7 @@ TOLD_AT_THE_TOP = frozenset(
         *('team_paused', 'team_resumed', 'team_recovered', 'features_enabled'),
         *('step_started', 'confirmation_needed', 'task_confirmed', 'task_interrupted'),
         *('task_resumed', 'schedule_set', 'schedule_removed', 'schedule_missed'),
+        *('rollout_started', 'rollout_steered', 'rollout_advanced', 'rollout_rolled_back'),
     }
 )
 """What concerns operators. That a task is done, its squad has told."""
@@ -200,6 +202,10 @@ class Directorate(LeaderTerm):
             if is_any_missing and one not in told and not any(one.robot in crew for crew in crews)
         )
         return (*told, *kept)
+
+    def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
+        """What the robots beneath that are heard say of roll-outs."""
+        return tuple(one for unit in self._heard(now) for one in self._reports[unit].models)
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """As the units told last, and all robots of units that tell nothing."""
@@ -351,6 +357,7 @@ class Directorate(LeaderTerm):
             blockers, self._ledger.crowding
         )
         knows_seats = report.seats in (0, fingerprint(seats))
+        rollouts = self._ledger.rollouts
         grant = UnitGrant(
             term=self._replica.raft.term,
             unit_term=report.term,
@@ -374,6 +381,7 @@ class Directorate(LeaderTerm):
             features=self._ledger.enabled,
             cleared=cleared,
             asked_back=self._plan.asked_back(unit, now),
+            rollouts=rollouts if report.rollouts < rollouts.number else None,
         )
         self._outbox.send(self.attendance.contacts[unit], grant)
 

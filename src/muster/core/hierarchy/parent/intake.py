@@ -33,6 +33,7 @@ from muster.core.types import (
     SetHome,
     SetLane,
     SetSchedule,
+    StartRollout,
     Submit,
 )
 
@@ -92,6 +93,9 @@ def reason_to_refuse_team(
         case SetHome(robot=robot, is_home=True):
             if not any(robot in squad.founders for squad in squads):
                 return no_such_robot(robot)
+        case StartRollout(plan=plan) if plan.canary:
+            if not any(plan.canary in squad.founders for squad in squads):
+                return no_such_robot(plan.canary)
         case Leave(robot=robot):
             return (
                 f'robot: {robot} cannot be taken out of a team of several squads while that is at '

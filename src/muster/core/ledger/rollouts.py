@@ -1,0 +1,118 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Roll-outs in the ledger: their stages, and the operators' requests that steer them."""
+
+from __future__ import annotations
+
+import msgspec
+
+from muster.core.ledger.commands import AdvanceRollout, FollowRollouts, StartRollout, SteerRollout
+from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.model_versions import Rollout, Rollouts, Stage
+from muster.core.types import asked_by
+
+MAX_LADDERS = 16
+
+
+def start(state: LedgerState, command: StartRollout) -> Applied:
+    """Begin to roll out a version, unless one of that ladder is under way."""
+    if (known := state.answer_to(command.request_id)) is not None:
+        return Applied(response=known)
+    plan, all_rollouts = command.plan, state.rollouts
+    last = all_rollouts.by_ladder.get(plan.ladder)
+    reason = ''
+    if last is None and len(all_rollouts.by_ladder) >= MAX_LADDERS:
+        reason = f'{MAX_LADDERS} ladders have been rolled out, which is the most; reuse a name'
+    elif last is not None and not last.stage.is_final:
+        reason = (
+            f'version {last.plan.version.id} of {plan.ladder} is still being rolled out: wait, or '
+            f'use `muster model rollback {plan.ladder}`'
+        )
+    elif last is not None and last.stable == plan.version:
+        reason = f'the team already runs version {plan.version.id} of {plan.ladder}'
+    if reason:
+        return reject(state, command.request_id, reason)
+    previous = None if last is None else last.stable
+    rollout = Rollout(plan=plan, run=all_rollouts.number + 1, previous=previous, since=command.at)
+    change = Change('rollout_started', detail=_name(rollout), data=_store(state, rollout))
+    return accept(state, command.request_id, '', change)
+
+
+def steer(state: LedgerState, command: SteerRollout) -> Applied:
+    """Pause, resume, promote or roll back. A finished roll-out can still be rolled back."""
+    if (known := state.answer_to(command.request_id)) is not None:
+        return Applied(response=known)
+    rollout, action = state.rollouts.by_ladder.get(command.ladder), command.action
+    if rollout is None:
+        reason = f'there is no roll-out of {command.ladder[:64]!r}; see `muster model status`'
+        return reject(state, command.request_id, reason)
+    if rollout.stage is Stage.ROLLED_BACK:
+        return reject(state, command.request_id, f'{_name(rollout)} is rolled back already')
+    if action == 'rollback':
+        reason = f'{asked_by(command.request_id) or "an operator"} asked for it'
+        return accept(
+            state, command.request_id, '', _roll_back(state, rollout, reason, command.at)
+        )
+    if rollout.stage is Stage.ALL:
+        return reject(state, command.request_id, f'all robots have {_name(rollout)} already')
+    rollout = msgspec.structs.replace(
+        rollout, is_paused=action == 'pause', is_promoted=action == 'promote'
+    )
+    data = {**_store(state, rollout), 'action': action}
+    change = Change('rollout_steered', detail=f'{_name(rollout)}: {action}', data=data)
+    return accept(state, command.request_id, '', change)
+
+
+def advance(state: LedgerState, command: AdvanceRollout) -> Applied:
+    """Take the step that a leader has decided on, if the roll-out is still where it saw it."""
+    rollout = state.rollouts.by_ladder.get(command.ladder)
+    if rollout is None or (rollout.run, rollout.step) != (command.run, command.step):
+        return Applied()
+    if command.stage is Stage.ROLLED_BACK:
+        return Applied((_roll_back(state, rollout, command.reason, command.at),))
+    if rollout.is_paused:
+        return Applied()
+    rollout = msgspec.structs.replace(
+        rollout,
+        stage=command.stage,
+        step=rollout.step + 1,
+        since=command.at,
+        acting=() if command.stage is Stage.ALL else (*rollout.acting, *command.joining),
+        is_promoted=False,
+    )
+    detail = ' '.join((f'{_name(rollout)}: {command.stage.value}', *command.joining))
+    return Applied((Change('rollout_advanced', detail=detail, data=_store(state, rollout)),))
+
+
+def follow(state: LedgerState, command: FollowRollouts) -> Applied:
+    """Copy the roll-outs of the group above."""
+    if command.rollouts.number > state.rollouts.number:
+        state.rollouts = command.rollouts
+    return Applied()
+
+
+def _roll_back(state: LedgerState, rollout: Rollout, reason: str, at: float) -> Change:
+    rollout = Rollout(
+        plan=rollout.plan,
+        run=rollout.run,
+        previous=rollout.previous,
+        stage=Stage.ROLLED_BACK,
+        step=rollout.step + 1,
+        since=at,
+        reason=reason,
+    )
+    detail = f'{_name(rollout)}: {reason}'
+    return Change('rollout_rolled_back', detail=detail, data=_store(state, rollout))
+
+
+def _store(state: LedgerState, rollout: Rollout) -> dict[str, str]:
+    """Returns the data of the event."""
+    plan, known = rollout.plan, state.rollouts
+    state.rollouts = Rollouts(known.number + 1, {**known.by_ladder, plan.ladder: rollout})
+    return {'ladder': plan.ladder, 'version': plan.version.id, 'stage': rollout.stage.value}
+
+
+def _name(rollout: Rollout) -> str:
+    return f'{rollout.plan.ladder} {rollout.plan.version.id}'

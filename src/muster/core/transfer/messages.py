@@ -1,0 +1,63 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What robots say to each other about files, and how a file is cut into pieces."""
+
+from __future__ import annotations
+
+from typing import Annotated, TypeAlias
+
+import msgspec
+
+PIECE_BYTES = 256 * 1024
+"""The unit of verification. Larger: a shorter index, and a longer delay at each robot."""
+MAX_SEGMENT_BYTES = 32 * 1024
+"""The most that one message carries. A datagram holds 64 kB."""
+HASH_BYTES = 32
+
+Sha256: TypeAlias = Annotated[str, msgspec.Meta(pattern=r'\A[0-9a-f]{64}\Z')]
+Offset: TypeAlias = Annotated[int, msgspec.Meta(ge=0, le=2**40)]
+
+
+class _Message(msgspec.Struct, frozen=True, array_like=True, tag=True):
+    sha256: Sha256
+
+
+class Query(_Message, frozen=True):
+    """To everybody: who has more of this file?"""
+
+    have: Offset
+
+
+class Offer(_Message, frozen=True):
+    """The sender has more, and serves nobody."""
+
+
+class Busy(_Message, frozen=True):
+    """The sender serves another robot."""
+
+
+class Fetch(_Message, frozen=True):
+    offset: Offset
+    length: Annotated[int, msgspec.Meta(ge=1, le=MAX_SEGMENT_BYTES)]
+
+
+class Data(_Message, frozen=True):
+    """The reply to a `Fetch`; without data if the sender does not have them yet."""
+
+    offset: Offset
+    available: Offset
+    """[B] of the file that the sender has."""
+    sent_at: Annotated[float, msgspec.Meta(ge=-1e11, le=1e11)]
+    """[s] on the sender's steady clock."""
+    data: bytes
+
+
+Message: TypeAlias = Query | Offer | Busy | Fetch | Data
+Outgoing: TypeAlias = tuple[str, Message]
+"""The recipient, or '' for everybody, and the message."""
+
+
+def index_bytes(size: int) -> int:
+    """The size of a file's index."""
+    return -(-size // PIECE_BYTES) * HASH_BYTES
