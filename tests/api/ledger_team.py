@@ -22,6 +22,7 @@ from muster.core.coordinator.status.explanation import explain
 from muster.core.ledger.history import HistoryRecorder, position_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import refusal_of_reuse, work_digest
+from muster.core.rollout.status import Models, summaries_of
 from muster.core.types import Instant, Response, ScheduleStatus, SetSchedule
 from muster.runtime.access.house_key import house_key
 from muster.runtime.access.operators import OperatorsFile, Right
@@ -92,6 +93,9 @@ class LedgerTeam:
         if not found:
             await asyncio.sleep(min(wait_s, 0.01))
         return EventPage(found, found[-1].id if found else cursor)
+
+    async def models(self):
+        return Models(summaries_of(self.ledger.rollouts), {})
 
     async def schedules(self):
         return list(self._schedules.values())

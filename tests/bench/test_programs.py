@@ -79,6 +79,13 @@ SHORT_RUNS = (
         REAL_TIME,
     ),
     short_run(
+        'rollout',
+        '--quick --only gates swap',
+        '',
+        ('bad_rollouts_stopped', 'swaps'),
+        (pytest.mark.physics,),
+    ),
+    short_run(
         'scale',
         '--quick --sizes 8 --work 8 16 --crash 8 --loss 8 2',
         '',

@@ -16,6 +16,9 @@ import msgspec
 import pytest
 
 from muster.core.ledger.task import Task
+from muster.core.model_versions import Stage
+from muster.core.rollout.agent import LadderStatus
+from muster.core.rollout.status import Models, RolloutSummary
 from muster.core.types import (
     MISSION,
     Cancel,
@@ -30,6 +33,7 @@ from muster.core.types import (
     SetLane,
     SetPause,
     SetSchedule,
+    SteerRollout,
     Step,
     Stop,
     Submit,
@@ -512,6 +516,47 @@ def test_a_mission_shows_its_steps_and_is_confirmed_interrupted_and_resumed(
         Interrupt('', mission.id),
         Interrupt('', mission.id, False),
     ]
+
+
+@pytest.mark.slow
+def test_models_are_shown_and_a_rollout_is_steered(page: Any, stage: PageStage) -> None:
+    show = Show(stage)
+    expect(page.locator('.task-row').first).to_be_visible()
+    page.keyboard.press('7')
+    rollout = RolloutSummary(
+        ladder='walk',
+        version='c0ffee',
+        previous='',
+        size=1,
+        run=1,
+        stage=Stage.CANARY,
+        since=0.0,
+        acting=('r1',),
+        is_paused=False,
+        reason='',
+    )
+    status = LadderStatus(ladder='walk', rung='<b>int8', latency_s=0.00123, energy_j=0.0037)
+    show.document.hear_models(Models((rollout,), {'r1': (status,)}))
+    show.go_on()
+    expect(page.locator('.ladders td')).to_have_text(
+        ['r1', 'walk', '<b>int8', '1.23 ms', '3.7 mJ']
+    )
+    buttons = page.locator('.rollout').get_by_role('button')
+    expect(buttons).to_have_text(['Pause', 'Promote', 'Roll back'])
+    with page.expect_response('**/requests'):
+        buttons.first.click()
+    for button in (buttons.nth(1), buttons.last):
+        button.click()
+        with page.expect_response('**/requests'):
+            page.locator('#confirm .primary').click()
+    assert [msgspec.structs.replace(one, request_id='') for one in stage.contact.asked] == [
+        SteerRollout('', 'walk', action) for action in ('pause', 'promote', 'rollback')
+    ]
+    ended = msgspec.structs.replace(rollout, stage=Stage.ROLLED_BACK, reason='r1: falls: 1')
+    show.document.hear_models(Models((ended,), {}))
+    show.go_on()
+    expect(page.locator('.rollout')).to_contain_text('r1: falls: 1')
+    expect(buttons).to_have_count(0)
 
 
 @pytest.mark.slow

@@ -55,7 +55,8 @@ class HostedTeam:
     Robots that die are started again after a second.
     """
 
-    def __init__(self, folder: Path, size: int = 5) -> None:
+    def __init__(self, folder: Path, size: int = 5, disk_kb: int = DISK_KB) -> None:
+        self._disk_kb = disk_kb
         self.names = tuple(f'r{number + 1}' for number in range(size))
         self.folder = folder
         self.data = folder / 'data'
@@ -94,7 +95,7 @@ class HostedTeam:
         self._pipe = self._start_operator()
         self._bodies: dict[str, subprocess.Popen[bytes]] = {}
         for name, x in zip(self.names, PLACES.values(), strict=False):
-            self.hosts[name].mount_small_disk(self.data / name, DISK_KB)
+            self.hosts[name].mount_small_disk(self.data / name, self._disk_kb)
             self._start_body(name, Pose2D(x, 0.0))
         specs = [self._robot_spec(name) for name in self.names]
         self._supervisor = self._cleanup.enter_context(Supervisor(specs, self.folder / 'logs'))

@@ -9,6 +9,7 @@ import pytest
 from muster_msgs import msg as ros
 from rclpy.serialization import deserialize_message, serialize_message
 
+from muster.core.model_versions import ModelFile, RolloutPlan, Version
 from muster.core.types import (
     Check,
     Confirm,
@@ -17,6 +18,8 @@ from muster.core.types import (
     RemoveSchedule,
     Schedule,
     SetSchedule,
+    StartRollout,
+    SteerRollout,
     Step,
     Stop,
     Submit,
@@ -42,6 +45,10 @@ PARAMETERS = ('', '{}', '{"a": 1}', '{ "a":1.50 }', '[1]', 'no JSON', '{"_muster
             'q', Schedule(name='n', spec=MISSION, cron='0 6 * * *', time_zone='Asia/Seoul')
         ),
         RemoveSchedule('q', 'n'),
+        SteerRollout('q', 'walk', 'promote'),
+        StartRollout(
+            'q', RolloutPlan(ladder='w', version=Version('v', (ModelFile('a', 1, 'b', 'c'),)))
+        ),
     ],
 )
 def test_a_request_arrives_as_it_was_sent(asked):

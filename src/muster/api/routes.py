@@ -20,6 +20,7 @@ from muster.client.transport import EventPage, Status, StopReport, Transport
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.receipts import REUSED, task_number
+from muster.core.rollout.status import Models
 from muster.core.types import Request, Response
 from muster.runtime.access.operators import Right
 from muster.runtime.storage.archive import TaskFilter
@@ -27,7 +28,7 @@ from muster.runtime.storage.archive import TaskFilter
 KEY_HEADER = 'Idempotency-Key'
 KEY_PATTERN = r'^[!#-~][ !#-~]{0,63}$|^"[ !#-~]{1,64}"$'
 """Printable ASCII, bare or in the quotes of a structured field."""
-_NOT_FOUND = ('there is no task', 'there is no schedule')
+_NOT_FOUND = ('there is no task', 'there is no schedule', 'there is no roll-out')
 
 
 @dataclass(frozen=True)
@@ -246,6 +247,39 @@ async def set_schedule(call: Call, key: str) -> Request:
 async def remove_schedule(call: Call, key: str) -> Request:
     """End a schedule; the tasks that it has made stay."""
     return types.RemoveSchedule(key, call.path['name'])
+
+
+# Models
+
+
+@_route('GET', '/models', Models)
+async def get_models(call: Call) -> Models:
+    """Read the roll-outs, and each robot's version, rung, latency and energy per inference."""
+    return await call.team.models()
+
+
+@_request('POST', '/rollouts/{ladder}/pause')
+async def pause_rollout(call: Call, key: str) -> Request:
+    """Keep a roll-out in its stage. A failed gate still rolls it back."""
+    return types.SteerRollout(key, call.path['ladder'], 'pause')
+
+
+@_request('POST', '/rollouts/{ladder}/resume')
+async def resume_rollout(call: Call, key: str) -> Request:
+    """Let a paused roll-out go on."""
+    return types.SteerRollout(key, call.path['ladder'], 'resume')
+
+
+@_request('POST', '/rollouts/{ladder}/promote')
+async def promote_rollout(call: Call, key: str) -> Request:
+    """Go on to the next stage without waiting for the gates."""
+    return types.SteerRollout(key, call.path['ladder'], 'promote')
+
+
+@_request('POST', '/rollouts/{ladder}/rollback')
+async def roll_back(call: Call, key: str) -> Request:
+    """Go back to the previous version."""
+    return types.SteerRollout(key, call.path['ladder'], 'rollback')
 
 
 # The team

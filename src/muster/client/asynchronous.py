@@ -11,7 +11,7 @@ import time
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, TypedDict
+from typing import TYPE_CHECKING, Any, TypedDict, get_args
 
 import msgspec
 
@@ -28,6 +28,8 @@ from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
+from muster.core.model_versions import RolloutAction
+from muster.core.rollout.status import Models
 from muster.core.types import Pause, Request, Response, RobotId, Stop, TaskId, TaskState
 from muster.runtime.storage.archive import TaskFilter
 
@@ -265,6 +267,14 @@ class AsyncClient:
         """End a schedule; the tasks that it has made stay."""
         return await self.request(types.RemoveSchedule(_id(request_id), name))
 
+    async def steer_rollout(
+        self, ladder: str, action: RolloutAction, *, request_id: str | None = None
+    ) -> Response:
+        """`pause`, `resume`, `promote` or `rollback` the roll-out of a ladder."""
+        if action not in get_args(RolloutAction):
+            raise InvalidRequestError(f'action: {action!r} is none of {get_args(RolloutAction)}')
+        return await self.request(types.SteerRollout(_id(request_id), ladder, action))
+
     async def close_lane(self, a: str, b: str, *, request_id: str | None = None) -> Response:
         """Plan no route between two neighbouring places."""
         return await self.request(types.SetLane(_id(request_id), a, b, True))
@@ -371,6 +381,10 @@ class AsyncClient:
     async def schedules(self) -> list[types.ScheduleStatus]:
         """The recurring tasks."""
         return await self._transport.schedules()
+
+    async def models(self) -> Models:
+        """The roll-outs, and each robot's version, rung, latency and energy."""
+        return await self._transport.models()
 
     async def status(self) -> Status:
         """The team, its robots and their alerts."""

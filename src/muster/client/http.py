@@ -27,6 +27,7 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
+from muster.core.rollout.status import Models
 from muster.core.types import (
     UNREADABLE,
     ConfigurationError,
@@ -173,6 +174,9 @@ class HttpTransport:
     async def schedules(self) -> list[ScheduleStatus]:
         found = await self._read('/schedules', wire.Schedules)
         return [wire.schedule_of_record(record) for record in found.schedules]
+
+    async def models(self) -> Models:
+        return await self._read('/models', Models)
 
     async def now(self) -> float:
         return (await self._read('/time', wire.Time)).now

@@ -14,6 +14,7 @@ from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
+from muster.core.rollout.status import Models
 from muster.core.types import Request, Response, RobotId, ScheduleStatus, TaskId
 from muster.runtime.storage.archive import TaskFilter
 
@@ -86,6 +87,8 @@ class Transport(Protocol):
         and the present cursor."""
 
     async def schedules(self) -> list[ScheduleStatus]: ...
+
+    async def models(self) -> Models: ...
 
     async def now(self) -> float: ...
 

@@ -25,6 +25,7 @@ from muster.ros.base.authority import Authority
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
+from muster.ros.rollout.model_service import ModelService
 from muster.ros.skills.calls.host import CallHost, call_mappings
 from muster.ros.skills.nav2 import nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
@@ -35,6 +36,7 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
+from muster.runtime.rollout.folder import ModelFolder
 from muster.runtime.skills import installed_skills
 
 SWITCH_S = 0.0005
@@ -119,6 +121,14 @@ class Robot:
             verifier=verifier,
         )
         names.require_own_namespace(self._coordinator, robot)
+        self._models = ModelService(
+            self._coordinator,
+            team_model.team,
+            robot,
+            ModelFolder(data, robot),
+            self._coordinator,
+            self._coordinator.event_log.warn,
+        )
         self._skills = SkillsNode(
             robot,
             world,
@@ -153,11 +163,14 @@ class Robot:
         sys.setswitchinterval(SWITCH_S)
         body = threading.Thread(target=self._run_body, name='skills')
         body.start()
+        models = threading.Thread(target=self._run_models, name='models')
+        models.start()
         with executor_for(self._coordinator) as executor:
             if autostart(self._coordinator):
                 self._spin(executor, self._coordinator.keep_time)
             self._stopping.set()
             body.join()
+            models.join()
             if self._fuse.is_blown:
                 self._coordinator.event_log.warn(
                     Warn('internal_error', True, f'{self._fuse.cause}; the robot restarts')
@@ -173,6 +186,12 @@ class Robot:
                     self._spin(executor)
                 self._skills.halt(self._fuse.cause or 'the robot was told to stop')
                 self._skills.trigger_shutdown()
+        except Exception as error:
+            self._fuse.blow(error)
+
+    def _run_models(self) -> None:
+        try:
+            self._models.run(self._stopping)
         except Exception as error:
             self._fuse.blow(error)
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 import msgspec
@@ -20,6 +20,7 @@ from rclpy.node import Node
 from rclpy.qos import QoSProfile
 from std_msgs.msg import String
 
+from muster.client.ros.model_observer import ModelObserver
 from muster.client.ros.readings import (
     on_level,
     record_of_alert,
@@ -105,6 +106,11 @@ class TeamObserver:
         self.follow_tasks(True)
         for robot in robots:
             self._listen_to(robot)
+
+    @cached_property
+    def models(self) -> ModelObserver:
+        """It subscribes when it is first used."""
+        return ModelObserver(self._node)
 
     @property
     def is_current(self) -> bool:

@@ -18,6 +18,7 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
+from muster.core.rollout.status import Models
 from muster.core.types import RobotId, ScheduleStatus, TaskId
 from muster.ros.base.conversions import explanation_from_msg, text_to_msg
 from muster.runtime.storage.archive import TaskFilter
@@ -56,6 +57,15 @@ def schedules(link: TeamLink) -> Job[list[ScheduleStatus]]:
     yield from link.caught_up()
     yield from until(lambda: link.observer.schedules_version[0] >= team.term, LATCHED_S)
     return list(link.observer.schedules)
+
+
+def models(link: TeamLink) -> Job[Models]:
+    """Empty for a team without ladders."""
+    observer = link.observer.models
+    yield from link.found()
+    yield from until(lambda: link.has_heard_all, LATCHED_S)
+    yield from until(lambda: observer.has_heard_all, 2 * LATCHED_S)
+    return observer.models()
 
 
 def tasks(link: TeamLink, wanted: TaskFilter, limit: int, is_archived: bool) -> Job[list[Task]]:

@@ -30,6 +30,7 @@ from muster.client.transport import EventPage, OnAnswer, Status, StopReport
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
+from muster.core.rollout.status import Models
 from muster.core.types import Request, Response, RobotId, ScheduleStatus, TaskId
 from muster.runtime.storage.archive import TaskFilter
 
@@ -154,6 +155,9 @@ class RosTransport:
 
     async def schedules(self) -> list[ScheduleStatus]:
         return await self.run(queries.schedules)
+
+    async def models(self) -> Models:
+        return await self.run(queries.models)
 
     async def now(self) -> float:
         return await self.run(queries.now)

@@ -31,9 +31,13 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+import msgspec
+
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
+from muster.core.rollout.agent import LadderStatus
+from muster.core.rollout.status import Models
 from muster.core.site.roadmap import lane
 from muster.core.types import (
     Blocker,
@@ -145,6 +149,7 @@ class TeamDocument:
         self._traffic = LiveTraffic(None, self._ledger_task)
         self._told_schedules: tuple[ScheduleStatus, ...] = ()
         self._schedules: Document = {}
+        self._models: Document = {'rollouts': [], 'ladders': []}
         self._parcels = Parcels(None)
         self._robot_rows: Document = {}
 
@@ -163,6 +168,15 @@ class TeamDocument:
         if schedules is not self._told_schedules:
             self._told_schedules = schedules
             self._schedules = {f'#{one.schedule.name}': schedule_row(one) for one in schedules}
+
+    def hear_models(self, models: Models) -> None:
+        """Take in the roll-outs and the robots' ladders."""
+        ladders = [
+            {**msgspec.to_builtins(one), 'robot': robot, 'phase': _phase(one)}
+            for robot, own in models.robots.items()
+            for one in own
+        ]
+        self._models = {'rollouts': msgspec.to_builtins(list(models.rollouts)), 'ladders': ladders}
 
     def hear_objects(self, robot: RobotId, sightings: Iterable[tuple[str, float, float]]) -> None:
         """Take in what a robot's perception sees: names, perhaps with a level, and positions."""
@@ -236,6 +250,7 @@ class TeamDocument:
             },
             'tasks': self._task_rows,
             'schedules': self._schedules,
+            'models': self._models,
             'parcels': self._parcels.shown,
             'alerts': self._alerts,
             'events': self._events.shown(),
@@ -384,6 +399,10 @@ def _pose_at(point: list[Any]) -> Pose2D:
 
 def _is_passed(point: list[Any], pose: Pose2D) -> bool:
     return separation(_pose_at(point), pose) < PASSED_M
+
+
+def _phase(status: LadderStatus) -> str:
+    return status.phase.value if status.phase else ''
 
 
 def _sight(heard: Heard, steady: float) -> Document:

@@ -28,8 +28,10 @@ from muster.core.coordinator.base.views import (
 )
 from muster.core.coordinator.status.explanation import Explanation, PricedOffer
 from muster.core.ledger.task import Task
+from muster.core.model_versions import RolloutAction, RolloutPlan
 from muster.core.types import (
     LEVEL_MARK,
+    UNREADABLE,
     Amend,
     Cancel,
     Check,
@@ -49,6 +51,8 @@ from muster.core.types import (
     SetLane,
     SetPause,
     SetSchedule,
+    StartRollout,
+    SteerRollout,
     Stop,
     Submit,
     TakeBack,
@@ -103,6 +107,8 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
             return SetSchedule(request_id, Schedule(name=message.task_id, spec=spec, **when))
         case ros.TaskRequest.REMOVE_SCHEDULE:
             return RemoveSchedule(request_id, message.task_id)
+        case ros.TaskRequest.ROLLOUT:
+            return _rollout_from_msg(message)
         case ros.TaskRequest.SUBMIT:
             return Submit(request_id, spec_from_msg(message.spec))
         case ros.TaskRequest.CANCEL:
@@ -127,7 +133,19 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 19'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 20'
+
+
+def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
+    """`spec.kind` is the action, and for `start`, `spec.parameters` is the plan as JSON."""
+    try:
+        if message.spec.kind == 'start':
+            plan = msgspec.json.decode(message.spec.parameters, type=RolloutPlan)
+            return StartRollout(message.request_id, plan)
+        action = msgspec.convert(message.spec.kind, RolloutAction)
+    except UNREADABLE as error:
+        return f'spec: {error}; its kind is start, pause, resume, promote or rollback'
+    return SteerRollout(message.request_id, message.task_id, action)
 
 
 def request_to_msg(request: Request) -> ros.TaskRequest:
@@ -179,6 +197,13 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
             message.spec = spec_to_msg(one.spec, Extras(schedule=when))
         case RemoveSchedule(name=name):
             message.operation, message.task_id = ros.TaskRequest.REMOVE_SCHEDULE, text_to_msg(name)
+        case StartRollout(plan=plan):
+            message.operation, message.task_id = ros.TaskRequest.ROLLOUT, text_to_msg(plan.ladder)
+            message.spec.kind = 'start'
+            message.spec.parameters = msgspec.json.encode(plan).decode()
+        case SteerRollout(ladder=ladder, action=action):
+            message.operation, message.task_id = ros.TaskRequest.ROLLOUT, text_to_msg(ladder)
+            message.spec.kind = action
     return message
 
 

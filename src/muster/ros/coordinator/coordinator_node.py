@@ -15,10 +15,12 @@ from pathlib import Path
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.events import BodySensed
+from muster.core.coordinator.base.events import BodySensed, ModelsSensed
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
+from muster.core.model_versions import Rollouts
+from muster.core.rollout.agent import LadderStatus, ModelOrder
 from muster.core.types import Instant, RobotId, StorageError
 from muster.ros.base import names
 from muster.ros.base.authority import Authority
@@ -75,6 +77,9 @@ class CoordinatorNode(BaseLifecycleNode):
         """Queues records for the archive, once the node is configured. Any thread."""
         self.roster: frozenset[RobotId] = frozenset()
         """The members that this robot knows; empty while it cannot tell. Any thread."""
+        self.model_state: tuple[Rollouts, tuple[ModelOrder, ...], float] = (Rollouts(), (), 0.0)
+        """The roll-outs, the robot's orders, and the steady end of its lease. Any thread."""
+        self._ladders: tuple[LadderStatus, ...] = ()
         super().__init__(names.COORDINATOR_NODE, namespace=f'/{config.me}')
         declare(self, *PARAMETERS)
         self.event_log = EventLog(self, config.me)
@@ -140,6 +145,10 @@ class CoordinatorNode(BaseLifecycleNode):
         )
         self.archive = self._driver.archive
 
+    def models_sensed(self, statuses: tuple[LadderStatus, ...]) -> None:
+        """How the robot's ladders fare. Any thread."""
+        self._ladders = statuses
+
     def keep_time(self) -> None:
         """Call it between callbacks. The timer waits for its turn behind everything that has been
         heard: whoever sends more than the robot can read would stop its time."""
@@ -155,12 +164,16 @@ class CoordinatorNode(BaseLifecycleNode):
         is_sensing = now.steady >= self._sense_due
         if is_sensing:
             self._sense_due = now.steady + 1.0 / number(self, SENSE_RATE)
+            if machine.coordinator.ledger.rollouts.number:
+                self._driver.step(ModelsSensed(self._ladders))
             self._driver.step(self._sense())
             now = self._driver.now()  # the machine has seen a later time than the one above
         self._driver.tick(machine, now)
         lease_s = machine.robot_view(now).lease_remaining_s
         self._authority.renew(now.steady, lease_s)
         if is_sensing:
+            own = machine.coordinator
+            self.model_state = own.ledger.rollouts, own.model_orders, now.steady + lease_s
             # Only a chain of leaders, which a lease proves, links a squad to the other squads.
             is_linked = not self._groups or lease_s > 0
             self.roster = machine.peers | {self._config.me} if is_linked else frozenset()

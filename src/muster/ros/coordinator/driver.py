@@ -144,6 +144,7 @@ class Driver:
             verifier=verifier,
             team_now=self._team_now,
             warn=event_log.warn,
+            has_keys=key_file is not None,
         )
         archive_file = log_folder.parent / FILE_NAME
         self._archive = ArchiveService(node, archive_file, config.archive_s, event_log)

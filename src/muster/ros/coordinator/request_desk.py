@@ -20,7 +20,7 @@ from rclpy.lifecycle import LifecycleNode
 from rclpy.serialization import deserialize_message
 
 from muster.core.coordinator.base.effects import Reply, Warn
-from muster.core.types import Request, Response, RobotId
+from muster.core.types import Request, Response, RobotId, StartRollout, SteerRollout
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import request_from_msg, response_to_msg
 from muster.ros.base.fuse import Fuse
@@ -30,6 +30,10 @@ from muster.runtime.access.signers import UNSIGNED, Verifier
 TURN_S = 0.02
 """[s] for which requests are taken up before others have their turn. Were it much less, tasks that
 were asked for together would be shared out one by one."""
+NO_OPERATORS = (
+    "a team with keys takes roll-outs only with an operator's signature: name an `operators` file "
+    'in the team file; see `muster operators keygen --help`'
+)
 
 
 class RequestDesk:
@@ -42,6 +46,7 @@ class RequestDesk:
     verifier : with one, only requests with a valid signature are passed on.
     team_now : [s] team time, by which signatures expire.
     warn : raises and clears the alert that requests come faster than the robot reads them.
+    has_keys : roll-outs then need a signature, even without a verifier to check it.
     """
 
     def __init__(
@@ -54,7 +59,9 @@ class RequestDesk:
         verifier: Verifier | None = None,
         team_now: Callable[[], float] = float,
         warn: Callable[[Warn], None] = lambda alert: None,
+        has_keys: bool = False,
     ) -> None:
+        self._has_keys = has_keys
         self._node = node
         self._robot = robot
         self._on_request = on_request
@@ -134,7 +141,8 @@ class RequestDesk:
 
     def _refusal(self, request: Request, signed: SignedRequest | None) -> str:
         if self._verifier is None:
-            return ''
+            is_rollout = isinstance(request, StartRollout | SteerRollout)
+            return NO_OPERATORS if is_rollout and self._has_keys else ''
         if signed is None:
             return UNSIGNED
         return self._verifier.request_refusal(

@@ -44,6 +44,7 @@ class SimulatedRadio:
     ----------
     tell : takes the events that it begins to miss something, and that this is over.
     guard : wraps its callbacks.
+    is_simulated : also for a node that does not follow simulated time.
     """
 
     def __init__(
@@ -52,6 +53,8 @@ class SimulatedRadio:
         me: RobotId,
         tell: Callable[[Report], None] = lambda report: None,
         guard: Callable[[Callable[..., None]], Callable[..., None]] = lambda callback: callback,
+        *,
+        is_simulated: bool = False,
     ) -> None:
         self._node = node
         self._me = me
@@ -69,7 +72,7 @@ class SimulatedRadio:
         """Radios that carry little, with what they bring here."""
         self._timer: Timer | None = None
         self._subscription = None
-        if node.get_parameter('use_sim_time').value:
+        if is_simulated or node.get_parameter('use_sim_time').value:
             self._subscription = node.create_subscription(
                 String, names.of_team(node, names.LINKS), guard(self._hear), qos.STATE
             )

@@ -32,6 +32,7 @@ from muster.core.types import (
     SetLane,
     SetPause,
     SetSchedule,
+    SteerRollout,
     Submit,
     TakeBack,
 )
@@ -49,16 +50,16 @@ class Role(str, enum.Enum):
     DISPATCHER = 'dispatcher'
     """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
     OPERATOR = 'operator'
-    """Pauses, resumes, closes lanes, sends robots home and releases emergency stops."""
+    """Pauses, resumes, closes lanes, sends robots home, steers roll-outs, releases stops."""
     ADMIN = 'admin'
-    """Retires robots and pins them to squads."""
+    """Retires robots, pins them to squads and starts roll-outs."""
 
 
 _RANK = {role: rank for rank, role in enumerate(Role)}
 _ROLES: dict[type, Role] = {
     **dict.fromkeys((Submit, Check, Amend, TakeBack, Cancel), Role.DISPATCHER),
     **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
-    **dict.fromkeys((SetPause, SetLane, SetHome), Role.OPERATOR),
+    **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout), Role.OPERATOR),
 }
 """Any other request needs an admin."""
 

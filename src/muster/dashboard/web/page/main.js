@@ -11,6 +11,8 @@ import { Team } from './live/team.js';
 import { TeamMap } from './map/map.js';
 import { consensusView } from './panel/consensus.js';
 import { eventsView } from './panel/events.js';
+import { modelsView } from './panel/models.js';
+import { modelsView } from './panel/models.js';
 import { Panel } from './panel/panel.js';
 import { robotsView } from './panel/robots.js';
 import { schedulesView } from './panel/schedules.js';
@@ -41,6 +43,8 @@ const panel = new Panel(team, [
   eventsView(team, choose),
   trafficView(map),
   schedulesView(team, steering, choose),
+  modelsView(team, steering),
+  modelsView(team, steering),
 ]);
 const chosen = details(team, steering, map, choose);
 

@@ -155,6 +155,26 @@
  * @property {number} [cell_m]
  * @property {{level: string, tasks_per_hour: number, causes: Waited[], cells: number[][]}[]} [levels]
  *
+ * @typedef {object} Rollout
+ * @property {string} ladder
+ * @property {string} version
+ * @property {string} stage
+ * @property {number} since
+ * @property {string[]} acting
+ * @property {boolean} is_paused
+ * @property {string} reason why it was rolled back
+ *
+ * @typedef {object} LadderStatus
+ * @property {string} robot
+ * @property {string} ladder
+ * @property {string} version
+ * @property {string} rung
+ * @property {number} latency_s
+ * @property {number} energy_j
+ * @property {string} phase
+ * @property {number} fetched
+ * @property {string} reason
+ *
  * @typedef {object} Document
  * @property {number} now
  * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string, silent_s?: number}} sight
@@ -166,6 +186,7 @@
  * @property {Record<string, Member>} members
  * @property {Record<string, Task>} tasks
  * @property {Record<string, Schedule>} schedules by # and name
+ * @property {{rollouts?: Rollout[], ladders?: LadderStatus[]}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Event>} alerts
  * @property {Record<string, Event>} events

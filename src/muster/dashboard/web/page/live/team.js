@@ -21,6 +21,7 @@ function blank() {
     members: {},
     tasks: {},
     schedules: {},
+    models: {},
     parcels: {},
     alerts: {},
     events: {},

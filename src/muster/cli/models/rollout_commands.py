@@ -1,0 +1,139 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster model rollout`, and the commands that show and steer a roll-out."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+import click
+import msgspec
+
+from muster.cli.arguments.quantities import Duration
+from muster.cli.client.order import order, order_options
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.core.model_versions import Gates, RolloutAction
+
+if TYPE_CHECKING:
+    from muster.core.rollout.agent import LadderStatus
+
+_COUNT, _AMOUNT = click.IntRange(min=0, max=10**9), click.FloatRange(min=0)
+GATE_OPTIONS = {
+    'min_calls': (_COUNT, 'Requests that the new version must serve in a stage.'),
+    'max_slowdown': (_AMOUNT, 'Gate: its median latency over that of the old version.'),
+    'max_missed': (_AMOUNT, "Gate: share of missed deadlines beyond the old version's."),
+    'max_bad_outputs': (_COUNT, "Gate: rejected outputs beyond the old version's."),
+    'max_disagreement': (_AMOUNT, "Gate: relative difference from the old version's outputs."),
+    'max_failed_tasks': (_COUNT, 'Gate: failed tasks of a robot in a stage.'),
+    'max_falls': (_COUNT, 'Gate: falls of a robot in a stage.'),
+}
+
+
+def _gate_options(command: Callable[..., Any]) -> Callable[..., Any]:
+    for name, (kind, text) in reversed(GATE_OPTIONS.items()):
+        flag, default = f'--{name.replace("_", "-")}', getattr(Gates(), name)
+        command = click.option(flag, type=kind, default=default, show_default=True, help=text)(
+            command
+        )
+    return command
+
+
+@click.command()
+@click.argument('ladder')
+@click.option(
+    '--stage-time',
+    'stage_s',
+    type=Duration(min=0),
+    default=Gates().stage_s,
+    show_default=True,
+    metavar='DURATION',
+    help='How long the shadow stage, the canary and each wave last at least.',
+)
+@_gate_options
+@click.option('--canary', default='', metavar='ROBOT', help='The robot that acts on it first.')
+@click.option(
+    '--mbit-s',
+    type=_AMOUNT,
+    default=20.0,
+    show_default=True,
+    help='The most that each robot sends and receives.',
+)
+@click.option('--wait', is_flag=True, help='Follow it to its end; a roll-back is an error.')
+@order_options
+def rollout(ladder: str, canary: str, mbit_s: float, wait: bool, **options: Any) -> None:
+    """Give the team a new version of a ladder, in stages.
+
+    LADDER is the new ladder file. The command serves its files until the robots have them; the
+    team does the rest by itself. If it is interrupted before that, run it again.
+    """
+    from muster.cli.models.seeding import roll_out
+
+    how = {one: options.pop(one) for one in ('request_id', 'timeout', 'as_json')}
+    roll_out(ladder, Gates(**options), canary, mbit_s, wait, **how)
+
+
+@click.command()
+@json_option
+def status(as_json: bool) -> None:
+    """Show the roll-outs, and each robot's version, rung, latency and energy."""
+    from rich.table import Table
+    from rich.text import Text
+
+    from muster.cli.models.seeding import progress_line
+    from muster.client import Client
+
+    with Client() as team:
+        models = team.models()
+    if as_json:
+        print_json(msgspec.to_builtins(models))
+        return
+    for one in models.rollouts:
+        echo(progress_line(one))
+    table = Table('robot', 'ladder', 'version', 'rung', 'latency', 'energy', 'roll-out', box=None)
+    for robot, ladders in models.robots.items():
+        for own in ladders:
+            table.add_row(*map(Text, (robot, *_cells(own))))
+    if models.robots:
+        print_rich(table)
+    else:
+        echo('no robot runs a ladder; name one under `ladders` in the team file')
+
+
+def _cells(own: LadderStatus) -> tuple[str, ...]:
+    detail = own.reason or (f'{own.fetched:.0%}' if own.fetched < 1 else '')
+    return (
+        own.ladder,
+        own.version or 'own file',
+        own.rung,
+        f'{1e3 * own.latency_s:.3g} ms' if own.latency_s else '',
+        f'{1e3 * own.energy_j:.3g} mJ' if own.energy_j else '',
+        f'{own.phase.value} {detail}'.strip() if own.phase else '',
+    )
+
+
+def _steering(action: RolloutAction, said: str, text: str) -> click.Command:
+    @click.command(action, help=f'{text}\n\nLADDER is the name in its ladder file.')
+    @click.argument('ladder')
+    @order_options
+    def command(ladder: str, **how: Any) -> None:
+        from muster.core.types import SteerRollout
+
+        order(lambda request_id: SteerRollout(request_id, ladder, action), said, **how)
+
+    return command
+
+
+COMMANDS = (
+    rollout,
+    status,
+    _steering(
+        'pause', 'paused', 'Keep a roll-out in its stage. A failed gate still rolls it back.'
+    ),
+    _steering('resume', 'resumed', 'Let a paused roll-out go on.'),
+    _steering(
+        'promote', 'promoted', 'Go on to the next stage now, without waiting for the gates.'
+    ),
+    _steering('rollback', 'rolled back', 'Go back to the previous version, even after the end.'),
+)

@@ -1,0 +1,143 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The thread of a robot's process that sees to its models, apart from the coordinator's.
+
+It has no ROS node until the robot runs a ladder or its team has rolled one out.
+"""
+
+from __future__ import annotations
+
+import math
+import threading
+from collections.abc import Callable
+from contextlib import ExitStack
+from typing import Protocol
+
+import msgspec
+from rclpy.executors import Executor
+from rclpy.node import Node
+from std_msgs.msg import String
+
+from muster.core.coordinator.base.effects import Warn
+from muster.core.model_versions import Phase, Rollouts
+from muster.core.rollout.agent import LadderStatus, ModelOrder
+from muster.core.rollout.status import RobotModels, summaries_of
+from muster.core.transfer.messages import Message, Outgoing
+from muster.ros.base import names, qos
+from muster.ros.base.nodes import BaseNode
+from muster.ros.base.spinning import executor_for
+from muster.ros.base.steady import steady_now
+from muster.ros.faults.simulated_radio import SimulatedRadio
+from muster.ros.rollout.file_link import FileLink
+from muster.runtime.rollout.folder import ModelFolder
+from muster.runtime.rollout.supplier import ModelSupplier
+
+PERIOD_S = 0.2
+PUBLISH_S = 1.0
+
+
+class Coordination(Protocol):
+    """What the service needs of the robot's coordinator, from another thread."""
+
+    model_state: tuple[Rollouts, tuple[ModelOrder, ...], float]
+    """Its ledger's roll-outs, its orders, and the steady time until which it has a lease."""
+
+    def models_sensed(self, statuses: tuple[LadderStatus, ...]) -> None: ...
+
+
+class ModelService:
+    """Parameters
+    ----------
+    beside : a node of the robot, whose namespace and simulated radio it shares.
+    warn : raises and clears the alert that the robot cannot run its team's version.
+    """
+
+    def __init__(
+        self,
+        beside: Node,
+        team: str,
+        robot: str,
+        folder: ModelFolder,
+        coordination: Coordination,
+        warn: Callable[[Warn], None],
+    ) -> None:
+        self._beside = beside
+        self._team = team
+        self._robot = robot
+        self._coordination = coordination
+        self._warn = warn
+        self._supplier = ModelSupplier(folder)
+        self._executor: Executor | None = None
+        self._link: FileLink | None = None
+        self._told: object = None
+        self._publish_at = -math.inf
+        self._alert = ''
+
+    def run(self, stopping: threading.Event) -> None:
+        """Until the event is set."""
+        with ExitStack() as self._cleanup:
+            due = -math.inf
+            while not stopping.is_set():
+                now = steady_now()
+                if now >= due:
+                    due = now + PERIOD_S
+                    self._follow(now)
+                if self._link is not None:
+                    self._link.send(self._supplier.tick(now))
+                wait_s = max(min(due, self._supplier.next_tick(now)) - steady_now(), 0.0)
+                if self._executor is None:
+                    stopping.wait(wait_s)
+                else:
+                    self._executor.spin_once(timeout_sec=wait_s)
+
+    def _follow(self, now: float) -> None:
+        rollouts, orders, lease_until = self._coordination.model_state
+        statuses = self._supplier.follow(orders, now < lease_until, now)
+        if not (statuses or rollouts.number or self._executor):
+            return
+        if self._executor is None:
+            self._open()
+        if self._link is None and statuses and self._supplier.orders.by_ladder:
+            carry = SimulatedRadio(self._node, self._robot, is_simulated=self._is_simulated).carry
+            self._link = FileLink(self._node, self._team, self._robot, self._heard, carry)
+        self._coordination.models_sensed(statuses)
+        news = rollouts.number, [(one.version, one.rung, one.phase) for one in statuses]
+        if news != self._told or now >= self._publish_at:
+            self._told, self._publish_at = news, now + PUBLISH_S
+            told = RobotModels(self._robot, statuses, rollouts.number, summaries_of(rollouts))
+            qos.try_publish(self._status, String(data=msgspec.json.encode(told).decode()))
+            self._raise_alert(rollouts, statuses)
+
+    @property
+    def _is_simulated(self) -> bool:
+        return bool(self._beside.get_parameter('use_sim_time').value)
+
+    def _open(self) -> None:
+        self._node = BaseNode(
+            names.MODELS_NODE,
+            namespace=self._beside.get_namespace(),
+            use_global_arguments=False,
+            enable_rosout=False,
+            start_parameter_services=False,
+        )
+        topic = names.of_team(self._node, names.TEAM_MODELS)
+        self._status = self._node.create_publisher(String, topic, qos.STATE)
+        self._executor = self._cleanup.enter_context(executor_for(self._node))
+
+    def _heard(self, sender: str, message: Message) -> list[Outgoing]:
+        return self._supplier.heard(sender, message, steady_now())
+
+    def _raise_alert(self, rollouts: Rollouts, statuses: tuple[LadderStatus, ...]) -> None:
+        """A failure during a roll-out ends it. One after it concerns this robot alone."""
+        alert = '; '.join(
+            f"it does not run the team's version of {one.ladder}: {one.reason}"
+            for one in statuses
+            if one.phase is Phase.FAILED
+            and (rollout := rollouts.by_ladder.get(one.ladder)) is not None
+            and rollout.stage.is_final
+            and (one.run, one.step) == (rollout.run, rollout.step)
+        )
+        if alert != self._alert:
+            self._alert = alert
+            self._warn(Warn('model_outdated', bool(alert), alert or 'its models are up to date'))

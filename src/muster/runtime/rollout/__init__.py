@@ -1,0 +1,10 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The robot's side of a roll-out: model files on its disk, and ladders that change versions.
+
+The robot's process fetches files and writes orders into a folder; each process that runs a ladder
+reads them there, and writes back its status. A control loop thus needs no ROS to take part.
+
+May import `core`, and the rest of `runtime`.
+"""

@@ -1,0 +1,139 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The layout of a robot's model folder, and the two small files by which its processes talk.
+
+DATA/ROBOT/models/
+    files/SHA256            verified files, and SHA256.part while they arrive
+    versions/ID/            a ladder file and its models, as links to those
+    orders.json             by the robot's process
+    status/LADDER.json      by the process that runs that ladder, which locks LADDER.lock
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+from pathlib import Path
+from typing import IO, TypeVar
+
+import msgspec
+
+from muster.core.formats import MODEL_STORE, version_of
+from muster.core.model_versions import LADDER_FILE
+from muster.core.rollout.agent import LadderStatus, ModelOrder
+from muster.core.types import UNREADABLE, ConfigurationError
+
+
+class Orders(msgspec.Struct, frozen=True):
+    """What the robot is to run, by ladder."""
+
+    by_ladder: dict[str, ModelOrder] = {}
+    renewal: int = 0
+    """Changes every second while a roll-out is under way and the robot has its leader."""
+    format_version: int = MODEL_STORE.version
+
+
+class StoredStatus(msgspec.Struct, frozen=True):
+    """A ladder's status, and what its next process must know."""
+
+    status: LadderStatus
+    stable: str = ''
+    """The version that it acted on last, other than on trial."""
+    crashes: int = 0
+    """Processes that ended abruptly while they had the candidate of `status.run` loaded; the
+    present one counts until it has closed."""
+    format_version: int = MODEL_STORE.version
+
+
+_Content = TypeVar('_Content', Orders, StoredStatus)
+
+
+class ModelFolder:
+    """Of one robot. Its files are replaced whole, so any process may read them at any time."""
+
+    def __init__(self, data: Path, robot: str) -> None:
+        self.path = data / robot / 'models'
+        self.files = self.path / 'files'
+        self.versions = self.path / 'versions'
+        self._status = self.path / 'status'
+
+    def ladder_file(self, version: str) -> Path:
+        """It exists once all files of the version are verified."""
+        return self.versions / version / LADDER_FILE
+
+    def read_orders(self) -> Orders:
+        return _read(self.path / 'orders.json', Orders) or Orders()
+
+    def write_orders(self, orders: Orders, *, is_durable: bool) -> None:
+        _write(self.path / 'orders.json', orders, is_durable)
+
+    def read_status(self, ladder: str) -> StoredStatus | None:
+        return _read(self._status / f'{ladder}.json', StoredStatus)
+
+    def write_status(self, stored: StoredStatus, *, is_durable: bool) -> None:
+        _write(self._status / f'{stored.status.ladder}.json', stored, is_durable)
+
+    def running_ladders(self) -> tuple[LadderStatus, ...]:
+        """The status of each ladder that a process has claimed."""
+        claimed = sorted(path.stem for path in self._status.glob('*.lock') if _is_locked(path))
+        return tuple(one.status for one in map(self.read_status, claimed) if one is not None)
+
+    def claim(self, ladder: str) -> IO[bytes]:
+        """Run a ladder for as long as the returned file is open.
+
+        Raises
+        ------
+        ConfigurationError
+            another process does, or the folder cannot be written.
+        """
+        try:
+            self._status.mkdir(parents=True, exist_ok=True)
+            owner, presence = (
+                (self._status / f'{ladder}.{suffix}').open('ab') for suffix in ('owner', 'lock')
+            )
+        except OSError as error:
+            raise ConfigurationError(
+                f'{self._status} cannot be written ({error.strerror}): name the data folder of '
+                'muster_robot'
+            ) from error
+        with owner:  # keeps claims apart, which a reader's brief lock must not turn away
+            fcntl.flock(owner, fcntl.LOCK_EX)
+            if _is_locked(Path(presence.name)):
+                presence.close()
+                raise ConfigurationError(
+                    f'another process of this robot already runs the ladder {ladder}: call its '
+                    "service, or take the ladder out of the team file's `ladders`"
+                )
+            fcntl.flock(presence, fcntl.LOCK_EX)
+        return presence
+
+
+def _is_locked(path: Path) -> bool:
+    try:
+        with path.open('rb') as file:
+            fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except OSError as error:
+        return isinstance(error, BlockingIOError)
+    return False
+
+
+def _read(path: Path, kind: type[_Content]) -> _Content | None:
+    """None if it is missing or damaged: it is then written again from the ledger."""
+    try:
+        data = path.read_bytes()
+        MODEL_STORE.check(version_of(data), path)
+        return msgspec.json.decode(data, type=kind)
+    except (OSError, *UNREADABLE):
+        return None
+
+
+def _write(path: Path, content: Orders | StoredStatus, is_durable: bool) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    draft = path.with_suffix('.new')
+    with draft.open('wb') as file:
+        file.write(msgspec.json.encode(content))
+        if is_durable:
+            file.flush()
+            os.fsync(file.fileno())
+    draft.replace(path)

@@ -1,0 +1,147 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Makes a version of a user's ladder file, and checks that a received one holds data only."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+import yaml
+
+from muster.core.model_versions import LADDER_FILE, Version
+from muster.core.rollout.plans import DATA_ONLY, MAX_VERSION_BYTES, version_of
+from muster.core.types import ConfigurationError
+from muster.runtime.files.yaml_file import read_yaml
+from muster.runtime.inference.ladder_file import LadderFile, locate, read_ladder
+from muster.runtime.inference.network import has_weights_beside
+from muster.runtime.rollout.store import describe, read_range
+
+DATA_SUFFIXES = ('.onnx', '.npz')
+
+
+@dataclass(frozen=True)
+class Package:
+    """A version on the operator's computer, ready to be served."""
+
+    ladder: str
+    version: Version
+    ladder_file: Path
+    """As robots will have it, beside links to its models."""
+    paths: dict[str, Path]
+    indexes: dict[str, bytes]
+    """Both by hash."""
+
+    def available(self, sha256: str) -> int:
+        sizes = (file.size for file in self.version.files if file.sha256 == sha256)
+        return len(self.indexes.get(sha256, b'')) or next(sizes, 0)
+
+    def read(self, sha256: str, offset: int, length: int) -> bytes:
+        if sha256 in self.indexes:
+            return self.indexes[sha256][offset : offset + length]
+        return read_range(self.paths[sha256], offset, length)
+
+
+def make_package(ladder_file: Path, scratch: Path) -> Package:
+    """Gather a ladder file and all that it names. `scratch` is a folder that outlasts the package.
+
+    Raises
+    ------
+    ConfigurationError
+        the ladder has a mistake, holds code, is too large, or a model is not the one it asks for.
+    """
+    ladder, models = read_ladder(ladder_file)
+    sources: dict[str, Path] = {}
+    content = ladder.model_dump(mode='python', exclude_unset=True)
+    content['rungs'] = [dict(rung) for rung in content['rungs']]
+    for rung, entry, model in zip(ladder.rungs, content['rungs'], models, strict=True):
+        named = {'model': model}
+        if rung.trained_on:
+            named['trained_on'] = locate(ladder_file, rung, 'trained_on', rung.trained_on)
+        for field, path in named.items():
+            _require_data(f'{ladder_file.name}: rung {rung.name!r}', path.name)
+            entry[field] = _add(sources, path, re.sub(r'[^A-Za-z0-9_.-]|^[.-]', '_', path.name))
+        for name in _external_weights(model):
+            if _add(sources, model.parent / name, name) != name:
+                raise ConfigurationError(
+                    f'{model}: two models keep their weights in a file named {name}; export one '
+                    'of them under another name'
+                )
+    described = {name: describe(path, name) for name, path in sources.items()}
+    for rung, entry in zip(ladder.rungs, content['rungs'], strict=True):
+        entry['sha256'] = described[entry['model']][0].sha256
+        if rung.sha256 not in ('', entry['sha256']):
+            raise ConfigurationError(
+                f'{ladder_file.name}: the model of rung {rung.name!r} is corrupt, or not the one '
+                f'that its sha256 names: the file has {entry["sha256"]}'
+            )
+    sources[LADDER_FILE] = scratch / LADDER_FILE
+    sources[LADDER_FILE].write_text(yaml.safe_dump(content), encoding='utf-8')
+    described[LADDER_FILE] = describe(sources[LADDER_FILE], LADDER_FILE)
+    return Package(
+        ladder.ladder,
+        version_of(file for file, _ in described.values()),
+        sources[LADDER_FILE],
+        {file.sha256: sources[name] for name, (file, _) in described.items()},
+        {file.index_sha256: index for file, index in described.values()},
+    )
+
+
+def read_received(ladder_file: Path, version: Version) -> LadderFile:
+    """A version's ladder file, before any of its models is opened.
+
+    Raises
+    ------
+    ConfigurationError
+        it has a mistake, or names anything but the version's own data files.
+    """
+    ladder = read_yaml(ladder_file, LadderFile)
+    names = {file.name for file in version.files}
+    for rung in ladder.rungs:
+        for name in filter(None, (rung.model, rung.trained_on)):
+            _require_data(f'rung {rung.name!r}', name)
+            if name not in names:
+                raise ConfigurationError(
+                    f'rung {rung.name!r} names {name}, which is not a file of the version'
+                )
+    return ladder
+
+
+def _require_data(where: str, name: str) -> None:
+    if not name.endswith(DATA_SUFFIXES):
+        raise ConfigurationError(f'{where}: {name} is no .onnx or .npz file, and {DATA_ONLY}')
+
+
+def _add(sources: dict[str, Path], path: Path, name: str) -> str:
+    """Returns the name of the file in the version: another one where this one is taken."""
+    try:
+        size = path.stat().st_size
+    except OSError as error:
+        raise ConfigurationError(f'{path} cannot be read: {error.strerror}') from error
+    if size > MAX_VERSION_BYTES:
+        raise ConfigurationError(
+            f'{path} has {size / 1e6:,.0f} MB, but a version may have '
+            f'{MAX_VERSION_BYTES / 1e6:,.0f}; quantize the model'
+        )
+    while not sources.setdefault(name, path).samefile(path):
+        name = f'_{name}'
+    return name
+
+
+def _external_weights(model: Path) -> Iterator[str]:
+    """The files beside an ONNX model that hold its weights."""
+    data = model.read_bytes() if model.suffix == '.onnx' else b''
+    if not has_weights_beside(data):
+        return
+    # A tensor's external data are key-value pairs; the key "location" names the file.
+    found = re.finditer(rb'\n\x08location\x12([\x01-\x7f])', data)
+    for name in dict.fromkeys(data[one.end() : one.end() + one[1][0]] for one in found):
+        text = name.decode(errors='replace').removeprefix('./')
+        if '/' in text:
+            raise ConfigurationError(
+                f'{model} keeps its weights in {text}: export it with them in its own folder'
+            )
+        yield text
