@@ -26,6 +26,7 @@ from corruption import measure as measure_flips
 from harness import Peer, parser, percentile, publish
 from harness import Report as Table
 from ladder_calls import measure as measure_calls
+from neighbours import neighbour_slowdown_p99
 from pruning import pruned
 from questions import questions
 from sight_quality import measure as measure_sight
@@ -50,6 +51,7 @@ PERIOD_S = 0.02
 ROBOTS = 4
 PARTS = (
     'calls',
+    'neighbours',
     'switching',
     'deadlines',
     'sharing',
@@ -257,6 +259,9 @@ def main() -> int:
     if 'calls' in options.only:
         for name, rows in LADDERS.items():
             calls(table, name, rows, 100 if options.quick else 1000)
+    if 'neighbours' in options.only:
+        ratio = table.figures['neighbour_slowdown_p99'] = neighbour_slowdown_p99(options.quick)
+        table.row('p99 of a small ladder beside a busy large one, over alone', f'{ratio:.2f}', '')
     if 'switching' in options.only:
         switching(table, 2 if options.quick else 20)
     if 'deadlines' in options.only:

@@ -4,6 +4,7 @@
 """Start the models of a robot: `ros2 launch muster inference.launch.py robot:=g1_1`."""
 
 import os
+from pathlib import Path
 
 from launch import LaunchContext, LaunchDescription
 from launch.actions import DeclareLaunchArgument, OpaqueFunction
@@ -13,7 +14,7 @@ from launch_ros.actions import Node
 from muster.ros.base.launching import starting_again
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster.runtime.processes.process_specs import inference_spec, namespace_of
+from muster.runtime.processes.process_specs import inference_spec, ladder_files, namespace_of
 
 ARGUMENTS = (
     DeclareLaunchArgument(
@@ -22,8 +23,12 @@ ARGUMENTS = (
     DeclareLaunchArgument('robot', description='Whose models they are.'),
     DeclareLaunchArgument(
         'ladder',
-        default_value='g1_walk',
-        description='Ladder file, or name of one in config/ladders.',
+        default_value='',
+        description="Ladder file, or name of one in config/ladders, to serve beside the robot's "
+        'ladders in the team file; g1_walk if there is neither.',
+    ),
+    DeclareLaunchArgument(
+        'data', default_value='', description='The data folder that team.launch.py is given.'
     ),
     DeclareLaunchArgument(
         'namespace',
@@ -57,15 +62,20 @@ def models(context: LaunchContext) -> list[Node]:
         argument.name: LaunchConfiguration(argument.name).perform(context)
         for argument in ARGUMENTS
     }
-    team, _ = read_team(find_config(given['team'], 'teams'))
+    team_file = find_config(given['team'], 'teams')
+    team, _ = read_team(team_file)
+    ladders = filter(None, (given['ladder'], *ladder_files(team, team_file, given['robot'])))
+    first, *more = list(ladders) or ['g1_walk']
     spec = inference_spec(
         team,
         given['robot'],
-        given['ladder'],
+        first,
         given['shares'] == 'true',
         os.environ,
         use_sim_time=given['use_sim_time'] == 'true',
         allows_network=given['allow_network'] == 'true',
+        more_ladders=more,
+        data_folder=Path(given['data']) / team.team if given['data'] else None,
     )
     pushed = context.launch_configurations.get('ros_namespace', '')
 

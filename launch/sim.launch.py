@@ -90,7 +90,7 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
         'namespace': '',
         'allow_network': given['allow_network'],
     }
-    detecting = {**simulated, 'ladder': given['detector'], 'shares': 'true'}
+    detecting = {**simulated, 'ladder': given['detector'], 'shares': 'true', 'data': data}
     return [
         Node(
             package=simulator.package,
@@ -101,7 +101,8 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
             output='both',
             on_exit=Shutdown(reason='the simulator ended'),
         ),
-        _included('team', data=data, **simulated),
+        # With a detector, the node that is started for it serves the team's ladders too.
+        _included('team', data=data, inference=str(not given['detector']).lower(), **simulated),
         *(
             _included('inference', robot=robot.name, **detecting)
             for robot in team.robots

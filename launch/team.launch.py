@@ -80,6 +80,12 @@ ARGUMENTS = (
         description="Network interface on which the maker's library reaches the robot.",
     ),
     DeclareLaunchArgument(
+        'inference',
+        default_value='true',
+        description='Start the inference node of each robot that has ladders in the team file.',
+        choices=['true', 'false'],
+    ),
+    DeclareLaunchArgument(
         'dashboard',
         default_value='false',
         description="Serve the operators' web page and the HTTP API on this computer too.",
@@ -100,7 +106,7 @@ ARGUMENTS = (
 
 
 def processes(context: LaunchContext) -> list[ExecuteProcess]:
-    """One action per robot, one for the body node, and one for the page."""
+    """One action for each robot, inference node and body node, and one for the page."""
     given = {
         argument.name: LaunchConfiguration(argument.name).perform(context)
         for argument in ARGUMENTS
@@ -121,6 +127,7 @@ def processes(context: LaunchContext) -> list[ExecuteProcess]:
         inherited=os.environ,
         allows_network=given['allow_network'] == 'true',
         dashboard_options=shlex.split(given['dashboard_options']),
+        runs_models=given['inference'] == 'true',
     )
     if given['body'] != 'none':
         if given['use_sim_time'] == 'true':

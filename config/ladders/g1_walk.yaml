@@ -8,6 +8,7 @@ deadline_s: 0.01
 last_good_s: 0.1
 least: -40.0
 most: 40.0
+slows_body: true
 priority: 40
 processor_w: 3.0  # about: a Jetson Orin NX takes 25 W for eight processors
 rungs:

@@ -6,6 +6,7 @@ period_s: 0.2
 deadline_s: 0.2
 last_good_s: 1.0
 stuck_calls: 0
+slows_body: true
 safe_speed_factor: 0.5
 processor_w: 3.0  # about: a Jetson Orin NX takes 25 W for eight processors
 rungs:

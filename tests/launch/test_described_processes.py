@@ -5,6 +5,7 @@
 
 import sys
 import tempfile
+from itertools import pairwise
 from pathlib import Path
 from types import SimpleNamespace
 from xml.etree import ElementTree
@@ -159,6 +160,41 @@ def test_each_simulated_robot_can_have_a_detector():
         assert option(detector, '--ladder') == 'mine'
         assert '--share-with' in detector.cmd
         assert detector.parameters == {'use_sim_time': True}
+
+
+@pytest.fixture
+def team_with_ladders(tmp_path: Path) -> str:
+    """All have `head_camera`, but the second robot has its own file, and the third none."""
+    team = yaml.safe_load(find_config('trio', 'teams').read_text())
+    team['ladders'] = ['head_camera']
+    team['robots'][1]['ladders'] = ['mine.yaml', 'g1_walk']
+    team['robots'][2]['ladders'] = []
+    (tmp_path / 'mine.yaml').touch()
+    (tmp_path / 'team.yaml').write_text(yaml.safe_dump(team))
+    return str(tmp_path / 'team.yaml')
+
+
+def ladders_by_robot(started) -> list[tuple[str, list[str]]]:
+    return [
+        (option(one, '--robot'), [Path(b).stem for a, b in pairwise(one.cmd) if a == '--ladder'])
+        for one in started
+        if programs([one]) == ['muster_inference']
+    ]
+
+
+@pytest.mark.parametrize('name', ['team', 'sim'])
+def test_robots_with_ladders_get_an_inference_node(name, team_with_ladders):
+    started = processes(name, team=team_with_ladders)
+    assert ladders_by_robot(started) == [('g1_1', ['head_camera']), ('g1_2', ['mine', 'g1_walk'])]
+    assert option(started[-1], '--data') == option(started[-3], '--data')
+
+
+def test_a_detector_shares_the_node_of_the_teams_ladders(team_with_ladders):
+    assert ladders_by_robot(processes('sim', team=team_with_ladders, detector='eyes')) == [
+        ('g1_1', ['eyes', 'head_camera']),
+        ('g1_2', ['eyes', 'mine', 'g1_walk']),
+        ('g1_3', ['eyes']),
+    ]
 
 
 def test_gazebo_gets_a_scene_a_bridge_and_the_team_of_its_scenario():

@@ -14,7 +14,14 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from muster.core.inference.sharing.balance import BALANCES
-from muster.core.inference.sharing.caller import Caller, Put, Settled, Terms, Withdraw
+from muster.core.inference.sharing.caller import (
+    EARLY_HEDGES,
+    Caller,
+    Put,
+    Settled,
+    Terms,
+    Withdraw,
+)
 from muster.core.inference.sharing.colleague import Told
 from muster.core.inference.sharing.counter import Counter
 from muster.core.types import ConfigurationError
@@ -103,7 +110,7 @@ def test_every_question_is_settled_by_its_deadline(
     terms = Terms(balance)
     found = spend(Squad(robots, per_second, 0.3, at_once=at_once, terms=terms), 3.0, seed=1)
     assert all(took_s <= 0.3 + 1e-9 for took_s in found.took_s)
-    assert found.asked_twice <= terms.most_extra * found.asked
+    assert found.asked_twice <= max(terms.most_extra * found.asked, EARLY_HEDGES * len(robots))
 
 
 def test_who_turns_a_question_away_is_passed_over_at_once() -> None:
@@ -129,6 +136,31 @@ def test_the_first_answer_counts_and_the_other_robot_is_told() -> None:
         Settled(number, second),
     ]
     assert caller.hear(number, first, QUICK, 300.05) == []
+
+
+def test_the_very_first_request_is_hedged_in_time_for_a_second_robot() -> None:
+    caller = Caller('ab')
+    number, _ = caller.put(1.0, now=0.0)
+    assert caller.due_at == 0.5
+    assert caller.tick(0.5) == [Put(number, 'b', 0.5)]
+
+
+def test_one_round_trip_tells_what_is_slow_and_early_hedges_are_few() -> None:
+    caller = Caller('ab', Terms('round_robin'))
+    number, ((_, robot, _),) = _asked(caller, 0.0)
+    caller.hear(number, robot, QUICK, 0.02)
+    for _ in range(10):
+        _asked(caller, 1.0)
+    assert caller.due_at == pytest.approx(1.06)
+    assert len(caller.tick(1.07)) == EARLY_HEDGES
+
+
+def test_a_large_input_counts_for_more_in_the_queue() -> None:
+    counter: Counter[str] = Counter()
+    counter.answered(0.1, weight=10.0)
+    assert counter.offer('large', 9.0, 0.0, weight=50.0)
+    assert not counter.offer('small', 0.4, 0.0)
+    assert counter.offer('small', 0.6, 0.0)
 
 
 def _asked(caller: Caller, now: float) -> tuple[int, list[tuple[int, str, float]]]:

@@ -501,7 +501,7 @@ def test_without_onnx_runtime_models_that_need_numpy_alone_answer(
     tmp_path: Path, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / 'onnxruntime.py').write_text('raise ImportError', 'utf-8')
-    monkeypatch.setenv('PYTHONPATH', str(tmp_path))
+    monkeypatch.setenv('PYTHONPATH', str(tmp_path), prepend=os.pathsep)
     (tmp_path / 'network.onnx').touch()
     write_model(tmp_path / 'plain.npz', 1.0)
     rungs = [

@@ -91,6 +91,11 @@ class Governor:
         return self.rung == len(self.ladder.rungs)
 
     @property
+    def is_suspended(self) -> bool:
+        """Whether the safe answer is given because of the inputs, with no model at fault."""
+        return self._suspended is not None
+
+    @property
     def name(self) -> str:
         """Of what is in charge."""
         return self._name(self.rung)
@@ -108,15 +113,31 @@ class Governor:
             return None
         return self._fall(now, f'only {power_w:.3g} W are left for it')
 
-    def record(self, rung: int, took_s: float, now: float, flaw: str = '') -> Change | None:
+    def observe(self, rung: int, took_s: float, scale: float = 1.0) -> None:
+        """Learn how slow the computer is from a call for which its rung is not to be blamed."""
+        self._slowness.add(took_s, scale * self.ladder.rungs[rung].typical_s)
+
+    def is_held_back(self) -> bool:
+        """Whether a better rung is passed over only because recent calls were slow."""
+        most_s = self._caution.most_to_rise * self.ladder.deadline_s
+        return any(
+            self._is_affordable(rung)
+            and self.ladder.rungs[rung].typical_s <= most_s < self._expected_s(rung)
+            for rung in range(self.rung)
+        )
+
+    def record(
+        self, rung: int, took_s: float, now: float, flaw: str = '', scale: float = 1.0
+    ) -> Change | None:
         """A call has ended, or has been given up after this time.
 
         Parameters
         ----------
         rung : that was called: the one in charge, or the one on trial.
         flaw : what is wrong with the answer; empty for a sound one.
+        scale : how many typical calls an input of this size is worth.
         """
-        self._slowness.add(took_s, self.ladder.rungs[rung].typical_s)
+        self.observe(rung, took_s, scale)
         if not flaw and took_s > self.ladder.deadline_s:
             flaw = f'an answer took {1e3 * took_s:.3g} ms of {1e3 * self.ladder.deadline_s:.3g}'
         if flaw or rung == self.rung:

@@ -71,7 +71,8 @@ class Memory:
         key = blake2b(digest_size=16)
         for one in question:
             key.update(repr(one.shape).encode())
-            key.update((np.floor(one / self._alike) if self._alike else one).tobytes())
+            is_rounded = self._alike and one.dtype.kind == 'f'  # neighbouring ids are unrelated
+            key.update((np.floor(one / self._alike) if is_rounded else one).tobytes())
         return key.digest()
 
 

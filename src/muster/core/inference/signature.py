@@ -78,7 +78,7 @@ def converted(values: ArrayLike, spec: TensorSpec) -> NDArray[Any]:
         given = np.asarray(values, order='C')
     except (TypeError, ValueError) as error:
         raise InputError(f'{spec.name} is no array of numbers: {error}') from error
-    if given.dtype == spec.dtype:
+    if given.dtype == np.dtype(spec.dtype):
         return given
     if given.dtype.kind not in NUMBERS:
         raise InputError(f'{spec.name} has the type {given.dtype}, but must be {spec.dtype}')
@@ -86,6 +86,8 @@ def converted(values: ArrayLike, spec: TensorSpec) -> NDArray[Any]:
         result = given.astype(spec.dtype)
         if result.dtype.kind == 'f':
             is_kept = np.isfinite(result) == np.isfinite(given)
+            if given.dtype.kind in 'iu' and result.itemsize >= 4:
+                is_kept &= result.astype(given.dtype) == given
         else:
             is_kept = (result == given) & (result.astype(given.dtype) == given)
     if not is_kept.all():

@@ -16,6 +16,7 @@ from numpy.typing import NDArray
 Values = NDArray[Any]
 Shapes = tuple[tuple[int, ...], ...]
 """Of the inputs of a model; 0 stands for any size."""
+NOT_FINITE = 'its answer is not finite'
 
 
 @dataclass(frozen=True)
@@ -43,18 +44,23 @@ class Examiner:
 
     def flaw(self, rung: int, question: Sequence[Values], answer: Sequence[Values]) -> str:
         """What is wrong with an answer; empty for nothing."""
+        flaw = self.out_of_bounds(answer)
+        return flaw or (self._stuck(rung, question, answer) if self._bounds.stuck_calls else '')
+
+    def out_of_bounds(self, answer: Sequence[Values]) -> str:
+        """The part of `flaw` that does not depend on earlier answers."""
         for values in answer:
             if _squares(values) <= self._sound_squares or not values.size:
                 continue
             least, most = values.min(), values.max()  # what is not finite ends up there, too
             if not (math.isfinite(least) and math.isfinite(most)):
-                return 'its answer is not finite'
+                return NOT_FINITE
             if not (self._bounds.least <= least and most <= self._bounds.most):
                 return (
                     f'its answer reaches from {least:.3g} to {most:.3g}, beyond '
                     f'{self._bounds.least:g} to {self._bounds.most:g}'
                 )
-        return self._stuck(rung, question, answer) if self._bounds.stuck_calls else ''
+        return ''
 
     def _stuck(self, rung: int, question: Sequence[Values], answer: Sequence[Values]) -> str:
         asked = [one.tobytes() for one in question]
@@ -103,7 +109,8 @@ def _are_alike(some: Shapes, others: Shapes, fits: Callable[[int, int], bool]) -
 def is_sound(question: Sequence[Values]) -> bool:
     """Whether a question can be put to any model: what is not finite would poison all."""
     return all(
-        math.isfinite(_squares(values)) or bool(np.isfinite(values).all()) for values in question
+        values.dtype.kind != 'f' or math.isfinite(_squares(values)) or np.isfinite(values).all()
+        for values in question
     )
 
 

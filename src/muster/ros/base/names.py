@@ -27,6 +27,7 @@ EXECUTE_TASK = 'execute_task'
 EXPLAIN_TASK = 'explain_task'
 READ_ARCHIVE = 'read_archive'
 INFER = 'infer'
+INFER_TENSORS = 'infer_tensors'
 ESTOP = 'estop'
 
 ODOMETRY = 'odom'

@@ -12,16 +12,19 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from copy import copy
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 from muster_msgs.msg import BodyLimits
-from muster_msgs.srv import Infer
+from muster_msgs.srv import Infer, InferTensors
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.inference.governor import Change
 from muster.core.inference.sharing.caller import Terms
+from muster.core.inference.signature import InputError
 from muster.core.inference.splitting.recipe import read_recipe
 from muster.core.types import ConfigurationError
 from muster.ros.base import names, qos
@@ -31,12 +34,14 @@ from muster.ros.base.parameters import AUTOSTART, declare
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.faults.simulated_radio import SimulatedRadio
-from muster.ros.inference.model_desk import ModelDesk, Question, Reply
+from muster.ros.inference.model_desk import ModelDesk
 from muster.ros.inference.model_exchange import ModelExchange
 from muster.ros.inference.model_news import ModelNews
-from muster.ros.inference.model_parts import as_array, as_tensor, ask_parts
+from muster.ros.inference.model_parts import ask_parts
+from muster.ros.inference.tensors import arguments, as_array, as_tensor, from_named, to_named
+from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.model_cache import ModelCache
-from muster.runtime.inference.respondent import Respondent
+from muster.runtime.inference.respondent import BAD_INPUT, Respondent
 
 PERIOD_S = 1.0
 """[s] between two reports on the state of the models."""
@@ -80,10 +85,15 @@ class InferenceNode(BaseLifecycleNode):
 
     def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
         self._cache = ModelCache()
+        assert self.executor is not None
         try:
-            for file in self._files:
-                desk = ModelDesk(self, file, self._tell, self._cache)
-                self._desks[desk.name] = desk
+            for file in dict.fromkeys(self._files):
+                name = read_ladder(file)[0].ladder
+                if name in self._desks:
+                    raise ConfigurationError(
+                        f'{file}: there is a ladder {name!r} already; rename one, or leave it out'
+                    )
+                self._desks[name] = ModelDesk(self.executor, partial(self._open, name, file))
         except ConfigurationError as error:
             self.refusal = str(error)
             self.get_logger().error(self.refusal)
@@ -98,7 +108,13 @@ class InferenceNode(BaseLifecycleNode):
 
     def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
         infer: Any = self._infer  # rclpy awaits coroutines, and its types do not say so
-        self._service = self.create_service(Infer, names.INFER, infer, qos_profile=qos.REQUESTS)
+        infer_tensors: Any = self._infer_tensors
+        self._served = (
+            self.create_service(
+                InferTensors, names.INFER_TENSORS, infer_tensors, qos_profile=qos.REQUESTS
+            ),
+            self.create_service(Infer, names.INFER, infer, qos_profile=qos.REQUESTS),
+        )
         self._radio = SimulatedRadio(self, self._robot)
         if self._colleagues:
             for name in self._desks:
@@ -107,7 +123,8 @@ class InferenceNode(BaseLifecycleNode):
         return super().on_activate(state)
 
     def on_deactivate(self, state: LifecycleState) -> TransitionCallbackReturn:
-        self.destroy_service(self._service)
+        for service in self._served:
+            self.destroy_service(service)
         self.destroy_timer(self._timer)
         self._radio.destroy()
         while self._exchanges:
@@ -122,6 +139,16 @@ class InferenceNode(BaseLifecycleNode):
         self._end_models()
         return TransitionCallbackReturn.SUCCESS
 
+    def _open(self, name: str, file: Path) -> Respondent:
+        """Make the server of a ladder, on the thread that will use it."""
+        executor = self.executor
+        assert executor is not None
+
+        def on_change(change: Change) -> None:
+            executor.create_task(self._tell, name, change)
+
+        return Respondent(file, on_change, self._cache)
+
     def _share(self, ladder: str, robots: Sequence[str]) -> ModelExchange:
         exchange = ModelExchange(self, self._robot, robots, self._terms, self._radio)
         self._exchanges[ladder] = exchange
@@ -129,20 +156,58 @@ class InferenceNode(BaseLifecycleNode):
 
     def _end_models(self) -> None:
         while self._desks:
-            self._desks.popitem()[1].close()
+            self._desks.popitem()[1].pool.close()
         if self._cache is not None:
             self._cache.close()
             self._cache = None
 
     async def _infer(self, request: Infer.Request, response: Infer.Response) -> Infer.Response:
+        """The service of float32 tensors. Without `within_s`, a request may wait for any time."""
+        typed = InferTensors.Request()
+        _copy_fields(request, typed, but='inputs')
+        try:
+            typed.inputs = [to_named('', as_array(one)) for one in request.inputs]
+        except ValueError as error:
+            response.reason = f'{BAD_INPUT}{error}'
+            return response
+        answer = await self._serve(typed, is_patient=True)
+        _copy_fields(answer, response, but='outputs')
+        response.outputs = [as_tensor(from_named(one)) for one in answer.outputs]
+        return response
+
+    async def _infer_tensors(
+        self, request: InferTensors.Request, response: InferTensors.Response
+    ) -> InferTensors.Response:
+        response = await self._serve(request, is_patient=False)
+        response.is_safe = not response.outputs
+        return response
+
+    async def _serve(
+        self, request: InferTensors.Request, is_patient: bool
+    ) -> InferTensors.Response:
+        came_at = steady_now()
+        if not request.within_s >= 0.0:
+            return InferTensors.Response(
+                reason=f'within_s is {request.within_s}, but must be 0 or more'
+            )
+        answer = partial(self._answer, is_patient=is_patient)
         recipe = read_recipe(request.ladder)
         if recipe == ((request.ladder,),):
-            return await self._answer(request)
-        assert self.executor is not None
-        return await ask_parts(self.executor, recipe, request, self._answer)
+            response = await answer(request)
+        else:
+            assert self.executor is not None
+            response = await ask_parts(self.executor, recipe, request, answer)
+        if not request.asked_by:
+            # All other time, on the network and with robots that declined, was spent waiting.
+            elapsed_s = steady_now() - came_at
+            response.took_s = min(response.took_s, elapsed_s)
+            response.waited_s = elapsed_s - response.took_s
+        return response
 
-    async def _answer(self, request: Infer.Request) -> Infer.Response:
-        response = Infer.Response()
+    async def _answer(
+        self, request: InferTensors.Request, is_patient: bool
+    ) -> InferTensors.Response:
+        response = InferTensors.Response()
         desk = self._desks.get(request.ladder)
         if desk is None:
             if self._colleagues and not request.asked_by:
@@ -151,31 +216,35 @@ class InferenceNode(BaseLifecycleNode):
             response.reason = f'no ladder {request.ladder!r} here; there is: {known}'
             return response
         if request.is_withdrawn:
-            desk.withdraw(request.asked_by, request.number)
+            desk.pool.withdraw(request.asked_by, request.number)
             return response
+        file = desk.respondent.file
         try:
-            inputs = desk.respondent.read(*(as_array(one) for one in request.inputs))
-        except ValueError as error:
-            response.reason = f'inputs: {error}'
+            positional, named = arguments(request.inputs)
+            inputs = desk.respondent.read(*positional, **named)
+        except InputError as error:
+            response.reason = f'{BAD_INPUT}{error}'
+            response.speed_factor = desk.respondent.speed_factor if file.limits_speed else 1.0
             return response
         exchange = self._exchanges.get(request.ladder)
         if exchange is not None and not request.asked_by:
-            return await exchange.answer(request, request.within_s or desk.deadline_s)
-        question = Question(request.asked_by, request.number, inputs)
-        desk.put(question, steady_now() + (request.within_s or math.inf))
-        reply = await question.reply
-        assert reply is not None
-        return _filled(response, reply)
+            response = await exchange.answer(request, request.within_s or file.deadline_s)
+            response.speed_factor = response.speed_factor if file.limits_speed else 1.0
+            return response
+        within_s = request.within_s or (math.inf if is_patient else file.deadline_s)
+        return await desk.answer(request, inputs, within_s)
 
-    async def _answer_elsewhere(self, request: Infer.Request) -> Infer.Response:
+    async def _answer_elsewhere(self, request: InferTensors.Request) -> InferTensors.Response:
         """By a ladder that only colleagues may have."""
         exchange = self._exchanges.get(request.ladder)
         if exchange is None:
             if len(self._exchanges) >= MOST_LADDERS:
-                return Infer.Response(reason=f'{MOST_LADDERS} ladders are asked for already')
+                return InferTensors.Response(
+                    reason=f'{MOST_LADDERS} ladders are asked for already'
+                )
             exchange = self._share(request.ladder, self._colleagues)
         answer = await exchange.answer(request, request.within_s or ELSEWHERE_S)
-        if answer.is_safe:
+        if answer.is_safe and not answer.reason.startswith(BAD_INPUT):
             others = ', '.join(self._colleagues)
             answer.reason = f'no ladder {request.ladder!r} here, and no answer from {others}'
         return answer
@@ -190,10 +259,12 @@ class InferenceNode(BaseLifecycleNode):
         message.header.stamp = self.get_clock().now().to_msg()
         for name, desk in self._desks.items():
             respondent = desk.respondent
-            message.status.append(_status(self._robot, name, respondent))
+            message.status.append(_status(self._robot, name, respondent, desk.pool.workers))
+            if not respondent.file.limits_speed:
+                continue
             limits = BodyLimits(source=f'{names.INFERENCE_NODE}/{name}')
             limits.speed_factor = respondent.speed_factor
-            if respondent.speed_factor < 1.0:
+            if limits.speed_factor < 1.0:
                 limits.reason = f'{name} is answered by: {respondent.governor.name}'
             qos.try_publish(self._limits, limits)
         for name, exchange in self._exchanges.items():
@@ -203,17 +274,11 @@ class InferenceNode(BaseLifecycleNode):
         qos.try_publish(self._diagnostics, message)
 
 
-def _filled(response: Infer.Response, reply: Reply) -> Infer.Response:
-    answer, told = reply.answer, reply.told
-    if answer is None or told is None:
-        response.reason = 'there is too much to do: no answer in time'
-        return response
-    response.is_safe, response.is_old = answer.is_safe, answer.is_old
-    response.rung, response.speed_factor = answer.rung, answer.speed_factor
-    response.outputs = [as_tensor(values) for values in answer.values]
-    response.waited_s, response.took_s = told.waited_s, told.took_s
-    response.waiting = told.waiting
-    return response
+def _copy_fields(source: Any, target: Any, but: str) -> None:
+    """Between the messages of `Infer` and `InferTensors`, which differ only in their tensors."""
+    for field in source.get_fields_and_field_types():
+        if field != but:
+            setattr(target, field, getattr(source, field))
 
 
 def _models(robot: str, cache: ModelCache) -> DiagnosticStatus:
@@ -234,8 +299,8 @@ def _shared(robot: str, name: str, exchange: ModelExchange) -> DiagnosticStatus:
     return _told(robot, f'{name} shared', Level.OK, words, values)
 
 
-def _status(robot: str, name: str, respondent: Respondent) -> DiagnosticStatus:
-    governor = respondent.governor
+def _status(robot: str, name: str, respondent: Respondent, workers: int) -> DiagnosticStatus:
+    governor = copy(respondent.governor)  # its own thread may change the rung meanwhile
     level, words = Level.OK, f'{governor.name} answers'
     if governor.is_safe:
         level, words = Level.ERROR, 'no model answers: the robot does what is safe without one'
@@ -244,11 +309,13 @@ def _status(robot: str, name: str, respondent: Respondent) -> DiagnosticStatus:
         place = f'rung {governor.rung + 1} of {len(governor.ladder.rungs)}'
         words = f'{governor.name} answers, {place}'
     values = {'rung': governor.name, 'slowness': f'{governor.slowness:.3g}'}
-    if not governor.is_safe:
-        rung = governor.ladder.rungs[governor.rung]
-        values['answer_ms'] = f'{1e3 * rung.typical_s * governor.slowness:.3g}'
-        if rung.energy_j:
-            values['answer_j'] = f'{rung.energy_j:.3g}'
+    values['workers'] = str(workers)
+    if (in_charge := respondent.in_charge) is not None:
+        values['answer_ms'] = f'{1e3 * in_charge.measured_s:.3g}'
+        if energy_j := in_charge.entry.energy_j or in_charge.measured_s * in_charge.power_w:
+            values['answer_j'] = f'{energy_j:.3g}'
+        if in_charge.loaded.provider:
+            values['provider'] = in_charge.loaded.provider
     for rung, flaw in zip(governor.ladder.rungs[: governor.rung], governor.flaws, strict=False):
         if flaw:
             values[f'{rung.name} failed'] = flaw

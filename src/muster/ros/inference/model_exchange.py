@@ -14,8 +14,8 @@ from collections import Counter
 from collections.abc import Iterable
 from functools import partial
 
-from muster_msgs.msg import Tensor
-from muster_msgs.srv import Infer
+from muster_msgs.msg import NamedTensor
+from muster_msgs.srv import InferTensors
 from rclpy.client import Client
 from rclpy.node import Node
 from rclpy.task import Future
@@ -28,9 +28,11 @@ from muster.ros.base import names, qos
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.faults.simulated_radio import SimulatedRadio
+from muster.runtime.inference.respondent import BAD_INPUT
 
 TICK_S = 0.002
 """[s] between two looks at whether an answer is late, while there are open questions."""
+NOBODY = 'no robot gave an output in time'
 
 
 class ModelExchange:
@@ -56,19 +58,21 @@ class ModelExchange:
         self._radio = radio
         self._node = node
         self._robot = robot
-        self._clients: dict[RobotId, Client[Infer.Request, Infer.Response]] = {
+        self._clients: dict[RobotId, Client[InferTensors.Request, InferTensors.Response]] = {
             one: node.create_client(
-                Infer, names.of_team(node, f'/{one}/{names.INFER}'), qos_profile=qos.REQUESTS
+                InferTensors,
+                names.of_team(node, f'/{one}/{names.INFER_TENSORS}'),
+                qos_profile=qos.REQUESTS,
             )
             for one in robots
         }
         self._caller = Caller(self._clients, terms)
-        self._requests: dict[int, Infer.Request] = {}
+        self._requests: dict[int, InferTensors.Request] = {}
         """Of this robot, by number, while they are open."""
-        self._settled: dict[int, Future[Infer.Response]] = {}
+        self._settled: dict[int, Future[InferTensors.Response]] = {}
         """Where their answers are awaited."""
-        self._answers: dict[int, Infer.Response] = {}
-        self._pending: dict[tuple[int, RobotId], Future[Infer.Response] | None] = {}
+        self._answers: dict[int, InferTensors.Response] = {}
+        self._pending: dict[tuple[int, RobotId], Future[InferTensors.Response] | None] = {}
         """Answers that are awaited; None until the question is through the radio."""
         self._timer = steady_timer(node, TICK_S, self._tick)
         self._timer.cancel()
@@ -77,14 +81,16 @@ class ModelExchange:
         """Ask nobody any more. What is open gets the safe answer."""
         self._node.destroy_timer(self._timer)
         for settled in self._settled.values():
-            settled.set_result(Infer.Response(is_safe=True, rung=SAFE))
+            settled.set_result(InferTensors.Response(is_safe=True, rung=SAFE))
         for client in self._clients.values():
             self._node.destroy_client(client)
 
-    async def answer(self, request: Infer.Request, within_s: float) -> Infer.Response:
+    async def answer(
+        self, request: InferTensors.Request, within_s: float
+    ) -> InferTensors.Response:
         """To a question of this robot; the safe answer when nobody is in time."""
         number, deeds = self._caller.put(within_s, steady_now())
-        settled: Future[Infer.Response] = Future()
+        settled: Future[InferTensors.Response] = Future()
         self._settled[number] = settled
         self._requests[number] = request
         self._perform(deeds)
@@ -105,7 +111,7 @@ class ModelExchange:
                 case Settled(number, robot):
                     self.answered_by[robot] += 1
                     del self._requests[number]
-                    nobody = Infer.Response(is_safe=True, rung=SAFE)
+                    nobody = InferTensors.Response(is_safe=True, rung=SAFE, reason=NOBODY)
                     self._settled.pop(number).set_result(self._answers.pop(number, nobody))
         is_idle = math.isinf(self._caller.due_at)
         if is_idle:
@@ -118,12 +124,12 @@ class ModelExchange:
         if not client.service_is_ready():
             self._perform(self._caller.hear(number, robot, None, steady_now()))
             return
-        passed_on = Infer.Request(ladder=request.ladder, inputs=request.inputs)
+        passed_on = InferTensors.Request(ladder=request.ladder, inputs=request.inputs)
         passed_on.within_s, passed_on.asked_by, passed_on.number = within_s, self._robot, number
         self._pending[number, robot] = None
         self._radio.carry(robot, _size(request.inputs), partial(self._send, robot, passed_on))
 
-    def _send(self, robot: RobotId, request: Infer.Request) -> None:
+    def _send(self, robot: RobotId, request: InferTensors.Request) -> None:
         if (request.number, robot) in self._pending:
             future = self._clients[robot].call_async(request)
             self._pending[request.number, robot] = future
@@ -134,30 +140,34 @@ class ModelExchange:
         if future is None:
             return
         client.remove_pending_request(future)
-        word = Infer.Request(ladder=self._requests[number].ladder, is_withdrawn=True)
+        word = InferTensors.Request(ladder=self._requests[number].ladder, is_withdrawn=True)
         word.asked_by, word.number = self._robot, number
         self._radio.carry(robot, 0, partial(_say, client, word))
 
-    def _receive(self, number: int, robot: RobotId, future: Future[Infer.Response]) -> None:
+    def _receive(self, number: int, robot: RobotId, future: Future[InferTensors.Response]) -> None:
         if (response := future.result()) is not None:
             hear = partial(self._hear, number, robot, response)
             self._radio.carry(robot, _size(response.outputs), hear)
 
-    def _hear(self, number: int, robot: RobotId, response: Infer.Response) -> None:
+    def _hear(self, number: int, robot: RobotId, response: InferTensors.Response) -> None:
         if self._pending.pop((number, robot), None) is None:
             return
         told = None
-        if not (response.reason or response.is_old or response.is_safe):
+        # A bad input is bad on every robot.
+        is_refused = response.reason.startswith(BAD_INPUT)
+        if is_refused or not (response.reason or response.is_old or response.is_safe):
             told = Told(response.waited_s, response.took_s, response.waiting)
             self._answers[number] = response
         self._perform(self._caller.hear(number, robot, told, steady_now()))
 
 
-def _say(client: Client[Infer.Request, Infer.Response], word: Infer.Request) -> None:
+def _say(
+    client: Client[InferTensors.Request, InferTensors.Response], word: InferTensors.Request
+) -> None:
     if client.service_is_ready():
         client.call_async(word)
 
 
-def _size(tensors: Iterable[Tensor]) -> int:
+def _size(tensors: Iterable[NamedTensor]) -> int:
     """[bytes] of their values."""
-    return sum(4 * len(one.values) for one in tensors)
+    return sum(len(one.data) for one in tensors)

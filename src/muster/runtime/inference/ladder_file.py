@@ -71,11 +71,24 @@ class LadderFile(Strict):
     """[W] that a processor takes while it is busy; 0: nobody knows."""
     power_w: float = Field(default=0.0, ge=0, allow_inf_nan=False)
     """[W] that answers may take; 0: whatever they do."""
+    slows_body: bool | None = None
+    """The body depends on it, and obeys its speed factors; left out: if the file sets any."""
+    workers: int = Field(default=0, ge=0, le=64)
+    """Most processes that serve its queue in the inference node; 0: one per processor."""
     rungs: tuple[RungEntry, ...] = Field(min_length=1)
 
     @property
+    def limits_speed(self) -> bool:
+        """`slows_body`, or its default."""
+        if self.slows_body is not None:
+            return self.slows_body
+        has_factors = any(rung.speed_factor < 1.0 for rung in self.rungs)
+        return has_factors or 'safe_speed_factor' in self.model_fields_set
+
+    @property
     def stands_in_s(self) -> float:
-        """`last_good_s`; unless it is given, one missing answer is bridged at least."""
+        """[s] without a good output after which no rung is in charge: `last_good_s`, or else
+        long enough for one missing output. Only `last_good_s` lets an old output stand in."""
         return max(0.1, 2 * self.period_s) if self.last_good_s is None else self.last_good_s
 
 

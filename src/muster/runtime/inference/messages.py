@@ -10,10 +10,13 @@ in that memory. The process says `Loaded`, and `Answered` to each question.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from enum import IntEnum
 from pathlib import Path
 from typing import NamedTuple
 
+from muster.core.inference.latency import Timings
+from muster.core.inference.signature import Signature
 from muster.core.inference.verdict import Shapes, Values
 from muster.runtime.inference.shared_arrays import Layout
 
@@ -29,6 +32,10 @@ class Load:
     sha256: str = ''
     priority: int = 0
     """Real-time priority at which it answers."""
+    providers: tuple[str, ...] = ()
+    threads: int = 1
+    deadline_s: float = 0.0
+    """Of its ladder. Only ladders with equal deadlines share a process."""
 
 
 @dataclass(frozen=True)
@@ -44,17 +51,38 @@ class Loaded:
     """Of its answer to a made-up question. Sizes may depend on what it is asked."""
     memory_bytes: int = 0
     """That its process takes and shares with no other."""
+    signature: Signature = field(default_factory=Signature)
+    has_names: bool = False
+    """The signature is the model's own, and not the default for models that declare none."""
+    timings: Timings = ()
+    """Of inputs of growing size. The first is the one of `typical_s`."""
+    is_batchable: bool = False
+    """It takes any number of rows, and each row of its outputs depends on that input row alone."""
+    provider: str = ''
+    warning: str = ''
+    """Why it does not run as its rung asks."""
 
 
-Answered = tuple[float, str, Layout]
+class Fault(IntEnum):
+    """Whose fault a failed call is."""
+
+    MODEL = 0
+    INPUT = 1
+    UNKNOWN = 2
+    """A program raised an exception, yet still handles its probe: a bug, or a bad input."""
+
+
+Answered = tuple[float, str, int, Layout]
 """Like `Reply`, with the layout of the values. A plain tuple, since it is the quickest to send."""
 
 
 class Reply(NamedTuple):
-    """To a question, which is a tuple of arrays, one for each input of the model."""
+    """To a question, which is a tuple of arrays, one for each input of the model. The empty
+    tuple stands for the model's own probe input."""
 
     ended_at: float
     """[s] steady clock, which all processes of a computer share."""
     values: tuple[Values, ...] = ()
     trouble: str = ''
     """Why there is no answer."""
+    fault: int = Fault.MODEL

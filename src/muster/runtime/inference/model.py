@@ -10,7 +10,8 @@ it is loaded again, and says so to the next question: somebody should look at su
 
 from __future__ import annotations
 
-import statistics
+import re
+import threading
 import time
 from collections import deque
 from collections.abc import Sequence
@@ -18,18 +19,21 @@ from contextlib import suppress
 
 import numpy as np
 
-from muster.core.inference.verdict import Shapes, Values
+from muster.core.inference.signature import NUMBERS, InputError
+from muster.core.inference.verdict import Values
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.messages import Load, Loaded, Reply
-from muster.runtime.inference.network import DenseNetwork, open_network
+from muster.runtime.inference.messages import Fault, Load, Loaded, Reply
+from muster.runtime.inference.network import DenseNetwork, load_network
+from muster.runtime.inference.profiling import elements, input_specs, made_up, profile
 
 Fingerprint = tuple[list[bytes], int | None]
 """What a network answers, and the checksum of its weights."""
 
-TRIES = 20
-"""Calls that tell how long one takes."""
-NUMBERS = 'biuf'
-"""Kinds of arrays that are answers."""
+OUT_OF_MEMORY = re.compile('MemoryError|bad_alloc|allocate memory|out of memory|ALLOC_FAILED')
+SOURCE_PLACE = re.compile(r'/\S+\.(cc|h):\d+ .*?\) (const )?')
+"""Where in its own source ONNX Runtime failed, which is of no use to a caller."""
+LONGEST_TROUBLE = 1000
+"""[characters] The text must fit into a packet."""
 RECHECK_S = 10.0
 """[s] in which a quick model is asked all probes again, and any model one of them."""
 RECHECK_SHARE = 0.01
@@ -52,11 +56,18 @@ class Model:
         """Why it cannot answer."""
         self._news = ''
         """For whoever asks next, in the place of an answer."""
+        self._largest = 0
+        """Elements of the largest input that it has served."""
+        self.lock = threading.Lock()
+        """For ladders on several threads that share it."""
         self._open()
 
     def _open(self) -> None:
-        self._network, self.inputs = open_network(self._load.model, self._load.sha256)
-        has_weights = self._load.model.suffix != '.py'
+        load = self._load
+        self._network, self.inputs = load_network(
+            load.model, load.sha256, load.providers, load.threads
+        )
+        has_weights = self._has_weights = load.model.suffix != '.py'
         self._probe = self._try(has_weights)
         self._expected: deque[tuple[float, Fingerprint]] = deque()
         """By scale of the probe, the next one first."""
@@ -71,9 +82,10 @@ class Model:
     def _try(self, has_weights: bool) -> tuple[Values, ...]:
         """A question that it can take."""
         for size in OPEN_SIZES:
-            question = _made_up(self.inputs, size, has_weights)
+            question = made_up(input_specs(self._network, self.inputs), 1, size, has_weights)
             try:
                 tuple(self._network(question))
+                self._probe_size = size
                 return question
             except Exception as error:  # whatever a model throws is its own failure
                 shapes = ' and '.join(str(one.shape) for one in question)
@@ -85,28 +97,45 @@ class Model:
 
     def loaded(self) -> Loaded:
         """What it takes, and how long a call does."""
-        seconds = []
-        for _ in range(TRIES):
-            began_at = time.monotonic()
-            answer = self._network(self._probe)
-            seconds.append(time.monotonic() - began_at)
-        outputs = tuple(np.shape(one) for one in answer)
-        return Loaded(statistics.median(seconds), inputs=self.inputs, outputs=outputs)
+        return profile(self._network, self.inputs, self._probe_size, self._has_weights)
 
     def answer(self, question: Sequence[Values]) -> Reply:
         if self._trouble or self._news:
             trouble, self._news = self._trouble or self._news, ''
             return Reply(time.monotonic(), trouble=trouble)
         try:
-            values = tuple([np.asarray(one) for one in self._network(question)])
-        except Exception as error:  # whatever a model throws is its own failure
-            return Reply(time.monotonic(), trouble=f'{type(error).__name__}: {error}')
+            values = tuple([np.asarray(one) for one in self._network(question or self._probe)])
+        except Exception as error:  # the library's own errors have no common base
+            return self._failure(question, error)
         if not values:
             return Reply(time.monotonic(), trouble='it says nothing')
         for one in values:
             if one.dtype.kind not in NUMBERS:
                 return Reply(time.monotonic(), trouble='there are other things than numbers in it')
+        self._largest = max(self._largest, elements(question))
         return Reply(time.monotonic(), values)
+
+    def _failure(self, question: Sequence[Values], error: Exception) -> Reply:
+        """Decide whose fault an exception is. A network is a function of its input: if it still
+        handles its probe, it cannot take this input."""
+        text = SOURCE_PLACE.sub('', str(error)).strip()[:LONGEST_TROUBLE]
+        if isinstance(error, InputError):
+            return Reply(time.monotonic(), trouble=text, fault=Fault.INPUT)
+        trouble = f'{type(error).__name__}: {text}'
+        fault = Fault.INPUT if self._has_weights else Fault.UNKNOWN
+        lacks_memory = OUT_OF_MEMORY.search(trouble) and elements(question) <= self._largest
+        if lacks_memory or not self._handles_probe():
+            fault = Fault.MODEL
+        return Reply(time.monotonic(), trouble=trouble, fault=fault)
+
+    def _handles_probe(self) -> bool:
+        if self._expected:
+            return self._passes_next_probe()
+        try:
+            tuple(self._network(self._probe))
+        except Exception:  # whatever a model throws is its own failure
+            return False
+        return True
 
     def look_after(self) -> None:
         """Load it again if need be. Call it when nobody waits."""
@@ -140,23 +169,11 @@ class Model:
 
     def _fingerprint(self, scale: float) -> Fingerprint:
         network = self._network
-        answer = network([np.asarray(scale * one, np.float32) for one in self._probe])
+        answer = network(
+            [
+                np.asarray(scale * one, one.dtype) if one.dtype.kind == 'f' else one
+                for one in self._probe
+            ]
+        )
         checksum = network.checksum() if isinstance(network, DenseNetwork) else None
         return [np.asarray(one).tobytes() for one in answer], checksum
-
-
-def _made_up(inputs: Shapes, size: int, has_weights: bool) -> tuple[Values, ...]:
-    """A question without zeros, which would hide the weights that they are multiplied with; from 0
-    to 1, so that it may be the number of a word or the brightness of a pixel, too.
-
-    Parameters
-    ----------
-    size : where a model takes any, but for its rows.
-    has_weights : else there are zeros alone, since noise may take a program longer than anything
-        that it is made for.
-    """
-    random = np.random.default_rng(0)
-    shapes = (
-        [*(own or 1 for own in one[:1]), *(own or size for own in one[1:])] for one in inputs
-    )
-    return tuple(has_weights * random.random(shape, np.float32) for shape in shapes)

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import hashlib
 import math
+import threading
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 from weakref import WeakValueDictionary
 
 from muster.core.inference.hits import Hits
@@ -23,12 +25,12 @@ from muster.runtime.inference.network import has_weights_beside
 from muster.runtime.inference.own_model import OwnModel
 from muster.runtime.inference.priority import take_priority
 
-Key = tuple[str, str, int]
-"""Checksum of a file, where it is if that matters, and priority."""
+Key = tuple[str, Load]
+"""Checksum of a file and how it is run, with its path only where that matters."""
 
 
 class ModelCache:
-    """For the ladders that one thread asks."""
+    """For the ladders of one process, which may be on different threads."""
 
     def __init__(self) -> None:
         # What loads a model takes its time, and shall not take that of a control loop.
@@ -36,6 +38,7 @@ class ModelCache:
         self._processes: dict[tuple[Key, int], ModelProcess] = {}
         self._own: WeakValueDictionary[Key, Model] = WeakValueDictionary()
         self._rooms: list[float] = []
+        self._lock = threading.Lock()
         self.hits = Hits()
         """Of ladders that needed a model which they had not, or not for a second."""
 
@@ -46,7 +49,8 @@ class ModelCache:
     @property
     def processes(self) -> list[ModelProcess]:
         """Those that run."""
-        return [one for one in self._processes.values() if one.seats and not one.is_resting]
+        known = list(self._processes.values())
+        return [one for one in known if one.seats and not one.is_resting]
 
     def take(self, ladder: Iterable[tuple[Load, bool]]) -> Iterator[Seat | OwnModel]:
         """The models of a ladder, one after the other.
@@ -89,16 +93,25 @@ class ModelCache:
         for one in sorted(idle, key=lambda one: one.wanted_at)[:-1]:
             if taken <= sum(self._rooms):
                 break
-            taken -= one.memory_bytes
-            one.rest()
+            if one.lock.acquire(blocking=False):  # else it is in use
+                try:
+                    if one.seats and not one.is_resting:
+                        taken -= one.memory_bytes
+                        one.rest()
+                finally:
+                    one.lock.release()
 
     def _seat(self, place: tuple[Key, int], load: Load) -> Seat:
-        process = self._processes.get(place)
-        is_there = process is not None and bool(process.seats)
-        self.hits.note(is_there)
-        if process is None or not is_there:
+        with self._lock:
+            process = self._processes.get(place)
+            if process is not None:
+                with process.lock:
+                    if process.seats:
+                        self.hits.note(True)
+                        return Seat(process)
+            self.hits.note(False)
             process = self._processes[place] = ModelProcess(load, self._starter, self.hits)
-        return Seat(process)
+            return Seat(process)
 
     def _open(self, key: Key, load: Load) -> Model:
         model = self._own.get(key)
@@ -111,13 +124,13 @@ class ModelCache:
 def _identified(load: Load) -> tuple[Key, Load]:
     """What a model is, and the same with the checksum that it must have when it is loaded again:
     nobody shall be answered by another one than at first."""
-    place = str(load.model.resolve())
+    place = load.model.resolve()
     try:
         data = load.model.read_bytes()
     except OSError:  # who loads it says why
-        return ('', place, load.priority), load
+        return ('', replace(load, model=place)), load
     found = hashlib.sha256(data).hexdigest()
     # Programs may read what lies beside them.
     is_alone = load.model.suffix != '.py' and not has_weights_beside(data)
-    key = found, '' if is_alone else place, load.priority
+    key = found, replace(load, model=Path() if is_alone else place, sha256='')
     return key, replace(load, sha256=load.sha256 or found)

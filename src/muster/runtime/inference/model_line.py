@@ -53,8 +53,9 @@ class ModelLine:
         message: Loaded | Answered = pickle.loads(packet)
         if isinstance(message, Loaded):
             return message
-        ended_at, trouble, layout = message
-        return Reply(ended_at, tuple(one.copy() for one in self._answers.read(layout)), trouble)
+        ended_at, trouble, fault, layout = message
+        values = tuple([one.copy() for one in self._answers.read(layout)])
+        return Reply(ended_at, values, trouble, fault)
 
     def close(self) -> None:
         """End the process, and wait until it is gone."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import logging
+import threading
 import time
 from collections import deque
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -39,10 +40,12 @@ class Call:
     """[s] steady clock; while it waits for others, when it was put."""
     reply: Reply | None = None
     """Its answer, once that has come."""
+    patience_s: float = 0.0
+    """[s] after which the process counts as hung, if that is longer than `HUNG_S`."""
 
 
 class ModelProcess:
-    """For one thread. Only `load` waits for longer than it is told to.
+    """Used under its `lock`. Only `load` waits for longer than it is told to.
 
     Parameters
     ----------
@@ -52,6 +55,7 @@ class ModelProcess:
 
     def __init__(self, model: Load, starter: ThreadPoolExecutor, hits: Hits | None = None) -> None:
         self._model = model
+        self.lock = threading.RLock()
         self._starter = starter
         self._hits = hits or Hits()
         self.seats: list[Seat] = []
@@ -69,6 +73,11 @@ class ModelProcess:
         """It has no process, and gets one when it is to be ready."""
         self.wanted_at = self._started_at
         """[s] steady clock, when it was last to be ready."""
+
+    @property
+    def sha256(self) -> str:
+        """Of the file that it runs."""
+        return self._model.sha256
 
     @property
     def pid(self) -> int:
@@ -125,9 +134,12 @@ class ModelProcess:
             self.hear(now)
         return self._loaded is not None
 
-    def ask(self, question: tuple[Values, ...]) -> Call:
+    def ask(self, question: tuple[Values, ...], patience_s: float = 0.0) -> Call:
         """Have a question answered, after those that were put before. Only while it `is_ready`."""
-        call = Call(question, time.monotonic())
+        call = Call(question, time.monotonic(), patience_s=patience_s)
+        if self.is_resting or self._loaded is None:  # by another thread, since `is_ready`
+            call.reply = Reply(call.sent_at, trouble='its process ended')
+            return call
         self._calls.append(call)
         if len(self._calls) == 1:
             self._send(call)
@@ -161,7 +173,7 @@ class ModelProcess:
         if message is not None:
             self._take(message)
             return True
-        if self._calls and now > self._calls[0].sent_at + HUNG_S:
+        if self._calls and now > self._calls[0].sent_at + max(HUNG_S, self._calls[0].patience_s):
             self._replace('its process hung')
             return True
         return False
@@ -210,30 +222,35 @@ class Seat:
 
     def close(self) -> None:
         """Ask no more."""
-        self.process.leave(self)
+        with self.process.lock:
+            self.process.leave(self)
 
     def load(self, within_s: float) -> Loaded:
         """Wait until the model is loaded, or tell why it is not."""
-        return self.process.load(within_s)
+        with self.process.lock:
+            return self.process.load(within_s)
 
     def is_ready(self) -> bool:
         """Whether a question can be put to it. Nobody waits any more for what it is at."""
         if self.call is not None:
             self.reply(time.monotonic())
-        if self.process.is_ready():
+        with self.process.lock:
+            is_loaded = self.process.is_ready()
+        if is_loaded:
             self.trouble = ''
         elif not self.trouble:
             return False
         return self.call is None
 
-    def ask(self, question: tuple[Values, ...]) -> None:
+    def ask(self, question: tuple[Values, ...], patience_s: float = 0.0) -> None:
         """Only while it `is_ready`."""
         if self.trouble:
             now = time.monotonic()
             self.call = Call(question, now, Reply(now, trouble=self.trouble))
             self.trouble = ''
         else:
-            self.call = self.process.ask(question)
+            with self.process.lock:
+                self.call = self.process.ask(question, patience_s)
 
     def reply(self, until: float) -> Reply | None:
         """What it says to the `call`, which is over then; None if that has not come by then [s,
@@ -241,8 +258,13 @@ class Seat:
         call = self.call
         assert call is not None
         while call.reply is None:
-            if not self.process.hear(until):
+            if not self.process.lock.acquire(timeout=max(0.0, until - time.monotonic())):
                 return None
+            try:
+                if call.reply is None and not self.process.hear(until):
+                    return None
+            finally:
+                self.process.lock.release()
         self.call = None
         return call.reply
 

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import numpy as np
 
+from muster.core.inference.signature import Signature, TensorSpec, converted
 from muster.core.inference.verdict import Shapes, Values
 from muster.core.types import ConfigurationError
 from muster.runtime.inference.onnx_network import OnnxNetwork
@@ -72,24 +73,39 @@ def load_network(
 
 def open_program(path: Path) -> tuple[Network, Shapes]:
     """A file with a `Network` of the name `answer`, and the shapes of its `INPUTS`."""
-    spec = importlib.util.spec_from_file_location(path.stem, path)
-    assert spec is not None and spec.loader is not None
-    program = importlib.util.module_from_spec(spec)
-    try:
-        spec.loader.exec_module(program)
-        inputs = tuple(tuple(map(int, shape)) for shape in program.INPUTS)
-        answer = program.answer
-    except Exception as error:  # whatever a program throws is its own failure
-        raise ConfigurationError(
-            f'{path} is no program that answers: {type(error).__name__}: {error}; it needs a '
-            'function `answer`, and `INPUTS`, such as ((1, 0),) for one array of one row'
-        ) from error
+    program = Program(path)
+    return program, tuple(one.shape for one in program.signature.inputs)
 
-    def answer_in_arrays(question: Sequence[Values]) -> tuple[Values, ...]:
-        found = answer(question)
+
+class Program:
+    """A Python file as a network. It may declare `INPUT_NAMES`, `INPUT_TYPES` and `OUTPUT_NAMES`;
+    without types, it is given float32."""
+
+    def __init__(self, path: Path) -> None:
+        spec = importlib.util.spec_from_file_location(path.stem, path)
+        assert spec is not None and spec.loader is not None
+        program = importlib.util.module_from_spec(spec)
+        try:
+            spec.loader.exec_module(program)
+            shapes = tuple(tuple(map(int, shape)) for shape in program.INPUTS)
+            self._answer = program.answer
+            names = getattr(program, 'INPUT_NAMES', [f'input_{n}' for n in range(len(shapes))])
+            types = getattr(program, 'INPUT_TYPES', ['float32'] * len(shapes))
+            inputs = zip(names, types, shapes, strict=True)
+            self.signature = Signature(
+                tuple(TensorSpec(name, np.dtype(one).name, shape) for name, one, shape in inputs),
+                tuple(TensorSpec(name, '', ()) for name in getattr(program, 'OUTPUT_NAMES', ())),
+            )
+        except Exception as error:  # whatever a program throws is its own failure
+            raise ConfigurationError(
+                f'{path} is no program that answers: {type(error).__name__}: {error}; it needs a '
+                'function `answer`, and `INPUTS`, such as ((1, 0),) for one array of one row'
+            ) from error
+        self.has_names = hasattr(program, 'INPUT_NAMES') or hasattr(program, 'INPUT_TYPES')
+
+    def __call__(self, question: Sequence[Values]) -> tuple[Values, ...]:
+        found = self._answer(tuple(map(converted, question, self.signature.inputs)))
         return (found,) if isinstance(found, np.ndarray) else found
-
-    return answer_in_arrays, inputs
 
 
 class DenseNetwork:

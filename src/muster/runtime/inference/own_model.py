@@ -39,18 +39,20 @@ class OwnModel:
             self._model = self._opened()
         except ConfigurationError as error:
             return Loaded(trouble=str(error))
-        return self._model.loaded()
+        with self._model.lock:
+            return self._model.loaded()
 
     def is_ready(self) -> bool:
         return self.call is None
 
     def answer(self, question: tuple[Values, ...]) -> Reply:
         """`ask` and `reply` in one."""
-        reply = self._model.answer(question)
-        self._model.look_after()
+        with self._model.lock:
+            reply = self._model.answer(question)
+            self._model.look_after()
         return reply
 
-    def ask(self, question: tuple[Values, ...]) -> None:
+    def ask(self, question: tuple[Values, ...], patience_s: float = 0.0) -> None:
         self.call = Call(question, time.monotonic())
         self._reply = self.answer(question)
 

@@ -7,49 +7,48 @@ from __future__ import annotations
 
 import logging
 import math
+import threading
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
 
-import numpy as np
+import psutil
 from numpy.typing import ArrayLike
 
 from muster.core.inference.governor import Change, Governor
-from muster.core.inference.ladder import Ladder, Rung
+from muster.core.inference.ladder import Ladder
 from muster.core.inference.memory import Memory
-from muster.core.inference.training import Strangeness, Training
-from muster.core.inference.verdict import (
-    Bounds,
-    Examiner,
-    Shapes,
-    Values,
-    are_compatible,
-    in_rows,
-    is_sound,
-    misfit,
+from muster.core.inference.signature import (
+    InputError,
+    Signature,
+    check_axes,
+    converted,
+    in_order,
 )
+from muster.core.inference.training import Training
+from muster.core.inference.verdict import Shapes, Values, in_rows, is_sound, misfit
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.ladder_file import read_ladder, read_trainings
-from muster.runtime.inference.messages import Load, Reply
+from muster.runtime.inference.dispatcher import Dispatcher
+from muster.runtime.inference.ladder_file import LadderFile, read_ladder, read_trainings
+from muster.runtime.inference.loaded_rungs import LoadedRung, load_rungs, mismatch, signature_of
 from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.model_process import Seat
-from muster.runtime.inference.own_model import OwnModel
 from muster.runtime.inference.priority import is_ordinary, take_priority
 
-START_S = 60.0
-"""[s] that loading a model may take at first."""
-RESERVE = 0.2
-"""Of the deadline."""
+IDLE_S = 0.25
+"""[s] without a request after which a demoted ladder runs its trials by itself."""
+REPLAY_S = 0.02
+"""[s] at least between two such calls."""
+REPLAY_SHARE = 0.3
+"""Of a processor that they may take."""
+BAD_INPUT = 'inputs: '
+"""Begins the reason for a request that no model can take."""
 NO_PRIORITY = (
     '%s has no real-time priority: on a busy computer its answers may be late. The system allows '
     'it with "rtprio 99" in /etc/security/limits.conf, or a container with --ulimit rtprio=99'
-)
-OTHER_ANSWERS = (
-    'rung %r answers with arrays of the shapes %s, but %r with %s: whoever asks must be able to '
-    'take both'
 )
 
 _log = logging.getLogger(__name__)
@@ -62,11 +61,23 @@ class Answer:
     values: tuple[Values, ...]
     """One array for each output of the model; none with a safe answer."""
     rung: str
-    """What is in charge."""
+    """What is in charge, or the faster rung that served a large input."""
     speed_factor: float
     """[0..1] of its speed that the robot may use."""
     is_old: bool = False
     """The last good answer again: there was no new one in time."""
+    names: tuple[str, ...] = ()
+    """Of the ladder's outputs."""
+    reason: str = ''
+    """Why there are no values."""
+
+    @property
+    def outputs(self) -> dict[str, Values]:
+        """The values by name."""
+        return {
+            self.names[place] if place < len(self.names) else f'output_{place}': values
+            for place, values in enumerate(self.values)
+        }
 
     @property
     def is_safe(self) -> bool:
@@ -75,14 +86,16 @@ class Answer:
 
 
 class Respondent:
-    """The models of a ladder file, ready to answer. For one thread, which has the priority of
-    the ladder until `close`, unless it has a real-time priority of its own.
+    """The models of a ladder file, ready to answer. For one thread at a time. The thread that
+    makes it has the priority of the ladder until `close`, unless it has a real-time priority of
+    its own.
 
     Parameters
     ----------
     ladder_file : see docs/inference.md.
-    on_change : told whenever another rung takes charge.
-    cache : of the thread's ladders, which then share what they have in common. It is closed after
+    on_change : told whenever another rung takes charge; from a background thread if the ladder
+        recovers while there are no requests.
+    cache : of the process's ladders, which then share what they have in common. It is closed after
         them.
 
     Raises
@@ -99,72 +112,61 @@ class Respondent:
         cache: ModelCache | None = None,
     ) -> None:
         file, paths = read_ladder(ladder_file)
-        all_trainings = read_trainings(ladder_file, file)
-        self._ends = ExitStack()
-        """What `close` is to do, the last first."""
-        self._cache = cache or self._ends.enter_context(closing(ModelCache()))
-        models: Iterable[Seat | OwnModel] = self._cache.take(
-            (Load(path, entry.sha256, file.priority), entry.in_process)
-            for path, entry in zip(paths, file.rungs, strict=True)
-        )
-        room_bytes = 1e6 * file.memory_mb or math.inf
-        self._cache.add_room(room_bytes)
-        self._ends.callback(self._cache.remove_room, room_bytes)
-        if not file.memory_mb:
-            models = list(models)  # They load at the same time.
-        rungs = []
-        self._inputs: list[Shapes] = []
-        self._models: list[Seat | OwnModel] = []
-        """By rung."""
-        outputs: list[Shapes] = []
-        trainings: list[Training | None] = []
-        for model, entry, training in zip(models, file.rungs, all_trainings, strict=True):
-            loaded = model.load(START_S)
-            trouble = loaded.trouble or (training.misfit(loaded.inputs) if training else '')
-            if trouble:
-                _log.warning('rung %r is left out: %s', entry.name, trouble)
-                model.close()
-                continue
-            typical_s = entry.typical_s or loaded.typical_s
-            energy_j = entry.energy_j or typical_s * file.processor_w
-            rungs.append(Rung(entry.name, typical_s, energy_j, entry.speed_factor))
-            self._models.append(model)
-            self._ends.callback(model.close)
-            self._inputs.append(loaded.inputs)
-            outputs.append(loaded.outputs)
-            trainings.append(training)
-            self._make_room(0)
-        problem = _problem(rungs, self._inputs)
-        if problem:
-            self.close()
-            raise ConfigurationError(f'{ladder_file}: {problem}')
-        for rung, own in zip(rungs, outputs, strict=True):
-            if _forms(own) != _forms(outputs[0]):
-                _log.warning(OTHER_ANSWERS, rung.name, own, rungs[0].name, outputs[0])
+        try:
+            self._start(file, paths, read_trainings(ladder_file, file), on_change, cache)
+        except _NoLadderError as error:
+            raise ConfigurationError(f'{ladder_file}: {error}') from None
+
+    def _start(
+        self,
+        file: LadderFile,
+        paths: Sequence[Path],
+        trainings: Sequence[Training | None],
+        on_change: Callable[[Change], None],
+        cache: ModelCache | None,
+        signature: Signature | None = None,
+    ) -> None:
+        self.file = file
+        """The ladder file as it was read."""
+        self._on_change = on_change
+        self._lock = threading.RLock()
+        """Keeps requests and the recovery thread apart."""
+        self._is_closed = threading.Event()
+        self._recovery: threading.Thread | None = None
+        self._rungs: list[LoadedRung] = []
+        with ExitStack() as ends:
+            self._cache = cache or ends.enter_context(closing(ModelCache()))
+            room_bytes = 1e6 * file.memory_mb or math.inf
+            self._cache.add_room(room_bytes)
+            ends.callback(self._cache.remove_room, room_bytes)
+            for rung in load_rungs(file, paths, trainings, self._cache):
+                self._rungs.append(rung)
+                ends.callback(rung.model.close)
+                self._make_room(0)
+            if not self._rungs:
+                raise _NoLadderError('none of its models can be used')
+            self._signature = signature or signature_of(self._rungs)
+            for rung in self._rungs:
+                rung.follow(self._signature)
+            if problem := mismatch(self._rungs):
+                raise _NoLadderError(problem)
+            self._ends = ends.pop_all()
+            """What `close` is to do, the last first."""
+        self._models = [one.model for one in self._rungs]
+        self._names = tuple(one.name for one in self._signature.outputs)
+        rungs = [one.rung for one in self._rungs]
         ladder = Ladder(file.ladder, rungs, file.period_s, file.deadline_s, file.stands_in_s)
         self.governor = Governor(ladder, time.monotonic())
         """What decides; for those who want to show it, or to limit its power."""
         self.governor.limit_power(file.power_w or math.inf, time.monotonic())
         self.memory = Memory(file.alike, file.reuse_s)
-        self._examiner = Examiner(Bounds(file.least, file.most, file.stuck_calls))
-        self._strangeness = Strangeness(trainings)
-        self._on_change = on_change
-        self._safe_speed_factor = file.safe_speed_factor
-        self._given_up: set[int] = set()
-        """Rungs for whose answers nobody waits any more."""
-        self._last: tuple[Values, ...] = ()
-        self._last_asked: Shapes = ()
-        """Of the question that it answers."""
+        self._dispatcher = Dispatcher(file, self._rungs, self.governor, self._tell)
+        self._asked_at = 0.0
+        self._last: tuple[float, Shapes, tuple[Values, ...]] = (0.0, (), ())
+        """The last good output, with its time and the shapes of its input."""
         self._fitting: Shapes = ()
         """Of the last question that all models can take."""
-        has_own = any(isinstance(model, OwnModel) for model in self._models)
-        self._reserve_s = RESERVE * file.deadline_s if has_own else 0.0
-        """At the end of the deadline, for a model that answers in this process."""
-        if file.priority and is_ordinary():
-            if take_priority(file.priority + 1):
-                self._ends.callback(take_priority, 0)
-            else:
-                _log.warning(NO_PRIORITY, file.ladder)
+        self.prioritise_thread()
 
     def __enter__(self) -> Respondent:
         return self
@@ -179,44 +181,71 @@ class Respondent:
 
     def close(self) -> None:
         """End the processes that run the models."""
-        self._ends.close()
+        with self._lock:
+            self._is_closed.set()
+            self._ends.close()
+
+    def prioritise_thread(self) -> None:
+        """Give the calling thread the ladder's priority, until that thread calls `close`."""
+        if not self.file.priority or not is_ordinary():
+            return
+        if take_priority(self.file.priority + 1):
+            self._ends.callback(_drop_priority, threading.get_ident())
+        else:
+            _log.warning(NO_PRIORITY, self.file.ladder)
+
+    @property
+    def signature(self) -> Signature:
+        """The names, types and shapes of the ladder's inputs and outputs."""
+        return self._signature
+
+    @property
+    def in_charge(self) -> LoadedRung | None:
+        """The rung in charge with its measured time; None with the safe answer."""
+        rung = self.governor.rung
+        return self._rungs[rung] if rung < len(self._rungs) else None
 
     @property
     def speed_factor(self) -> float:
         """[0..1] of its speed that the robot may use with what is in charge."""
-        if self.governor.is_safe:
-            return self._safe_speed_factor
-        return self.governor.ladder.rungs[self.governor.rung].speed_factor
+        rung = self.in_charge
+        return self.file.safe_speed_factor if rung is None else rung.rung.speed_factor
+
+    @property
+    def is_batchable(self) -> bool:
+        """Whether requests that differ only in their number of rows can be joined."""
+        return all(one.loaded.is_batchable for one in self._rungs)
 
     @property
     def takes_any_number(self) -> bool:
         """Whether all its models take any number of rows, and those of all questions are alike,
         so that they can be joined."""
-        shapes = [shape for inputs in self._inputs for shape in inputs]
+        shapes = [shape for one in self._rungs for shape in one.inputs]
         return all(shape and shape[0] == 0 and all(shape[1:]) for shape in shapes)
 
     @property
     def processes(self) -> dict[str, int]:
         """Process ids by rung, for those who watch them; of models that have their own."""
         return {
-            rung.name: model.process.pid
-            for rung, model in zip(self.governor.ladder.rungs, self._models, strict=True)
-            if isinstance(model, Seat) and not model.process.is_resting
+            one.rung.name: one.model.process.pid
+            for one in self._rungs
+            if isinstance(one.model, Seat) and not one.model.process.is_resting
         }
 
-    def ask(self, *question: ArrayLike) -> Answer:
+    def ask(self, /, *question: ArrayLike, **named: ArrayLike) -> Answer:
         """Answer within the deadline of the ladder, counted from now.
 
         Parameters
         ----------
-        question : one array for each input of the models; a single row may be a list of numbers.
+        question, named : one array for each input of the models, by position or by name; a single
+            row may be a list of numbers.
 
         Raises
         ------
-        ValueError
-            a model cannot take arrays of these shapes. None is blamed for it.
+        InputError
+            a ValueError: the models cannot take these arrays. None is blamed for it.
         """
-        values = self.read(*question)
+        values = self.read(*question, **named)
         if not self.memory.is_used:
             return self.ask_models(values)
         remembered = self.recall(values)
@@ -228,160 +257,145 @@ class Respondent:
 
     def ask_models(self, values: tuple[Values, ...]) -> Answer:
         """`ask` what `read` has returned, whatever is remembered."""
-        governor = self.governor
-        until = time.monotonic() + governor.ladder.deadline_s
-        self._hear_trials()
-        found: tuple[Values, ...] = ()
-        asked = tuple([one.shape for one in values])
-        makes_sense = is_sound(values)
-        if makes_sense:
-            self._tell(governor.resume(time.monotonic()))
-            found = self._answer(values, until)
-            if governor.rung:
-                self._try_better(values)
-        now, is_old = time.monotonic(), not found
-        if is_old:
-            self._tell(governor.lapse(now) if makes_sense else governor.suspend(now))
-        else:
-            self._last, self._last_asked = found, asked
-        if governor.is_safe or (is_old and not governor.may_repeat(now)):
-            self._last = ()
-        # To another number of questions, it would be no answer.
-        found = self._last if asked == self._last_asked else ()
-        self._make_room(governor.rung)
-        speed_factor = self.speed_factor if found else self._safe_speed_factor
-        return Answer(found, governor.name, speed_factor, is_old)
+        until = time.monotonic() + self.file.deadline_s
+        with self._lock:
+            try:
+                return self._serve(values, until)
+            finally:
+                self._asked_at = time.monotonic()
+                self._make_room(self.governor.rung)
 
     def recall(self, values: tuple[Values, ...]) -> Answer | None:
         """The answer to a question that hardly differed, if the ladder allows for that."""
         found = self.memory.recall(values, time.monotonic())
-        return Answer(found, self.governor.name, self.speed_factor) if found else None
+        if not found:
+            return None
+        return Answer(found, self.governor.name, self.speed_factor, names=self._names)
 
     def remember(self, values: tuple[Values, ...], answer: Answer) -> None:
         """For `recall`."""
         if not answer.is_old and not answer.is_safe:
             self.memory.note(values, answer.values, time.monotonic())
 
-    def read(self, *question: ArrayLike) -> tuple[Values, ...]:
-        """A question as models take it; ValueError like `ask`."""
-        values = tuple([np.ascontiguousarray(one, np.float32) for one in question])
+    def read(self, /, *question: ArrayLike, **named: ArrayLike) -> tuple[Values, ...]:
+        """A question as models take it; InputError like `ask`. Any thread may call it."""
+        specs = self._signature.inputs
+        is_in_order = not named and len(question) == len(specs)
+        given = question if is_in_order else in_order(specs, question, named)
+        values = tuple(map(converted, given, specs))
         if tuple([one.shape for one in values]) != self._fitting:
-            values = in_rows(values, self._inputs[0])
-            for problem in filter(None, (misfit(values, inputs) for inputs in self._inputs)):
-                raise ValueError(problem)
+            values = in_rows(values, self._rungs[0].inputs)
+            for problem in filter(None, (misfit(values, one.inputs) for one in self._rungs)):
+                raise InputError(f'{", ".join(one.name for one in specs)}: {problem}')
+            check_axes(values, specs)
             self._fitting = tuple([one.shape for one in values])
         return values
 
+    def predicted_s(self, elements: int) -> float:
+        """[s] that the rung in charge takes for an input of this size; 0 if none is."""
+        rung = self.governor.rung
+        return self._dispatcher.predicted_s(rung, elements) if rung < len(self._rungs) else 0.0
+
+    def has_room_for_replica(self, replicas: int) -> bool:
+        """Whether the rung in charge has a process, and one more copy of it would fit beside so
+        many into `memory_mb` and into half of the computer's free memory."""
+        rung = self.in_charge
+        if rung is None or not isinstance(rung.model, Seat):
+            return False
+        try:
+            taken = {
+                name: psutil.Process(pid).memory_full_info().uss
+                for name, pid in self.processes.items()
+            }
+            size = taken[rung.rung.name]
+        except (psutil.Error, KeyError):
+            return False
+        needed = sum(taken.values()) + (replicas + 1) * size
+        is_in_budget = needed <= (1e6 * self.file.memory_mb or math.inf)
+        return bool(is_in_budget and size <= psutil.virtual_memory().available / 2)
+
+    def replica(self, rung: LoadedRung) -> Respondent:
+        """One rung alone, in a new process, to serve requests beside this ladder. Any thread may
+        call it. Raises ConfigurationError if the model cannot be loaded again."""
+        assert isinstance(rung.model, Seat)
+        entry = rung.entry.model_copy(update={'sha256': rung.model.process.sha256})
+        file = self.file.model_copy(update={'rungs': (entry,), 'last_good_s': 0.0, 'reuse_s': 0.0})
+        copy = Respondent.__new__(Respondent)
+        copy._start(file, [rung.path], [rung.training], lambda _: None, None, self._signature)
+        return copy
+
+    def _serve(self, values: tuple[Values, ...], until: float) -> Answer:
+        governor = self.governor
+        self._dispatcher.hear_trials()
+        if not is_sound(values):
+            if self.file.last_good_s:
+                self._tell(governor.suspend(time.monotonic()))
+            return self._stand_in(values, f'{BAD_INPUT}some values are NaN or infinite')
+        if governor.is_suspended:
+            self._tell(governor.resume(time.monotonic()))
+        found, detour = self._dispatcher.serve(values, until)
+        if not found:
+            if detour is not None:
+                return self._stand_in(values, 'no output in time, because of a large input')
+            self._tell(governor.lapse(time.monotonic()))
+            flaws = zip(governor.ladder.rungs, governor.flaws, strict=True)
+            why = '; '.join(f'{rung.name}: {flaw}' for rung, flaw in flaws if flaw)
+            return self._stand_in(values, f'no model gave an output in time ({why or "busy"})')
+        if governor.is_safe:
+            return self._stand_in(values, 'no model gave an output in time')
+        if self.file.last_good_s:
+            self._last = time.monotonic(), tuple([one.shape for one in values]), found
+        rung = self._rungs[governor.rung if detour is None else detour].rung
+        return Answer(found, rung.name, rung.speed_factor, names=self._names)
+
+    def _stand_in(self, values: tuple[Values, ...], reason: str) -> Answer:
+        """The last good output if the ladder asks for that, or else the safe answer."""
+        at, shapes, last = self._last
+        name = self.governor.name
+        if self.governor.is_safe or time.monotonic() - at > (self.file.last_good_s or 0.0):
+            self._last = (0.0, (), ())
+        elif shapes == tuple([one.shape for one in values]):
+            return Answer(last, name, self.speed_factor, True, self._names)
+        return Answer((), name, self.file.safe_speed_factor, True, reason=reason)
+
     def _make_room(self, in_charge: int) -> None:
         if self._cache.has_bounds:
-            for rung, model in enumerate(self._models):
-                model.is_in_charge = rung == in_charge
+            for place, rung in enumerate(self._rungs):
+                rung.model.is_in_charge = place == in_charge
             self._cache.make_room()
 
-    def _answer(self, question: tuple[Values, ...], until: float) -> tuple[Values, ...]:
-        """By the rung in charge, or by those below while there is time; empty for none."""
-        governor = self.governor
-        asked = -1
-        while asked != governor.rung and not governor.is_safe:
-            asked = governor.rung
-            model = self._models[asked]
-            if isinstance(model, OwnModel):
-                found = self._answer_here(asked, model, question)
-                if found:
-                    return found
-            elif model.is_ready():
-                self._put(asked, question)
-                found = self._hear(asked, until - self._reserve_s)
-                if found:
-                    return found
-            if time.monotonic() >= until - self._reserve_s:
-                break
-        return self._bridge(question, asked)
-
-    def _bridge(self, question: tuple[Values, ...], asked: int) -> tuple[Values, ...]:
-        """By the first rung below that answers in this process, whoever is in charge."""
-        for rung in range(asked + 1, len(self._models)):
-            model = self._models[rung]
-            if isinstance(model, OwnModel):
-                return self._answer_here(rung, model, question)
-        return ()
-
-    def _answer_here(
-        self, rung: int, model: OwnModel, question: tuple[Values, ...]
-    ) -> tuple[Values, ...]:
-        """By a model in this process; empty if the answer is not good."""
-        began_at = time.monotonic()
-        reply = model.answer(question)
-        return self._judge(rung, question, reply, reply.ended_at - began_at)
-
-    def _try_better(self, question: tuple[Values, ...]) -> None:
-        """Put the question to the rung on trial, which answers while nobody waits."""
-        rung = self.governor.trial(time.monotonic())
-        if rung is not None and self._models[rung].is_ready():
-            self._put(rung, question)
-
-    def _put(self, rung: int, question: tuple[Values, ...]) -> None:
-        self._given_up.discard(rung)
-        self._models[rung].ask(question)
-
-    def _hear_trials(self) -> None:
-        for rung, model in enumerate(self._models):
-            if model.call is not None:
-                self._hear(rung, time.monotonic())
-
-    def _hear(self, rung: int, until: float) -> tuple[Values, ...]:
-        """A model's answer, if it comes by then and is good; empty if not."""
-        model = self._models[rung]
-        call = model.call
-        assert call is not None
-        reply = model.reply(until)
-        now = time.monotonic()
-        if reply is None:
-            if rung not in self._given_up:
-                self._given_up.add(rung)
-                waited_s = now - call.sent_at
-                # Asked in the place of another, it may have had too little time.
-                if waited_s >= self.governor.ladder.deadline_s - self._reserve_s:
-                    self._record(rung, waited_s, now, 'it did not answer in time')
-            return ()
-        if rung in self._given_up:
-            self._given_up.remove(rung)
-            return ()
-        return self._judge(rung, call.question, reply, reply.ended_at - call.sent_at)
-
-    def _judge(
-        self, rung: int, question: tuple[Values, ...], reply: Reply, took_s: float
-    ) -> tuple[Values, ...]:
-        """What a model has said, if that is good; empty if not."""
-        flaw = (
-            reply.trouble
-            or self._examiner.flaw(rung, question, reply.values)
-            or self._strangeness.flaw(rung, question)
-        )
-        self._record(rung, took_s, time.monotonic(), flaw)
-        return () if flaw else reply.values
-
-    def _record(self, rung: int, took_s: float, now: float, flaw: str) -> None:
-        self._tell(self.governor.record(rung, took_s, now, flaw))
-
     def _tell(self, change: Change | None) -> None:
-        if change is not None:
-            self._on_change(change)
+        if change is None:
+            return
+        if self.governor.rung and self._recovery is None:
+            self._recovery = threading.Thread(target=self._recover, name='recovery', daemon=True)
+            self._recovery.start()
+        self._on_change(change)
+
+    def _recover(self) -> None:
+        """Run trials in the gaps between requests, until the best rung is in charge again."""
+        pause_s = IDLE_S
+        while not self._is_closed.wait(pause_s):
+            pause_s = IDLE_S
+            # Checked before the lock too, so that a running control loop never waits for it.
+            if time.monotonic() < self._asked_at + IDLE_S:
+                continue
+            with self._lock:
+                if self._is_closed.is_set() or not self.governor.rung:
+                    self._recovery = None
+                    return
+                if self.governor.is_suspended:
+                    if time.monotonic() > self._asked_at + 2.0 * self.file.period_s:
+                        self._tell(self.governor.resume(time.monotonic()))
+                elif took_s := self._dispatcher.replay():
+                    pause_s = max(REPLAY_S, took_s / REPLAY_SHARE)
+                self._make_room(self.governor.rung)
 
 
-def _problem(rungs: Sequence[Rung], inputs: Sequence[Shapes]) -> str:
-    """Why models make no ladder together; empty when they do."""
-    if not rungs:
-        return 'none of its models can be used'
-    for rung, shapes in zip(rungs, inputs, strict=True):
-        if not are_compatible(shapes, inputs[0]):
-            return (
-                f'its models must take the same questions, but {rungs[0].name!r} takes '
-                f'{inputs[0]} and {rung.name!r} {shapes}, where 0 is 1 or more'
-            )
-    return ''
+class _NoLadderError(ConfigurationError):
+    """The models of a file make no ladder."""
 
 
-def _forms(answer: Shapes) -> list[tuple[int, int]]:
-    """What does not depend on how much a model has found: dimensions, and the size of the last."""
-    return [(len(one), one[-1] if len(one) > 1 else 0) for one in answer]
+def _drop_priority(thread: int) -> None:
+    if threading.get_ident() == thread:
+        take_priority(0)

@@ -43,7 +43,8 @@ def _answer(
     packets.send(pickle.dumps(loaded))
     while packet := packets.recv(PACKET_BYTES):
         reply = model.answer(questions.read(pickle.loads(packet)))
-        answered: Answered = (reply.ended_at, reply.trouble, answers.write(reply.values))
+        layout = answers.write(reply.values)
+        answered: Answered = (reply.ended_at, reply.trouble, int(reply.fault), layout)
         packets.send(pickle.dumps(answered))
         model.look_after()
 

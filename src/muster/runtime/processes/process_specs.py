@@ -19,6 +19,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.isolation import RANGE, simulation_environment
 
@@ -103,6 +104,7 @@ def process_specs(
     inherited: Mapping[str, str] | None = None,
     allows_network: bool = False,
     dashboard_options: Sequence[str] = (),
+    runs_models: bool = True,
 ) -> tuple[ProcessSpec, ...]:
     """The processes of a team, the simulator first.
 
@@ -125,11 +127,12 @@ def process_specs(
     allows_network : a simulation may discover other computers. Any team that follows `/clock`
         counts as a simulation.
     dashboard_options : further arguments of `muster dashboard`.
+    runs_models : start the inference node of each robot that has ladders.
 
     Raises
     ------
     ConfigurationError
-        if a robot is not in the team.
+        if a robot is not in the team, or one of its ladder files is not there.
     """
     names = [robot.name for robot in team.robots]
     _check_membership(team, robots)
@@ -157,6 +160,10 @@ def process_specs(
                 may_fork=True,
             )
         )
+    for name in (robots or names) if runs_models else ():
+        if ladders := ladder_files(team, team_file, name):
+            more = ('--data', str(data_folder), *ros_arguments)
+            specs.append(_inference_spec(name, ladders, more, environment, restart))
     if dashboard_port is not None:
         # It looks for teams of this machine unless it is told a domain.
         domain = (inherited or {}).get('ROS_DOMAIN_ID') or '0'
@@ -172,6 +179,13 @@ def namespace_of(robot: str, *above: str) -> str:
     return f'/{"/".join(name for name in names if name)}'
 
 
+def ladder_files(team: Team, team_file: Path, robot: str) -> tuple[str, ...]:
+    """The paths of a robot's ladder files. Raises ConfigurationError if one is not there."""
+    _check_membership(team, (robot,))
+    found = (find_config(name, 'ladders', team_file.parent) for name in team.ladders_of(robot))
+    return tuple(map(str, found))
+
+
 def inference_spec(
     team: Team,
     robot: str,
@@ -181,9 +195,11 @@ def inference_spec(
     *,
     use_sim_time: bool = False,
     allows_network: bool = False,
+    more_ladders: Sequence[str] = (),
+    data_folder: Path | None = None,
 ) -> ProcessSpec:
     """The process that runs a robot's models; with `shares`, robots of its squad answer for it,
-    too. The other parameters are as for `process_specs`.
+    too. It serves `ladder` and `more_ladders`. The other parameters are as for `process_specs`.
 
     Raises
     ------
@@ -194,13 +210,27 @@ def inference_spec(
     squads = {one.name: one.squad for one in team.robots}
     others = [one for one, squad in squads.items() if squad == squads[robot] and one != robot]
     sharing = (word for one in others if shares for word in ('--share-with', one))
+    data = ('--data', str(data_folder)) if data_folder is not None else ()
+    environment = _environment(team, None, inherited or {}, use_sim_time, allows_network)
+    return _inference_spec(robot, (ladder, *more_ladders), (*sharing, *data), environment)
+
+
+def _inference_spec(
+    robot: str,
+    ladders: Sequence[str],
+    options: Sequence[str],
+    environment: Mapping[str, str],
+    restart: RestartPolicy = RestartPolicy(),
+) -> ProcessSpec:
+    named = (word for ladder in ladders for word in ('--ladder', ladder))
     return ProcessSpec(
         name=f'{robot}_inference',
         package='muster',
         executable='muster_inference',
-        arguments=('--robot', robot, '--ladder', ladder, *sharing),
-        environment=_environment(team, None, inherited or {}, use_sim_time, allows_network),
+        arguments=('--robot', robot, *named, *options),
+        environment=environment,
         robot=robot,
+        restart=restart,
     )
 
 

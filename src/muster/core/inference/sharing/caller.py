@@ -14,6 +14,7 @@ refusal with `hear`; call `tick` at `due_at`.
 from __future__ import annotations
 
 import math
+import statistics
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import TypeAlias
@@ -25,6 +26,10 @@ from muster.core.types import ConfigurationError, RobotId
 
 TRIPS = 100
 """Last round trips, of which the slow ones tell when a second robot is asked."""
+EARLY_FACTOR = 3.0
+"""Until there are that many, a request is slow after this multiple of their median."""
+EARLY_HEDGES = 3
+"""Hedged requests that are allowed before `Terms.most_extra` amounts to as many."""
 
 
 @dataclass(frozen=True)
@@ -94,6 +99,7 @@ class Caller:
         self._measure = BALANCES[terms.balance]
         self._terms = terms
         self._trips = RecentQuantile(TRIPS, terms.slow, first=math.inf)
+        self._early_trips: list[float] = []
         self._open: dict[int, _Question] = {}
         self._number = 0
         self._turns = 0
@@ -106,7 +112,7 @@ class Caller:
     def put(self, within_s: float, now: float) -> tuple[int, list[Deed]]:
         """A new question, whose answer is of use for so long; returns its number."""
         self._number += 1
-        self._open[self._number] = _Question(now + within_s, now + self._trips.value)
+        self._open[self._number] = _Question(now + within_s, now + self._slow_s(within_s))
         return self._number, list(self._ask(self._number, now) or self._settle(self._number, now))
 
     def hear(self, number: int, robot: RobotId, told: Told | None, now: float) -> list[Deed]:
@@ -119,7 +125,7 @@ class Caller:
         colleague.open -= 1
         if told is not None:
             colleague.answered(trip_s, told, now)
-            self._trips.add(trip_s)
+            self._add_trip(trip_s)
             return list(self._settle(number, now, robot))
         colleague.refused(trip_s, now)
         question.refused.add(robot)
@@ -135,11 +141,27 @@ class Caller:
                 deeds += self._settle(number, now)
             elif now >= question.slow_at:
                 question.slow_at = math.inf
-                if self.asked_twice + 1 <= self._terms.most_extra * self._number:
+                if self._may_hedge():
                     second = self._ask(number, now)
                     self.asked_twice += len(second)
                     deeds += second
         return deeds
+
+    def _slow_s(self, within_s: float) -> float:
+        """[s] after which a request is hedged."""
+        if len(self._early_trips) == TRIPS:
+            return self._trips.value
+        usual_s = statistics.median(self._early_trips or [math.inf])
+        return min(EARLY_FACTOR * usual_s, within_s / 2)
+
+    def _add_trip(self, trip_s: float) -> None:
+        self._trips.add(trip_s)
+        if len(self._early_trips) < TRIPS:
+            self._early_trips.append(trip_s)
+
+    def _may_hedge(self) -> bool:
+        share = self._terms.most_extra
+        return share > 0.0 and self.asked_twice + 1 <= max(share * self._number, EARLY_HEDGES)
 
     def _ask(self, number: int, now: float) -> list[Deed]:
         """Put a question to the best robot that has not had it; empty when none could be in
@@ -170,7 +192,7 @@ class Caller:
             colleague = self._colleagues[other]
             colleague.open -= 1
             # Left out, the slowest would be missing from what counts as slow.
-            self._trips.add(max(now - asked_at, colleague.expected_s(now)))
+            self._add_trip(max(now - asked_at, colleague.expected_s(now)))
             colleague.kept_silent(now - asked_at, now)
             yield Withdraw(number, other)
         yield Settled(number, robot)

@@ -11,6 +11,7 @@ queue helps nobody.
 from __future__ import annotations
 
 from bisect import insort
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Generic, TypeVar
 
@@ -29,6 +30,8 @@ class Waiting(Generic[Item]):
     """In the order in which they came."""
     item: Item = field(compare=False)
     came_at: float = field(compare=False)
+    weight: float = field(default=1.0, compare=False)
+    """How many typical calls its input is worth."""
 
 
 class Counter(Generic[Item]):
@@ -47,20 +50,26 @@ class Counter(Generic[Item]):
         self.takes_s = 0.0
         """[s] that the model usually takes; 0 until it has answered."""
         self._came = 0
-        self._is_at_work = False
+        self.workers = 1
+        """That take from the queue."""
+        self._at_work: list[float] = []
+        """Weights of the calls that are under way."""
 
     def __len__(self) -> int:
         return len(self._queue)
 
-    def offer(self, item: Item, until: float, now: float) -> bool:
+    def offer(self, item: Item, until: float, now: float, weight: float = 1.0) -> bool:
         """A question comes; False when it has to go elsewhere."""
-        before = len(self._queue) // self._at_once + self._is_at_work
+        full_batches = self._queue[: len(self._queue) - len(self._queue) % self._at_once]
+        before = sum(one.weight for one in full_batches) / self._at_once
+        if len(self._at_work) >= self.workers:
+            before += sum(self._at_work)
         # An idle model takes anything: how long answers take is learned from answers alone.
-        is_too_late = before and now + (before + 1) * self.takes_s > until
+        is_too_late = before and now + (before / self.workers + weight) * self.takes_s > until
         if is_too_late or len(self._queue) >= self._room:
             return False
         self._came += 1
-        insort(self._queue, Waiting(until, self._came, item, now))
+        insort(self._queue, Waiting(until, self._came, item, now, weight))
         return True
 
     def withdraw(self, item: Item) -> list[Waiting[Item]]:
@@ -70,15 +79,28 @@ class Counter(Generic[Item]):
         self._queue = [one for one in self._queue if one.item != item]
         return gone
 
-    def next(self, now: float) -> tuple[list[Waiting[Item]], list[Waiting[Item]]]:
-        """What is to be answered now, together; and what it is too late for."""
+    def next(
+        self, now: float, is_batch: Callable[[Sequence[Waiting[Item]]], bool] = lambda batch: True
+    ) -> tuple[list[Waiting[Item]], list[Waiting[Item]]]:
+        """What is to be answered now, together; and what it is too late for.
+
+        Parameters
+        ----------
+        is_batch : whether these requests can be served by one call.
+        """
         late = [one for one in self._queue if one.until <= now]
         in_time = self._queue[len(late) :]
-        self._queue = in_time[self._at_once :]
-        self._is_at_work = bool(in_time)
-        return in_time[: self._at_once], late
+        chosen, self._queue = in_time[:1], []
+        for one in in_time[1:]:
+            joins = len(chosen) < self._at_once and is_batch([*chosen, one])
+            (chosen if joins else self._queue).append(one)
+        if chosen:
+            self._at_work.append(chosen[0].weight)
+        return chosen, late
 
-    def answered(self, took_s: float) -> None:
-        """The model has answered what `next` gave, in so long."""
-        self._is_at_work = False
-        self.takes_s += (NEWS if self.takes_s else 1.0) * (took_s - self.takes_s)
+    def answered(self, took_s: float | None, weight: float = 1.0) -> None:
+        """The model has answered what `next` gave, in so long; None: the time tells nothing."""
+        if self._at_work:
+            self._at_work.remove(weight if weight in self._at_work else self._at_work[0])
+        if took_s is not None:
+            self.takes_s += (NEWS if self.takes_s else 1.0) * (took_s / weight - self.takes_s)
