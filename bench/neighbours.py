@@ -26,10 +26,10 @@ import yaml
 from harness import percentile
 from muster_msgs.srv import InferTensors
 
+from muster.cli.checkup.discovery import private_environment
 from muster.client.ros.ros_session import RosSession
 from muster.ros.base import names, qos
 from muster.ros.inference.tensors import to_named
-from muster.runtime.processes.isolation import private_environment
 
 WIDTH = 512
 LADDERS = {'small': (4, 1, 0.05), 'large': (24, 256, 2.0)}

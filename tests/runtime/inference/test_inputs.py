@@ -29,6 +29,7 @@ from muster.core.inference.governor import SAFE, Change
 from muster.core.inference.signature import InputError
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.respondent import Respondent
+from muster.runtime.inference.stale_outputs import StaleOutputGuard
 
 IDS, MASK = np.array([[1, 2, 3]]), np.array([[1, 1, 0]])
 HIDDEN = [[10.0, 21.0, 0.0]]
@@ -241,6 +242,21 @@ def test_an_absent_provider_gets_a_warning_and_threads_are_started(tmp_path: Pat
         threads = {name: psutil.Process(pid).num_threads() for name, pid in echo.processes.items()}
     assert threads['gpu'] == threads['echo'] + 3
     assert "rung 'gpu': echo.onnx runs on CPUExecutionProvider: TensorRT is not" in caplog.text
+
+
+def test_a_provider_that_repeats_its_last_output_on_failure_is_caught() -> None:
+    last = [np.zeros(1)]
+
+    def sign(inputs):
+        if inputs[0] < 100:
+            last[0] = np.sign(inputs[0])
+        return (last[0],)
+
+    guarded = StaleOutputGuard(sign)
+    assert [guarded([np.array([n])])[0].item() for n in (-1, 1, 2, 2, -3)] == [-1, 1, 1, 1, -1]
+    for _ in range(3):
+        with pytest.raises(RuntimeError):
+            guarded([np.array([100])])
 
 
 @pytest.mark.skipif(not OPENVINO, reason='ONNXRUNTIME_OPENVINO names no installation')

@@ -55,8 +55,8 @@ class LoadedRung:
         self.inputs: Shapes = loaded.inputs
         """In the ladder's order."""
         self._curve = LatencyCurve(loaded.timings)
-        # A stated time is that of one row. Where other axes are dynamic, its size is unknown.
-        is_relative = not entry.typical_s or all(all(shape[1:]) for shape in loaded.inputs)
+        # A typical call has one row. Where other axes are dynamic, only the curve tells its time.
+        is_relative = all(all(shape[1:]) for shape in loaded.inputs)
         self._unit_s = max(self._curve.seconds(0), 1e-9) if is_relative else typical_s
         self._input_order: list[int] = []
         self._output_order: list[int] = []

@@ -14,6 +14,7 @@ import numpy as np
 from muster.core.inference.signature import Signature, TensorSpec
 from muster.core.inference.verdict import Values
 from muster.core.types import ConfigurationError
+from muster.runtime.inference.stale_outputs import StaleOutputGuard
 
 BESIDE = 'session.model_external_initializers_file_folder_path'
 SUFFIX = 'ExecutionProvider'
@@ -90,8 +91,13 @@ class OnnxNetwork:
         self._outputs = [one.name for one in self.signature.outputs]
         self._quiet = onnxruntime.RunOptions()
         self._quiet.log_severity_level = FATAL
+        is_openvino = any(_short(one) == 'openvino' for one in active)
+        self._guard = StaleOutputGuard(self._run) if is_openvino else None
 
     def __call__(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
+        return self._run(inputs) if self._guard is None else self._guard(inputs)
+
+    def _run(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
         feed = {
             name: values.astype(dtype, copy=False)
             for (name, dtype), values in zip(self._inputs, inputs, strict=True)

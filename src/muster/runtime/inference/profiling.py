@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import statistics
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
 import numpy as np
@@ -17,7 +17,7 @@ from muster.core.inference.signature import Signature, TensorSpec
 from muster.core.inference.verdict import Shapes, Values
 from muster.runtime.inference.messages import Loaded
 from muster.runtime.inference.network import Network, Program
-from muster.runtime.inference.onnx_network import OnnxNetwork
+from muster.runtime.inference.onnx_network import CPU, OnnxNetwork
 
 TRIES = 20
 """Calls that tell how long one takes. Slow models get `FEW_TRIES`, or as many as `BUDGET_S`."""
@@ -76,13 +76,16 @@ def profile(network: Network, shapes: Shapes, size: int, has_weights: bool) -> L
     """Measure a network that is known to take one row with dynamic axes of this size."""
     specs = input_specs(network, shapes)
     probe = made_up(specs, 1, size, has_weights)
-    seconds = _timed(network, probe, TRIES)
+    seconds = _timed(network, probe, TRIES, time.monotonic)
     outputs = [np.asarray(one) for one in network(probe)]
     loaded = Loaded(
         statistics.median(seconds),
         inputs=shapes,
         outputs=tuple(one.shape for one in outputs),
-        timings=((elements(probe), min(seconds)), *_larger(network, specs, size, has_weights)),
+        timings=(
+            (elements(probe), _idle_s(network, probe)),
+            *_larger(network, specs, size, has_weights),
+        ),
         is_batchable=_is_batchable(network, specs, size, has_weights),
     )
     declared = network.signature.outputs if isinstance(network, OnnxNetwork | Program) else ()
@@ -107,12 +110,23 @@ def _output_specs(
         yield replace(spec, dtype=one.dtype.name, shape=spec.shape or seen)
 
 
-def _timed(network: Network, inputs: Sequence[Values], tries: int) -> list[float]:
+def _idle_s(network: Network, inputs: Sequence[Values]) -> float:
+    """[s] of a call on an idle computer. Robots are busiest while they start, so processor time
+    is taken where the call neither sleeps nor waits for a device."""
+    is_on_cpu = isinstance(network, OnnxNetwork) and network.provider == CPU
+    return min(
+        _timed(network, inputs, FEW_TRIES, time.thread_time if is_on_cpu else time.monotonic)
+    )
+
+
+def _timed(
+    network: Network, inputs: Sequence[Values], tries: int, clock: Callable[[], float]
+) -> list[float]:
     seconds: list[float] = []
     while len(seconds) < tries and (len(seconds) < FEW_TRIES or sum(seconds) < BUDGET_S):
-        began_at = time.monotonic()
+        began_at = clock()
         network(inputs)
-        seconds.append(time.monotonic() - began_at)
+        seconds.append(clock() - began_at)
     return seconds
 
 
@@ -129,7 +143,7 @@ def _larger(
             return
         last = elements(inputs)
         try:
-            seconds = min(_timed(network, inputs, FEW_TRIES))
+            seconds = _idle_s(network, inputs)
         except Exception:  # models have limits that they do not declare
             return
         yield last, seconds

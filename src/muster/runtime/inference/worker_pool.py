@@ -191,7 +191,9 @@ class WorkerPool:
         batch, late = self._queue.next(now, self._is_batch)
         for one in late:
             self._finish(one, now, reason=BUSY)
-        self._grow(now)
+        if self._queue:
+            self._grow_at = min(self._grow_at, now + GROW_S)
+            self._grow(now)
         return batch
 
     def _is_batch(self, batch: Sequence[Waiting[Request]]) -> bool:
