@@ -40,7 +40,7 @@ GROUPS = {
     'Control the team': ('pause', 'resume', 'estop', 'home', 'lane', 'squads', 'leave'),
     'Watch the team': ('status', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
     'Record and report': ('record', 'replay', 'report'),
-    'Models': ('split', 'statistics'),
+    'Models': ('model', 'split', 'statistics'),
     'Maintain': (
         'doctor',
         'prepare',
@@ -59,7 +59,7 @@ ENTRY_POINT_GROUP = 'muster.commands'
 
 WITHOUT_ROS = {
     *('rehearse', 'simulate', 'import', 'check', 'split', 'statistics', 'doctor', 'prepare'),
-    *('operators', 'storage', 'completion', 'version'),
+    *('operators', 'storage', 'completion', 'version', 'model'),
 }
 """Commands that do not wait for a new installation to be prepared."""
 SIMULATING = {'demo', 'up', 'sim'}

@@ -1,0 +1,98 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster model ladder`: builds a ladder from one ONNX model and sample inputs."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import click
+
+from muster.cli.arguments.quantities import Duration
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+
+MODEL_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+
+
+@click.command()
+@click.argument('model', type=MODEL_FILE)
+@click.option(
+    '--samples',
+    required=True,
+    type=click.Path(exists=True, path_type=Path),
+    metavar='DATA',
+    help='Real inputs: a .npy file, a .npz file by input name, or a folder of them.',
+)
+@click.option(
+    '--smaller',
+    multiple=True,
+    type=MODEL_FILE,
+    help='Your own smaller model with the same inputs. May be repeated.',
+)
+@click.option(
+    '--metric',
+    default='agreement',
+    show_default=True,
+    help='Quality: agreement, cosine, top1, accuracy, or your own FILE.py:FUNCTION.',
+)
+@click.option(
+    '--min-quality',
+    'least_quality',
+    type=float,
+    help="Drop rungs below this. Default for built-in metrics: half the full model's quality.",
+)
+@click.option(
+    '--deadline',
+    'deadline_s',
+    type=Duration(min=0.0, min_open=True),
+    help="Time allowed per request. Default: three times the full model's slowest sample.",
+)
+@click.option(
+    '--period',
+    'period_s',
+    type=Duration(min=0.0, min_open=True),
+    help='Time between requests. Default: the deadline.',
+)
+@click.option(
+    '--max-samples',
+    'most_samples',
+    default=200,
+    show_default=True,
+    type=click.IntRange(min=1),
+    help='Use only the first so many samples.',
+)
+@click.option('--name', help="Name of the ladder. Default: that of the model's file.")
+@click.option(
+    '--out',
+    'folder',
+    type=click.Path(file_okay=False, path_type=Path),
+    help='Folder to write. Default: NAME_ladder.',
+)
+@click.option('--force', 'may_overwrite', is_flag=True, help='Replace files in that folder.')
+@json_option
+def ladder(as_json: bool, **options: Any) -> None:
+    """Build a ladder from an ONNX MODEL, with int8 rungs measured on your samples.
+
+    Measures latency, memory and quality on this computer, drops rungs that gain nothing, and
+    writes a folder with the models, the ladder file, a table and a plot.
+    """
+    from rich.table import Table
+    from rich.text import Text
+
+    from muster.runtime.ladder_builder.builder import BuildOptions, build_ladder
+    from muster.runtime.ladder_builder.report import table
+
+    if as_json:
+        print_json(build_ladder(BuildOptions(**options)))
+        return
+    built = build_ladder(BuildOptions(**options), lambda step: echo(f'{step} ...', err=True))
+    headings, *rows = table(built.candidates, built.metric)
+    shown = Table()
+    for heading in headings:
+        shown.add_column(Text(heading), overflow='fold')
+    for row in rows:
+        shown.add_row(*map(Text, row))
+    print_rich(shown)
+    echo(f'Wrote {built.ladder} (deadline {built.deadline_s:g} s), {built.table} and {built.plot}')
