@@ -12,6 +12,7 @@ in, and when that is too old, the robot holds its posture.
 from __future__ import annotations
 
 from collections.abc import Callable
+from pathlib import Path
 
 import numpy as np
 from numpy.typing import NDArray
@@ -44,7 +45,7 @@ class WalkingLadder:
         self.changes: list[tuple[int, Change]] = []
         """Robots that walk by something else than before; whoever reads them clears them."""
         self._best = best
-        self._others = tuple(open_network(one.locate())[0] for one in model.networks[1:])
+        self._others = tuple(_shared(one.locate()) for one in model.networks[1:])
         self._robots = robots
         self._computers = computers
         self._governors = [Governor(model.ladder, computers.now_s) for _ in robots]
@@ -59,7 +60,7 @@ class WalkingLadder:
             if rung is None:
                 actions[row] = self._last[row] if governor.may_repeat(now) else 0.0
             elif rung:
-                actions[row] = self._others[rung - 1]((observation[row : row + 1],))[0][0]
+                actions[row] = self._others[rung - 1](observation[row : row + 1])[0]
         self._last = actions
         return actions
 
@@ -108,3 +109,9 @@ class WalkingLadder:
         rungs = governor.ladder.rungs
         self.speed_factor[row] = 0.0 if governor.is_safe else rungs[governor.rung].speed_factor
         self.changes.append((int(self._robots[row]), change))
+
+
+def _shared(path: Path) -> Callable[[NDArray[np.float32]], NDArray[np.float32]]:
+    """A network as a function, which checkpoints share: its session cannot be copied."""
+    network, _ = open_network(path)
+    return lambda observation: network((observation,))[0]
