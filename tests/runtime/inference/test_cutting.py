@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
+from itertools import combinations, pairwise
 from pathlib import Path
 
 import numpy as np
@@ -109,12 +109,61 @@ def test_what_was_measured_makes_plans(model: Path) -> None:
     assert found[0].kind == 'whole'
 
 
+def write_encoder(path: Path) -> Path:
+    """Embeds token ids, masks the result of each of two layers, and has two outputs."""
+    random = np.random.default_rng(0)
+    shapes = {'table': (50, 8), 'w1': (8, 8), 'w2': (8, 8), 'w3': (8, 2)}
+    stored = [
+        numpy_helper.from_array(random.normal(size=shape).astype(np.float32), name)
+        for name, shape in shapes.items()
+    ]
+    stored.append(numpy_helper.from_array(np.array([2]), 'axes'))
+    nodes = [
+        helper.make_node('Cast', ['mask'], ['real'], to=FLOAT),
+        helper.make_node('Unsqueeze', ['real', 'axes'], ['wide']),
+        helper.make_node('Gather', ['table', 'ids'], ['a']),
+        helper.make_node('MatMul', ['a', 'w1'], ['b']),
+        helper.make_node('Mul', ['b', 'wide'], ['c']),
+        helper.make_node('MatMul', ['c', 'w2'], ['d']),
+        helper.make_node('Add', ['d', 'wide'], ['hidden']),
+        helper.make_node('MatMul', ['hidden', 'w3'], ['scores']),
+    ]
+    inputs = [
+        helper.make_tensor_value_info(name, onnx.TensorProto.INT64, ['n', 'length'])
+        for name in ('ids', 'mask')
+    ]
+    outputs = [
+        helper.make_tensor_value_info(name, FLOAT, ['n', 'length', size])
+        for name, size in (('scores', 2), ('hidden', 8))
+    ]
+    graph = helper.make_graph(nodes, 'encoder', inputs, outputs, stored)
+    opset = helper.make_opsetid('', 17)
+    onnx.save(helper.make_model(graph, opset_imports=[opset], ir_version=8), path)
+    return path
+
+
+def test_inputs_that_later_parts_need_are_passed_through(tmp_path: Path) -> None:
+    model = write_encoder(tmp_path / 'encoder.onnx')
+    inputs = (np.array([[3, 49, 7], [1, 2, 0]]), np.array([[1, 1, 1], [1, 1, 0]]))
+    cuttable = Cuttable(model, inputs)
+    assert cuttable.cuts[1:-1] == (*((name, 'mask') for name in 'abcd'), ('hidden',))
+    assert cuttable.measured()[0].sent_bytes == 6 * 8 * 4 + 6 * 8
+    whole = open_network(model)[0](inputs)
+    for ends in combinations(range(1, 6), 2):
+        recipe = write_parts(cuttable, Plan('pipeline', 1.0, (), (*ends, 6)), 'part', tmp_path)
+        values = inputs
+        for (name,) in read_recipe(recipe):
+            values = open_network(tmp_path / f'{name}.onnx')[0](values)
+        for own, expected in zip(values, whole, strict=True):
+            np.testing.assert_allclose(own, expected, rtol=1e-5, atol=1e-5)
+
+
+def test_an_example_that_the_model_cannot_take_is_refused(tmp_path: Path) -> None:
+    with pytest.raises(ConfigurationError, match='fails on inputs of the shapes'):
+        Cuttable(write_encoder(tmp_path / 'encoder.onnx'), [np.array([[50]]), np.array([[1]])])
+
+
 def test_models_that_cannot_be_cut_are_refused_with_the_reason(model: Path) -> None:
-    changed = onnx.load(model)
-    changed.graph.output.append(helper.make_tensor_value_info('d', FLOAT, ['n', SIZES[1]]))
-    onnx.save(changed, model)
-    with pytest.raises(ConfigurationError, match=r'net\.onnx has 1 inputs and 2 outputs'):
-        Cuttable(model)
     model.write_bytes(b'no model')
     with pytest.raises(ConfigurationError, match='is no ONNX model'):
         Cuttable(model)

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from rich.table import Table
 
     from muster.core.inference.splitting.plans import Plan
+    from muster.core.inference.verdict import Values
 
 WORDS = {
     'whole': 'do not split it',
@@ -65,6 +66,12 @@ WORDS = {
     type=click.Choice(['pipeline', 'columns']),
     help='Write the best parts of this kind beside the model, with ladder files.',
 )
+@click.option(
+    '--samples',
+    type=click.Path(exists=True, path_type=Path),
+    metavar='DATA',
+    help='Time the first of these inputs (.npy, .npz or a folder). Default: dynamic axes of 64.',
+)
 @json_option
 def split(
     model: Path,
@@ -75,6 +82,7 @@ def split(
     room_mb: float | None,
     write: str | None,
     as_json: bool,
+    samples: Path | None = None,
 ) -> None:
     """Foresee whether splitting an ONNX MODEL over several robots pays, and how.
 
@@ -91,7 +99,7 @@ def split(
         Host(f'r{n}', 1.0, way_ms / 1e3, mbit_s * 1e6 / 8, room_bytes)
         for n in range(2, robots + 1)
     )
-    cuttable = Cuttable(model)
+    cuttable = Cuttable(model, _example(model, samples) if samples else None)
     found = plans(
         cuttable.measured(),
         cuttable.question_bytes,
@@ -116,6 +124,15 @@ def split(
     print_rich(_table(shown))
     if recipe:
         echo(f'Written. Ask for: {recipe}')
+
+
+def _example(model: Path, samples: Path) -> list[Values]:
+    from muster.runtime.ladder_builder.onnx_files import read_inputs
+    from muster.runtime.ladder_builder.samples import read_samples
+
+    inputs = read_inputs(model)
+    (sample,) = read_samples(samples, inputs, most=1)
+    return [sample[one.name] for one in inputs]
 
 
 def _table(shown: list[Plan]) -> Table:

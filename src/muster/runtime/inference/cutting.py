@@ -1,13 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Cuts ONNX models where a single tensor passes, and large layers into columns."""
+"""Cuts ONNX models where a single activation passes, and large layers into columns."""
 
 from __future__ import annotations
 
-import math
 import time
-from collections.abc import Iterator
+from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
 from itertools import pairwise
 from pathlib import Path
@@ -17,29 +17,37 @@ from typing import Any
 import numpy as np
 
 from muster.core.inference.splitting.plans import Part
+from muster.core.inference.verdict import Values
 from muster.core.types import ConfigurationError
+from muster.runtime.inference.cut_points import LAYERS as LAYERS
+from muster.runtime.inference.cut_points import find_cuts
 from muster.runtime.inference.network import Network, open_bytes
 
-VALUE_BYTES = 4
-LAYERS = frozenset({'Conv', 'ConvTranspose', 'Gemm', 'MatMul'})
-"""Operators that do most of the work. Models are cut before and after these only."""
-EIGHT_BIT = frozenset({'QuantizeLinear', 'DequantizeLinear', 'QLinearConv', 'QLinearMatMul'})
+EIGHT_BIT = frozenset(
+    {'QuantizeLinear', 'DequantizeLinear', 'QLinearConv', 'QLinearMatMul', 'DynamicQuantizeLinear'}
+)
 """Rounded otherwise when cut, since ONNX Runtime joins them to their neighbours."""
 TRIES = 10
 """Calls that tell how long a part takes."""
+OPEN_SIZES = 64, 1
+"""Tried for dynamic axes other than the first, where no example is given."""
 
 
 class Cuttable:
-    """A model from one tensor to one other, both of 32-bit floats.
+    """A model with any number of inputs and outputs, and activations of 32-bit floats.
+
+    Parameters
+    ----------
+    example : one array per input, with which the parts are timed; None: one is made up.
 
     Raises
     ------
     ConfigurationError
         the package `onnx` is missing, the file is no ONNX model, or the model has 8-bit layers or
-        several inputs or outputs.
+        fails on the example.
     """
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, example: Sequence[Values] | None = None) -> None:
         try:
             import onnx
             import onnx.utils
@@ -58,24 +66,29 @@ class Cuttable:
                 'model that it was made from'
             )
         constants = {one.name for one in graph.initializer}
-        inputs = [one.name for one in graph.input if one.name not in constants]
-        if len(inputs) != 1 or len(graph.output) != 1:
-            raise ConfigurationError(
-                f'{path.name} has {len(inputs)} inputs and {len(graph.output)} outputs; only '
-                'models with one of each can be cut'
-            )
-        self._sizes = {
-            one.name: _size(one)
-            for one in (*graph.input, *graph.value_info, *graph.output)
+        self._name = path.name
+        self._inputs = [one for one in graph.input if one.name not in constants]
+        self._tensors = {one.name: one for one in (*graph.value_info, *graph.input, *graph.output)}
+        floats = {
+            name
+            for name, one in self._tensors.items()
             if one.type.tensor_type.elem_type == onnx.TensorProto.FLOAT
         }
-        self.joints = tuple(self._joints(inputs[0], constants))
-        """Names of the tensors at which it can be cut, from its input to its output."""
+        self.cuts = tuple(find_cuts(graph, [one.name for one in self._inputs], floats))
+        """Names of the tensors that cross each cut, from its inputs to its outputs."""
+        self.joints = tuple(cut[0] for cut in self.cuts)
+        """The first tensor of each cut."""
+        self._example = self._find_example(example)
         self._extractor = onnx.utils.Extractor(self._model)
 
     def part(self, begin: int, end: int) -> Any:
-        """The model between two joints."""
-        return self._extractor.extract_model([self.joints[begin]], [self.joints[end]])
+        """The model between two joints. It passes on the inputs that later parts need."""
+        inputs, outputs = self.cuts[begin], self.cuts[end]
+        computed = [name for name in outputs if name not in inputs]
+        part = self._extractor.extract_model(list(inputs), computed)
+        del part.graph.output[:]
+        part.graph.output.extend(self._tensors[name] for name in outputs)
+        return part
 
     def columns(self, begin: int, end: int, count: int) -> list[Any]:
         """A part that `has_columns`, as several that give some columns of its answer each."""
@@ -88,6 +101,8 @@ class Cuttable:
 
     def has_columns(self, begin: int, end: int) -> bool:
         """Whether a part is one layer that multiplies with constant weights."""
+        if len(self.cuts[begin]) > 1 or len(self.cuts[end]) > 1:
+            return False
         part = self.part(begin, end)
         constants = {one.name for one in part.graph.initializer}
         return (
@@ -98,15 +113,16 @@ class Cuttable:
 
     def measured(self) -> list[Part]:
         """What lies between neighbouring joints, as plans need it."""
-        question = values = np.zeros(self._shape(self.joints[0]), np.float32)
+        question = values = self._example
         parts = []
         for end in range(1, len(self.joints)):
             model = self.part(end - 1, end)
             network, _ = open_bytes(model.SerializeToString(), self.joints[end])
             takes_s = _call_s(network, values)
-            (values,) = network((values,))
+            values = network(values)
             weights = sum(len(one.raw_data) for one in model.graph.initializer)
-            parts.append(Part(takes_s, values.nbytes, weights, self.has_columns(end - 1, end)))
+            sent_bytes = sum(one.nbytes for one in values)
+            parts.append(Part(takes_s, sent_bytes, weights, self.has_columns(end - 1, end)))
         # Each call costs something by itself, which the whole model pays only once.
         whole, _ = open_bytes(self._model.SerializeToString(), self.joints[-1])
         share = _call_s(whole, question) / sum(part.takes_s for part in parts)
@@ -115,34 +131,62 @@ class Cuttable:
     @property
     def question_bytes(self) -> int:
         """What its input takes on its way to another robot."""
-        return VALUE_BYTES * math.prod(self._shape(self.joints[0]))
+        return sum(one.nbytes for one in self._example)
 
-    def _shape(self, tensor: str) -> tuple[int, ...]:
-        return tuple(size or 1 for size in self._sizes[tensor])
+    def _find_example(self, given: Sequence[Values] | None) -> tuple[Values, ...]:
+        """Inputs that the model takes. Running it also completes the shapes at the cuts."""
+        probe = type(self._model)()
+        probe.CopyFrom(self._model)
+        del probe.graph.output[:]
+        names = list(dict.fromkeys((*self.joints[1:], *self.cuts[-1])))
+        probe.graph.output.extend(self._tensors[name] for name in names)
+        network, _ = open_bytes(probe.SerializeToString(), self._name)
+        examples = [tuple(given)] if given else [self._made_up(size) for size in OPEN_SIZES]
+        for example in examples:
+            try:
+                first = network(example)
+                break
+            except Exception as error:  # ONNX Runtime's errors have no common base
+                reason = str(error)
+        else:
+            raise ConfigurationError(
+                f'{self._name} fails on inputs of the shapes {[one.shape for one in example]}: '
+                f'{reason}; give inputs that it takes with --samples'
+            )
+        # Shape inference loses sizes after a Reshape, and a part must declare what it takes.
+        with suppress(Exception):
+            second = network(
+                [
+                    np.tile(values, [1 if size else 2 for size in _size(one)])
+                    for values, one in zip(example, self._inputs, strict=True)
+                ]
+            )
+            for name, one, other in zip(names, first, second, strict=True):
+                if name not in self.cuts[-1]:
+                    _declare_shape(self._tensors[name], one.shape, other.shape)
+        return example
 
-    def _joints(self, question: str, constants: set[str]) -> Iterator[str]:
-        """Where nothing else passes that depends on the question."""
-        nodes = self._model.graph.node
-        (answer,) = (one.name for one in self._model.graph.output)
-        last_use = {name: place for place, node in enumerate(nodes) for name in node.input}
-        last_use[answer] = len(nodes)
-        passing = {question}
-        yield question
-        for place, node in enumerate(nodes):
-            following = nodes[place + 1].op_type if place + 1 < len(nodes) else ''
-            if all(not name or name in constants for name in node.input):
-                constants.update(node.output)
-                continue
-            passing.update(name for name in node.output if name in last_use)
-            passing = {name for name in passing if last_use[name] > place}
-            is_last = passing == {answer}
-            is_beside_layer = bool(LAYERS & {node.op_type, following})
-            if (
-                len(passing) == 1
-                and passing <= self._sizes.keys()
-                and (is_beside_layer or is_last)
-            ):
-                yield from passing
+    def _made_up(self, size: int) -> tuple[Values, ...]:
+        """Inputs of ones, which are valid as token ids, masks and pixels."""
+        from onnx.helper import tensor_dtype_to_np_dtype
+
+        return tuple(
+            np.ones(
+                [own or (size if axis else 1) for axis, own in enumerate(_size(one))],
+                tensor_dtype_to_np_dtype(one.type.tensor_type.elem_type),
+            )
+            for one in self._inputs
+        )
+
+
+def _declare_shape(tensor: Any, one: Sequence[int], other: Sequence[int]) -> None:
+    """Fix the unknown axes that have one size for inputs that differ in every dynamic axis."""
+    dimensions = tensor.type.tensor_type.shape.dim
+    while len(dimensions) < len(one):
+        dimensions.add()
+    for dimension, size, other_size in zip(dimensions, one, other, strict=True):
+        if size == other_size:
+            dimension.dim_value = size
 
 
 def _keep_columns(part: Any, number: int, count: int) -> None:
@@ -165,13 +209,13 @@ def _keep_columns(part: Any, number: int, count: int) -> None:
 
 def _size(tensor: Any) -> tuple[int, ...]:
     """0 stands for any."""
-    return tuple(one.dim_value for one in tensor.type.tensor_type.shape.dim)
+    return tuple(max(0, one.dim_value) for one in tensor.type.tensor_type.shape.dim)
 
 
-def _call_s(network: Network, values: np.ndarray[Any, np.dtype[np.float32]]) -> float:
-    network((values,))
+def _call_s(network: Network, values: Sequence[Values]) -> float:
+    network(values)
     moments = [time.perf_counter()]
     for _ in range(TRIES):
-        network((values,))
+        network(values)
         moments.append(time.perf_counter())
     return median(later - sooner for sooner, later in pairwise(moments))
