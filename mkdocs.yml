@@ -65,6 +65,7 @@ nav:
       - extending.md
       - simulation.md
       - inference.md
+      - ladders.md
   - Design:
       - architecture.md
       - leases.md

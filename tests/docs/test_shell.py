@@ -24,6 +24,7 @@ NOT_RUN = {
     r'muster (mission|confirm|interrupt|schedule)\b': 'asks a team',
     r'muster doctor --robot\b': 'asks a team',
     r'muster (replay|report|sim render)\b': 'reads what was recorded of a team',
+    r'muster model ladder\b': "needs the user's model and samples; tests/cli makes its own",
     r'muster keys distribute\b': 'logs in on other computers',
     r'muster (simulate|rehearse)\b': 'takes minutes; tests/cli makes shorter runs',
     r'muster completion fish|.*\(muster completion zsh': 'is for other shells',
