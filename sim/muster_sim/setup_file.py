@@ -13,6 +13,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import read_world
 from muster_sim.simulation_setup import RobotStart, Setup
+from muster_sim.walking.policy_messages import policy_address
 
 ROOM_M = 0.4
 """Between robots that stand beside each other."""
@@ -47,6 +48,11 @@ def read_setup(
         for (one, here), (other, there) in combinations(starts.items(), 2)
         if separation(here, there) < ROOM_M
     ]
+    stuck += [
+        f'{robot.name} is kinematic and has no joints to control; leave out its tier or walks_by'
+        for robot in described.robots
+        if robot.walks_by and robot.tier == 'kinematic'
+    ]
     if stuck:
         raise ConfigurationError('\n'.join(stuck))
     return Setup(
@@ -61,6 +67,7 @@ def read_setup(
                 described.motion_of(robot).battery_j,
                 described.motion_of(robot).charge_w,
                 robot.level,
+                policy_address(robot.name) if robot.walks_by else '',
             )
             for robot in described.robots
         ),

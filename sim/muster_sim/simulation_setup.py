@@ -34,6 +34,9 @@ class RobotStart:
     charge_w: float | None = None
     """Its own, where they are not those of the setup."""
     level: str = ''
+    policy_address: str = ''
+    """Of the robot's own process that runs its walking policy; empty: the simulator runs it. That
+    process's latency is real, so runs with one are not reproducible."""
 
 
 @dataclass(frozen=True)

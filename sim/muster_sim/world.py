@@ -55,6 +55,7 @@ from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Contact, Snapshot
 from muster_sim.verdict import Verdict, refusal
 from muster_sim.walking.locomotion import Locomotion
+from muster_sim.walking.policy_link import policy_links
 
 Array = NDArray[np.float64]
 
@@ -128,7 +129,7 @@ class World:
         capacity_j = np.array([setup.battery_j_of(robot) for robot in range(count)])
         self._batteries = Batteries(setup.power, capacity_j, charge)
         self._charge_w = np.array([setup.charge_w_of(robot) for robot in range(count)])
-        self.computers = Computers(count)
+        self.computers = Computers(count, policy_links(setup.robots))
         self.failures = Failures(
             client,
             self.names,
@@ -180,6 +181,8 @@ class World:
         """Free the physics engine, as garbage collection would. The world cannot be used after
         this."""
         self._end()
+        for link in self.computers.policy_links.values():
+            link.close()
 
     def reset(self, seed: int | None = None) -> None:
         """Begin anew, with the setup's seed unless another is given."""
@@ -336,6 +339,7 @@ class World:
         for injury in self.failures.end():
             self._happen(injury.robot, 'recovers', injury.name)
         self.computers.network_flaws = self.failures.injuries.network_flaws
+        self.computers.impair(self.failures.injuries.starved_share)
         self.computers.tick(self.failures.injuries.computer_c)
         for robot, change in self.locomotion.changes():
             self._happen(robot, 'walks_by', f'{change.after}: {change.why}', change)
@@ -401,6 +405,9 @@ class World:
         braking = robots.damping * robots.speeds
         demanded = stiffness * (targets - robots.angles) - braking
         demanded = demanded - STEP_TIMES * (stiffness * robots.speeds)
+        for robot, lag in self.locomotion.lags():
+            if robot not in led:
+                demanded[:, robot] += stiffness[robot] * lag
         torque = np.minimum(demanded, limit)
         torque = np.maximum(torque, -limit, out=torque)
         for efforts in (torque + braking)[:, robots.rows].tolist():

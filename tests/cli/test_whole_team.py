@@ -97,6 +97,16 @@ def muster(tmp_path):
     return run
 
 
+@pytest.mark.soak
+def test_a_robot_walks_by_its_own_process_through_real_faults(muster):
+    result = muster('demo', 'starved', '--json')
+    assert result.returncode == 0, result.stdout + result.stderr
+    summary = json.loads(result.stdout)
+    bitten = [fault['failure'] for fault in summary['faults'] if fault['has_bitten']]
+    assert sorted(bitten) == ['cpu_starvation', 'model_kill', 'model_kill']
+    assert [task['state'] for task in summary['tasks']] == ['DONE', 'DONE']
+
+
 def test_a_demo_passes_and_leaves_its_record(muster, tmp_path):
     (tmp_path / 'short.yaml').write_text(SHORT)
     result = muster('demo', 'short.yaml', '--json')

@@ -21,6 +21,7 @@ from muster.runtime.skills import BodyView, Twist2D
 from muster.sites.derivation import derive_roadmap
 from muster.skills.inspect import Inspect
 from muster_sim.failures.injuries import Injuries
+from muster_sim.failures.policy_process import OF_POLICY_PROCESSES
 from muster_sim.failures.registry import INJURIES
 from muster_sim.requests import Obstruct
 from muster_sim.ros import conversions
@@ -115,7 +116,8 @@ def test_a_failure_may_strike_before_anything_has_moved() -> None:
 
 
 def test_every_failure_of_the_table_belongs_to_somebody() -> None:
-    assert sorted(FAILURES) == sorted([*INJURIES, *OBSTACLES, *WITHOUT_PHYSICS, MEND])
+    of_bodies = {*INJURIES, *OF_POLICY_PROCESSES}
+    assert sorted(FAILURES) == sorted([*of_bodies, *OBSTACLES, *WITHOUT_PHYSICS, MEND])
 
 
 def test_who_stands_still_does_not_feel_everything() -> None:

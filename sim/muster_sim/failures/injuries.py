@@ -27,6 +27,7 @@ class Injuries:
     added_ohm : (n,) [ohm] between its battery and its motors.
     late_ticks : (n,) by which its walking policy answers late.
     computer_c : (n,) [C] to which its computer heats up.
+    starved_share : (n,) [0..1] of a core that busy processes take from its policy process.
     network_flaws : why what a network answers is of no use, by robot and rung of its ladder.
     sensor_faults : of all sensors that are broken.
     handicaps : what the bodies' own monitors say, by robot.
@@ -46,6 +47,7 @@ class Injuries:
         self.added_ohm: Array = np.zeros(robots)
         self.late_ticks: NDArray[np.int64] = np.zeros(robots, int)
         self.computer_c: Array = np.full(robots, COOL_C)
+        self.starved_share: Array = np.zeros(robots)
         self.network_flaws: dict[tuple[int, int], str] = {}
         self.sensor_faults: tuple[SensorFault, ...] = ()
         self.handicaps: tuple[tuple[int, Handicap], ...] = ()

@@ -26,6 +26,7 @@ from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import MEMORY_S, Bodies, Injury, Motion
 from muster_sim.failures.motors import LockedJoint, TorqueLoss
 from muster_sim.failures.networks import MemoryPressure, ModelKill, PoisonedWeights
+from muster_sim.failures.policy_process import OF_POLICY_PROCESSES, injury_for
 from muster_sim.failures.power import BatteryFault, BrownOut
 from muster_sim.failures.push import Push
 from muster_sim.failures.sensing import (
@@ -105,7 +106,10 @@ class Failures:
         if wanted.failure == MEND:
             return self._mend(robot)
         try:
-            injury = INJURIES[wanted.failure](robot, wanted, self._bodies)
+            has_process = robot in self._bodies.computers.policy_links
+            usual = INJURIES.get(wanted.failure)
+            kind = injury_for(wanted.failure, usual, has_process)
+            injury = kind(robot, wanted, self._bodies)
         except ConfigurationError as error:
             return refusal(str(error))
         self._watched[request] = injury
@@ -172,9 +176,10 @@ class Failures:
         wrong = '; '.join(f'{field} {why}' for field, why in offences(wanted))
         if wrong or wanted.failure == MEND:
             return wrong
-        if wanted.failure not in INJURIES:
+        kind = INJURIES.get(wanted.failure) or OF_POLICY_PROCESSES.get(wanted.failure)
+        if kind is None:
             return f'{wanted.failure} is no failure of bodies'
-        if INJURIES[wanted.failure].needs_balance:
+        if kind.needs_balance:
             robot = self._names.index(wanted.robot)
             if robot not in self._bodies.robots.dynamic:
                 return 'the robot is kinematic: it has neither motors nor balance to lose'

@@ -42,6 +42,7 @@ def serve(connection: Connection) -> None:
     start: Start = connection.recv()
     try:
         world = World(start.setup)
+        world.locomotion.await_policy_processes()
     except ConfigurationError as error:
         connection.send(Refused(str(error)))
         return

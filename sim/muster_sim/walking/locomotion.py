@@ -7,7 +7,7 @@ model, all robots of a model at once."""
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 import numpy as np
 from numpy.typing import NDArray
@@ -16,6 +16,7 @@ from muster.core.health.handicaps import Handicap
 from muster.core.inference.governor import Change
 from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.walking.onboard_network import OnboardNetwork
 from muster_sim.walking.walking_ladder import WalkingLadder
 from muster_sim.walking.walking_policy import WalkingPolicy
 
@@ -30,12 +31,15 @@ class Locomotion:
 
     def __init__(self, robots: Humanoids, computers: Computers) -> None:
         self._robots = robots
-        models = [id(robots.models[robot]) for robot in robots.dynamic]
+        links = computers.policy_links
+        simulated = np.array([robot for robot in robots.dynamic if robot not in links], np.int64)
+        models = [id(robots.models[robot]) for robot in simulated]
         self._past: deque[Array] = deque(maxlen=MOST_LATE_TICKS + 1)
         self._groups: list[tuple[NDArray[np.int64], slice | NDArray[np.int64], WalkingPolicy]] = []
-        self._ladders: list[WalkingLadder] = []
+        self._ladders: list[WalkingLadder | OnboardNetwork] = []
+        self._onboard: dict[int, OnboardNetwork] = {}
         for number in dict.fromkeys(models):
-            rows = robots.dynamic[np.array(models) == number]
+            rows = simulated[np.array(models) == number]
             model = robots.models[rows[0]]
             policy = WalkingPolicy(model, len(rows))
             policy.network = WalkingLadder(model, policy.network, rows, computers)
@@ -43,6 +47,21 @@ class Locomotion:
             # A slice costs less than a list of numbers.
             chosen = slice(None) if len(rows) == len(robots) else rows
             self._groups.append((rows, chosen, policy))
+        for robot in links:
+            policy, rows = WalkingPolicy(robots.models[robot], 1), np.array([robot])
+            policy.network = self._onboard[robot] = OnboardNetwork(robot, policy.shape, computers)
+            self._ladders.append(policy.network)
+            self._groups.append((rows, rows, policy))
+
+    def await_policy_processes(self) -> None:
+        """Wait for the robots' own processes; ConfigurationError if one cannot be used."""
+        for network in self._onboard.values():
+            network.await_process()
+
+    def lags(self) -> Iterator[tuple[int, Array]]:
+        """For each robot with its own process, (steps, joints) [rad] by which the targets in this
+        tick's physics steps differ from those at its end."""
+        return ((robot, network.lag) for robot, network in self._onboard.items())
 
     @property
     def policies(self) -> tuple[WalkingPolicy, ...]:
@@ -69,6 +88,8 @@ class Locomotion:
 
     def restart(self, robot: int) -> None:
         """Forget what a robot was doing, as after a fall."""
+        if robot in self._onboard:
+            self._onboard[robot].restart()
         for rows, _, policy in self._groups:
             for row in np.flatnonzero(rows == robot).tolist():
                 policy.restart(row)

@@ -29,7 +29,7 @@ FALLS = frozenset(
 )
 """The robot falls, and is helped up once the failure is over."""
 STOPS = frozenset(
-    {'fan_failure', 'poisoned_weights', 'model_kill', 'memory_pressure'}
+    {'fan_failure', 'poisoned_weights', 'model_kill', 'memory_pressure', 'cpu_starvation'}
     | {'sensor_dropout', 'sensor_freeze', 'sensor_bias', 'sensor_noise', 'sensor_nan'}
 )
 """The robot stands, unfit for work, while the failure lasts."""

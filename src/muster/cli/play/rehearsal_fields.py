@@ -58,7 +58,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'operators': 'requests are not signed',
     },
     'Retention': {'archive_days': 'nothing is archived'},
-    'RobotEntry': {'model': _NO_PHYSICS, 'tier': _NO_PHYSICS},
+    'RobotEntry': {'model': _NO_PHYSICS, 'walks_by': _NO_PHYSICS, 'tier': _NO_PHYSICS},
     'SkillEntry': {'ros': _NO_SERVERS},
     'World': {
         'stairs': 'they are walked like level floor',

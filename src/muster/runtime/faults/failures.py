@@ -138,6 +138,11 @@ KINDS = (
         'memory_pressure',
         'Its computer has memory for the smallest network that it walks by alone',
     ),
+    FailureKind(
+        'cpu_starvation',
+        'Busy processes take the core of its own walking process; needs `walks_by`',
+        severity=Severity('share of the time that they spin', '', usual=0.8, most=0.95),
+    ),
     FailureKind('sensor_dropout', 'A sensor falls silent', takes=SENSOR),
     FailureKind('sensor_freeze', 'A sensor shows the same for ever', takes=SENSOR),
     FailureKind(

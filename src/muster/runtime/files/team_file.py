@@ -91,6 +91,8 @@ class RobotEntry(Strict):
     """State of charge at the start (simulation)."""
     tier: Literal['dynamic', 'kinematic'] = 'dynamic'
     """How its body is simulated: on its own feet, or as a base that follows its commands."""
+    walks_by: str = ''
+    """In a simulation, the ladder that its own process walks by; empty: the simulator's."""
     ladders: tuple[str, ...] | None = None
     """Ladder files that its inference node serves; left out, the team's."""
 

@@ -157,6 +157,8 @@ def process_specs(
                 may_fork=True,
             )
         )
+        if is_simulated and team.robot(name).walks_by:
+            specs.append(_policy_spec(name, arguments, environment, restart))
     if dashboard_port is not None:
         # It looks for teams of this machine unless it is told a domain.
         domain = (inherited or {}).get('ROS_DOMAIN_ID') or '0'
@@ -267,6 +269,22 @@ def _check_membership(team: Team, robots: Sequence[str]) -> None:
             raise ConfigurationError(
                 f'{robot!r} is not in team {team.team!r}, whose robots are {", ".join(names)}'
             )
+
+
+def _policy_spec(
+    robot: str, arguments: tuple[str, ...], environment: Mapping[str, str], restart: RestartPolicy
+) -> ProcessSpec:
+    return ProcessSpec(
+        name=f'{robot}_policy',
+        package='muster_sim',
+        executable='muster_sim.walking.policy_process',
+        arguments=arguments,
+        environment=environment,
+        robot=robot,
+        restart=restart,
+        is_node=False,
+        is_module=True,
+    )
 
 
 def _simulator_spec(

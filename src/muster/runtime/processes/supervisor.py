@@ -122,7 +122,7 @@ class Supervisor:
         self._children = {
             spec.name: _Child(
                 spec,
-                [find_executable(spec.package, spec.executable), *spec.arguments],
+                [*_program(spec), *spec.arguments],
                 log_folder / f'{spec.name}.log',
             )
             for spec in specs
@@ -245,6 +245,12 @@ class Supervisor:
         if len(child.ended_at) > policy.limit:
             return f'it ended {len(child.ended_at)} times in {policy.window_s:.0f} s'
         return ''
+
+
+def _program(spec: ProcessSpec) -> list[str]:
+    if spec.is_module:
+        return [sys.executable, '-m', spec.executable]
+    return [find_executable(spec.package, spec.executable)]
 
 
 def find_executable(
