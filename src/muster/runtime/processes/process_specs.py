@@ -160,6 +160,8 @@ def process_specs(
                 may_fork=True,
             )
         )
+        if is_simulated and team.robot(name).walks_by:
+            specs.append(_policy_spec(name, arguments, environment, restart))
     for name in (robots or names) if runs_models else ():
         if ladders := ladder_files(team, team_file, name):
             more = ('--data', str(data_folder), *ros_arguments)
@@ -297,6 +299,22 @@ def _check_membership(team: Team, robots: Sequence[str]) -> None:
             raise ConfigurationError(
                 f'{robot!r} is not in team {team.team!r}, whose robots are {", ".join(names)}'
             )
+
+
+def _policy_spec(
+    robot: str, arguments: tuple[str, ...], environment: Mapping[str, str], restart: RestartPolicy
+) -> ProcessSpec:
+    return ProcessSpec(
+        name=f'{robot}_policy',
+        package='muster_sim',
+        executable='muster_sim.walking.policy_process',
+        arguments=arguments,
+        environment=environment,
+        robot=robot,
+        restart=restart,
+        is_node=False,
+        is_module=True,
+    )
 
 
 def _simulator_spec(
