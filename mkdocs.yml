@@ -66,6 +66,7 @@ nav:
       - simulation.md
       - inference.md
       - ladders.md
+      - rollouts.md
   - Design:
       - architecture.md
       - leases.md

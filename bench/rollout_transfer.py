@@ -30,9 +30,9 @@ def transfer(folder: Path, quick: bool) -> dict[str, float]:
         begun = len(team.record.history)
         # A budget above the links' limit: the transfer must find that by itself.
         command = team.command('rollout', ladder, '--mbit-s', 10 * LINK_MBIT_S)
-        team.until(lambda: team.heard('rollout_started'), 'the start')
+        team.await_event('rollout_started', command)
         began = time.monotonic()
-        team.until(lambda: team.heard('rollout_advanced'), 'the end of the transfer', 600.0)
+        team.await_event('rollout_advanced', command, 600.0)
         took_s = time.monotonic() - began
         assert team.result(command)[0] == 0
         elections = len(team.heard('leader_elected', since=begun))

@@ -49,6 +49,11 @@ class ModelTeam(HostedTeam):
         program = find_executable('muster', 'muster')
         return self._run('operator', 'command', program, 'model', *words, '--json')
 
+    def await_event(self, kind, process, patience_s=150.0):
+        """Wait for an event that a command is to cause."""
+        self.until(lambda: self.heard(kind) or process.poll(), kind, patience_s)
+        assert self.heard(kind), (self.folder / 'command.err').read_text()
+
     def result(self, process, patience_s=150.0):
         """The exit status of a command, and what it printed."""
         self.until(lambda: process.poll() is not None, 'the end of a command', patience_s)

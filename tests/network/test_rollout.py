@@ -24,7 +24,7 @@ def test_a_version_reaches_all_through_a_failover_and_bad_ones_reach_nobody(tmp_
     with ModelTeam(tmp_path, size=3) as team:
         leader = team.leader(team.names)
         rolling = team.command('rollout', team.ladder('good', 1.1, megabytes=2.0), *QUICK)
-        team.until(lambda: team.heard('rollout_advanced'), 'the shadow stage')
+        team.await_event('rollout_advanced', rolling)
         team.kill(leader)
         status, ended = team.result(rolling)
         assert (status, ended['stage']) == (0, 'all'), ended

@@ -19,7 +19,8 @@ from muster.cli.terminal.exits import RefusedError
 from muster.client.ros.archive_reader import read_actions
 from muster.client.ros.brakes import Brakes, Pull
 from muster.client.ros.team_link import TeamLink
-from muster.core.types import Leave, Pause, Pose2D, SetPause
+from muster.core.model_versions import RolloutPlan, Version
+from muster.core.types import Leave, Pause, Pose2D, SetPause, StartRollout, SteerRollout
 from muster.ros.base import names, qos
 from muster.runtime.access.signers import UNSIGNED, Role, Signer, write_signers
 from muster.runtime.access.signing_key import create_key
@@ -63,6 +64,20 @@ def call(wire: Wire, *, is_stopped: bool) -> SetBool.Response:
     return answer.result()
 
 
+PLAN = RolloutPlan(ladder='walk', version=Version('v', ()))
+
+
+def test_a_team_with_keys_takes_no_rollout_without_operators(robots: RobotProcesses) -> None:
+    robots.only('r1')
+    has_keys(robots.team_file)
+    robots.start('r1')
+    with TeamLink({}) as link:
+        link.find_team(PATIENCE_S)
+        for request in (StartRollout('a', PLAN), SteerRollout('b', 'walk', 'promote')):
+            with pytest.raises(RefusedError, match='signature'):
+                link.ask(request, PATIENCE_S, '')
+
+
 def test_only_signed_requests_count_and_only_once(key_file: Path, wire: Wire) -> None:
     Body(wire.node, 'r1', Pose2D(0.0, 0.0))
     heard: list[SignedRequest] = []
@@ -75,6 +90,8 @@ def test_only_signed_requests_count_and_only_once(key_file: Path, wire: Wire) ->
         link.ask(SetPause('resume', Pause.NONE), PATIENCE_S, '')
         with pytest.raises(RefusedError, match='alice has the role operator'):
             link.ask(Leave('leave', 'r1'), PATIENCE_S, '')
+        with pytest.raises(RefusedError, match='this needs admin'):
+            link.ask(StartRollout('rollout', PLAN), PATIENCE_S, '')
 
         answers: list[str] = []
         link.hear_responses(lambda response: answers.append(response.request_id))

@@ -24,7 +24,7 @@ from muster.core.inference.governor import Change
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster.runtime.inference.respondent import Respondent
+from muster.runtime.rollout.managed_ladder import ManagedLadder
 from muster_sim.walking.policy_messages import PACKET_BYTES, PolicyReply, peer_of, policy_address
 
 IDLE_S = 0.03
@@ -37,7 +37,7 @@ def run(team_file: Path, robot: str, data: Path) -> None:
     ladder_file = find_config(team.robot(robot).walks_by, 'ladders', beside=team_file.parent)
     changes: list[Change] = []
     with (
-        Respondent(ladder_file, changes.append) as ladder,
+        ManagedLadder(ladder_file, data, robot, changes.append) as ladder,
         socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener,
     ):
         try:
@@ -55,7 +55,7 @@ def run(team_file: Path, robot: str, data: Path) -> None:
                 _serve(connection, ladder, changes)
 
 
-def _serve(connection: socket.socket, ladder: Respondent, changes: list[Change]) -> None:
+def _serve(connection: socket.socket, ladder: ManagedLadder, changes: list[Change]) -> None:
     """Reply to each observation, until the simulator disconnects.
 
     The ladder measures the age of its last good output in wall time. While the physics is slow or
@@ -68,7 +68,7 @@ def _serve(connection: socket.socket, ladder: Respondent, changes: list[Change])
             _reply(ladder, packet, changes)
 
 
-def _reply(ladder: Respondent, packet: bytes, changes: list[Change]) -> PolicyReply:
+def _reply(ladder: ManagedLadder, packet: bytes, changes: list[Change]) -> PolicyReply:
     try:
         answer = ladder.ask(np.frombuffer(packet, np.float32)[np.newaxis])
     except ValueError as error:

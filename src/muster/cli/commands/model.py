@@ -8,11 +8,13 @@ from __future__ import annotations
 import click
 
 from muster.cli.models.ladder_command import ladder
+from muster.cli.models.rollout_commands import COMMANDS
 
 
 @click.group()
 def model() -> None:
-    """Prepare your own models for the robots."""
+    """Make ladders of your own models, and roll them out."""
 
 
-model.add_command(ladder)
+for command in (ladder, *COMMANDS):
+    model.add_command(command)

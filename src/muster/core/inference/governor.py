@@ -26,6 +26,8 @@ from muster.core.inference.slowness import Slowness
 
 SAFE = 'safe answer'
 """Name of what is below the last rung."""
+LATE = 'it did not answer in time'
+"""The flaw of a call that was given up."""
 
 
 @dataclass(frozen=True)
@@ -70,6 +72,9 @@ class Governor:
         """Index of the rung in charge; `len(ladder.rungs)`: none, the safe answer."""
         self.flaws = [''] * len(ladder.rungs)
         """Why each rung failed last; empty for one that has answered well in charge since."""
+        self.rejected = 0
+        """Outputs so far that were flawed other than by being late."""
+        self.last_rejection = ''
         self._caution = caution
         self._slowness = Slowness()
         self._patience = [caution.patience_s] * len(ladder.rungs)
@@ -138,6 +143,8 @@ class Governor:
         scale : how many typical calls an input of this size is worth.
         """
         self.observe(rung, took_s, scale)
+        if flaw and flaw != LATE:
+            self.rejected, self.last_rejection = self.rejected + 1, flaw
         if not flaw and took_s > self.ladder.deadline_s:
             flaw = f'an answer took {1e3 * took_s:.3g} ms of {1e3 * self.ladder.deadline_s:.3g}'
         if flaw or rung == self.rung:

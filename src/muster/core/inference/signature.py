@@ -41,6 +41,30 @@ class Signature:
     outputs: tuple[TensorSpec, ...] = ()
 
 
+def incompatibility(old: Signature, new: Signature) -> str:
+    """Why callers of one model could not use another in its place; empty if they could."""
+    for kind, before, after in (
+        ('input', old.inputs, new.inputs),
+        ('output', old.outputs, new.outputs),
+    ):
+        if len(before) != len(after):
+            return f'it has {len(after)} {kind}s instead of {len(before)}'
+        for one, other in zip(before, after, strict=True):
+            # A new input may take more sizes, and a new output may have fewer.
+            wide, narrow = (other, one) if kind == 'input' else (one, other)
+            fits = len(one.shape) == len(other.shape) and all(
+                size in (0, own) or (kind == 'output' and not own)
+                for size, own in zip(wide.shape, narrow.shape, strict=True)
+            )
+            if not fits or (one.name, one.dtype) != (other.name, other.dtype):
+                return f'its {kind} is {_described(other)}, but callers use {_described(one)}'
+    return ''
+
+
+def _described(spec: TensorSpec) -> str:
+    return f'{spec.name} {spec.dtype}[{", ".join(str(size or "any") for size in spec.shape)}]'
+
+
 def in_order(
     specs: Sequence[TensorSpec], positional: Sequence[ArrayLike], named: Mapping[str, ArrayLike]
 ) -> list[ArrayLike]:

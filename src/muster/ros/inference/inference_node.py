@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from copy import copy
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 from muster_msgs.msg import BodyLimits
@@ -42,6 +42,7 @@ from muster.ros.inference.tensors import arguments, as_array, as_tensor, from_na
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.respondent import BAD_INPUT, Respondent
+from muster.runtime.rollout.managed_ladder import ManagedLadder
 
 PERIOD_S = 1.0
 """[s] between two reports on the state of the models."""
@@ -59,7 +60,7 @@ class InferenceNode(BaseLifecycleNode):
     robot : whose models they are; its name is the namespace.
     colleagues : robots that may be asked in its place, and for ladders that it lacks.
     terms : on which they are.
-    data : the team's data folder, with one folder per robot; None: nothing is stored.
+    data : the team's data folder, with one folder per robot; None: no part in roll-outs.
     """
 
     def __init__(
@@ -147,7 +148,10 @@ class InferenceNode(BaseLifecycleNode):
         def on_change(change: Change) -> None:
             executor.create_task(self._tell, name, change)
 
-        return Respondent(file, on_change, self._cache)
+        if self._data is None:
+            return Respondent(file, on_change, self._cache)
+        managed = ManagedLadder(file, self._data, self._robot, on_change, self._cache)
+        return cast(Respondent, managed)
 
     def _share(self, ladder: str, robots: Sequence[str]) -> ModelExchange:
         exchange = ModelExchange(self, self._robot, robots, self._terms, self._radio)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Sequence
 
-from muster.core.inference.governor import Change, Governor
+from muster.core.inference.governor import LATE, Change, Governor
 from muster.core.inference.signature import InputError
 from muster.core.inference.training import Strangeness
 from muster.core.inference.verdict import NOT_FINITE, Bounds, Examiner, Values
@@ -234,7 +234,7 @@ class Dispatcher:
             # Asked in the place of another, it may have had too little time.
             if rung not in self._given_up and waited_s >= self._deadline_s - self._reserve_s:
                 self._given_up.add(rung)
-                self._record(rung, call.question, waited_s, 'it did not answer in time')
+                self._record(rung, call.question, waited_s, LATE)
             return None
         took_s = reply.ended_at - call.sent_at
         if rung in self._overrun:

@@ -107,7 +107,7 @@ def read_ladder(path: Path) -> tuple[LadderFile, tuple[Path, ...]]:
         Ladder(ladder.ladder, rungs, ladder.period_s, ladder.deadline_s)
     except ConfigurationError as error:
         raise ConfigurationError(f'{path.name}: {error}') from error
-    return ladder, tuple(_locate(path, rung, 'model', rung.model) for rung in ladder.rungs)
+    return ladder, tuple(locate(path, rung, 'model', rung.model) for rung in ladder.rungs)
 
 
 def read_trainings(path: Path, ladder: LadderFile) -> tuple[Training | None, ...]:
@@ -119,14 +119,14 @@ def read_trainings(path: Path, ladder: LadderFile) -> tuple[Training | None, ...
         statistics are not there, or are none.
     """
     return tuple(
-        read_training(_locate(path, rung, 'trained_on', rung.trained_on))
+        read_training(locate(path, rung, 'trained_on', rung.trained_on))
         if rung.trained_on
         else None
         for rung in ladder.rungs
     )
 
 
-def _locate(ladder_file: Path, rung: RungEntry, field: str, place: str) -> Path:
+def locate(ladder_file: Path, rung: RungEntry, field: str, place: str) -> Path:
     package, colon, inside = place.partition(':')
     if not colon:
         found = ladder_file.parent / place

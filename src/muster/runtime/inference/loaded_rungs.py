@@ -93,8 +93,9 @@ def load_rungs(
     paths: Sequence[Path],
     trainings: Sequence[Training | None],
     cache: ModelCache,
+    left_out: list[str],
 ) -> Iterator[LoadedRung]:
-    """The rungs that can be used. The others are left out with a warning."""
+    """The rungs that can be used. The others are left out with a warning, and listed."""
     models: Iterable[Seat | OwnModel] = cache.take(
         (
             Load(path, one.sha256, file.priority, one.providers, one.threads, file.deadline_s),
@@ -109,6 +110,7 @@ def load_rungs(
         trouble = loaded.trouble or (training.misfit(loaded.inputs) if training else '')
         if trouble:
             _log.warning('rung %r is left out: %s', entry.name, trouble)
+            left_out.append(f'rung {entry.name!r} cannot be used: {trouble}')
             model.close()
             continue
         if loaded.warning:

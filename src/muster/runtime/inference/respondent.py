@@ -134,17 +134,19 @@ class Respondent:
         self._is_closed = threading.Event()
         self._recovery: threading.Thread | None = None
         self._rungs: list[LoadedRung] = []
+        self.left_out: list[str] = []
+        """Why rungs of the file cannot be used."""
         with ExitStack() as ends:
             self._cache = cache or ends.enter_context(closing(ModelCache()))
             room_bytes = 1e6 * file.memory_mb or math.inf
             self._cache.add_room(room_bytes)
             ends.callback(self._cache.remove_room, room_bytes)
-            for rung in load_rungs(file, paths, trainings, self._cache):
+            for rung in load_rungs(file, paths, trainings, self._cache, self.left_out):
                 self._rungs.append(rung)
                 ends.callback(rung.model.close)
                 self._make_room(0)
             if not self._rungs:
-                raise _NoLadderError('none of its models can be used')
+                raise _NoLadderError(f'none of its models can be used: {self.left_out[0]}')
             self._signature = signature or signature_of(self._rungs)
             for rung in self._rungs:
                 rung.follow(self._signature)

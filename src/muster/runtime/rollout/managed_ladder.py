@@ -16,6 +16,7 @@ from muster.core.inference.governor import Change
 from muster.core.inference.signature import InputError
 from muster.core.inference.verdict import Values
 from muster.core.rollout.agent import LadderStatus
+from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.priority import is_ordinary, take_priority
 from muster.runtime.inference.respondent import Answer
 from muster.runtime.rollout.folder import ModelFolder
@@ -29,7 +30,7 @@ class ManagedLadder:
     ----------
     ladder_file : what it runs until the team has rolled out a version of that ladder.
     data, robot : as given to this robot's `muster_robot`.
-    on_change : told when another rung takes over.
+    on_change, cache : as for `Respondent`. A version that is loaded later shares no process.
 
     Raises
     ------
@@ -43,9 +44,10 @@ class ManagedLadder:
         data: Path,
         robot: str,
         on_change: Callable[[Change], None] = lambda change: None,
+        cache: ModelCache | None = None,
     ) -> None:
         self._was_ordinary = is_ordinary()
-        self._versions = VersionManager(ladder_file, ModelFolder(data, robot), on_change)
+        self._versions = VersionManager(ladder_file, ModelFolder(data, robot), on_change, cache)
 
     def __enter__(self) -> ManagedLadder:
         return self

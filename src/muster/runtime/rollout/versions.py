@@ -33,6 +33,7 @@ from muster.core.rollout.gates import Call, Trial
 from muster.core.rollout.stages import SILENCE_S
 from muster.core.types import ConfigurationError
 from muster.runtime.inference.ladder_file import read_ladder
+from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.priority import take_priority
 from muster.runtime.inference.respondent import Answer, Respondent
 from muster.runtime.rollout.folder import ModelFolder, StoredStatus
@@ -82,7 +83,11 @@ class VersionManager:
     """
 
     def __init__(
-        self, own_file: Path, folder: ModelFolder, on_change: Callable[[Change], None]
+        self,
+        own_file: Path,
+        folder: ModelFolder,
+        on_change: Callable[[Change], None],
+        cache: ModelCache | None,
     ) -> None:
         self._own_file = own_file
         self._own = read_ladder(own_file)[0]
@@ -105,7 +110,8 @@ class VersionManager:
         orders = folder.read_orders()
         self._renewal, self._renewed_at = orders.renewal, -math.inf
         try:
-            self._stable = self._load_first(orders.by_ladder.get(self._own.ladder), stored.stable)
+            order = orders.by_ladder.get(self._own.ladder)
+            self._stable = self._load_first(order, stored.stable, cache)
         except BaseException:
             self._claim.close()
             raise
@@ -287,17 +293,19 @@ class VersionManager:
                 self._folder.write_status(stored_now, is_durable=False)
                 self._stored, self._stored_at = stored, time.monotonic()
 
-    def _load_first(self, order: ModelOrder | None, last: str) -> LoadedVersion:
+    def _load_first(
+        self, order: ModelOrder | None, last: str, cache: ModelCache | None
+    ) -> LoadedVersion:
         """What the team runs, else what this robot ran last, else its own file."""
         known = (order.stable, order.kept) if order is not None else ()
         for version in known:
             is_wanted = order is not None and (version is order.stable or _id(version) == last)
             if version is not None and is_wanted and self._folder.ladder_file(version.id).exists():
                 try:
-                    return self._load(version)
+                    return self._load(version, cache)
                 except ConfigurationError as error:
                     _log.warning('version %s cannot be used: %s', version.id, error)
-        return self._load(None)
+        return self._load(None, cache)
 
     def _load_beside(self, version: Version | None) -> LoadedVersion:
         """While the stable version serves."""
@@ -317,7 +325,7 @@ class VersionManager:
             raise ConfigurationError(f'it is incompatible: {misfit}')
         return loaded
 
-    def _load(self, version: Version | None) -> LoadedVersion:
+    def _load(self, version: Version | None, cache: ModelCache | None = None) -> LoadedVersion:
         file, ladder = self._own_file, self._own
         if version is not None:
             file = self._folder.ladder_file(version.id)
@@ -326,10 +334,10 @@ class VersionManager:
                 raise ConfigurationError(f'it is a version of {ladder.ladder}')
 
         def changed(change: Change) -> None:
-            if loaded is self.acting:
+            if _id(version) == self.acting.id:
                 self._on_change(change)
 
-        loaded = LoadedVersion(_id(version), Respondent(file, changed))
+        loaded = LoadedVersion(_id(version), Respondent(file, changed, cache))
         if version is not None and loaded.respondent.left_out:
             loaded.respondent.close()
             raise ConfigurationError(loaded.respondent.left_out[0])
