@@ -47,6 +47,7 @@ from muster.core.raft.sessions import (
     decode_session_entry,
     encode_session_entry,
 )
+from muster.core.transfer.messages import Data, Fetch, decode_file_message
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import MusterError, Request, StorageError
 from muster.dashboard.recording.channel import Channel
@@ -123,6 +124,10 @@ def packed(*kinds: Any) -> Callable[[], Iterable[bytes]]:
 
 def written(*kinds: Any) -> Callable[[], Iterable[bytes]]:
     return lambda: [msgspec.json.encode(one) for kind in kinds for one in examples(kind)]
+
+
+def file_messages() -> Iterable[bytes]:
+    return map(msgspec.msgpack.encode, (Fetch('a' * 64, 0, 9), Data('a' * 64, 0, 9, 1.0, b'x')))
 
 
 def shipped(folder: str) -> Callable[[], Iterable[bytes]]:
@@ -283,6 +288,7 @@ TARGETS = (
     Target('envelope', envelope, (MusterError,), envelopes, MSGPACK),
     Target('command', decode_command, (MusterError,), packed(Command), MSGPACK),
     Target('snapshot', Ledger().restore, (MusterError,), packed(LedgerContents), MSGPACK),
+    Target('file_message', decode_file_message, (MusterError,), file_messages, MSGPACK),
     Target('membership', decode_membership, (MusterError,), packed(Membership), MSGPACK),
     Target('account', decode_account, (MusterError,), packed(Account), MSGPACK),
     Target(

@@ -9,6 +9,8 @@ from typing import Annotated, TypeAlias
 
 import msgspec
 
+from muster.core.types import UNREADABLE, ProtocolError
+
 PIECE_BYTES = 256 * 1024
 """The unit of verification. Larger: a shorter index, and a longer delay at each robot."""
 MAX_SEGMENT_BYTES = 32 * 1024
@@ -56,6 +58,16 @@ class Data(_Message, frozen=True):
 Message: TypeAlias = Query | Offer | Busy | Fetch | Data
 Outgoing: TypeAlias = tuple[str, Message]
 """The recipient, or '' for everybody, and the message."""
+_DECODER = msgspec.msgpack.Decoder(Message)
+
+
+def decode_file_message(payload: bytes | memoryview) -> Message:
+    """ProtocolError if the payload is none."""
+    try:
+        message: Message = _DECODER.decode(payload)
+    except UNREADABLE as error:
+        raise ProtocolError(f'not a message about a file: {error}') from error
+    return message
 
 
 def index_bytes(size: int) -> int:

@@ -15,15 +15,14 @@ from muster_msgs.msg import Envelope
 from rclpy.node import Node
 from rclpy.publisher import Publisher
 
-from muster.core.transfer.messages import Message, Outgoing
-from muster.core.types import UNREADABLE
+from muster.core.transfer.messages import Message, Outgoing, decode_file_message
+from muster.core.types import ProtocolError
 from muster.ros.base import names, qos
 
 KIND = 'file'
 MAX_PEERS = 12
 """To which publishers are kept."""
 _NAME = re.compile(r'[a-z][a-z0-9_]{0,30}')
-_DECODER = msgspec.msgpack.Decoder(Message)
 
 
 class FileLink:
@@ -78,8 +77,8 @@ class FileLink:
         if envelope.team != self._team or sender == self._me or not _NAME.fullmatch(sender):
             return
         try:
-            message = _DECODER.decode(envelope.payload)
-        except UNREADABLE:
+            message = decode_file_message(memoryview(envelope.payload))
+        except ProtocolError:
             return
         size = len(envelope.payload)
         self._carry(sender, size, lambda: self.send(self._on_message(sender, message)))

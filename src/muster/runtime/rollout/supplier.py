@@ -156,7 +156,7 @@ class ModelSupplier:
 
     def _with_progress(self, status: LadderStatus) -> LadderStatus:
         order = self.orders.by_ladder.get(status.ladder)
-        wanted = order and (order.candidate or order.stable)
+        wanted = None if order is None else order.candidate or order.stable
         if order is None or wanted is None or self._store.has(wanted):
             return status
         reason = self._refusals.get((wanted.id, order.run), ('', 0.0))[0]
