@@ -91,6 +91,10 @@ class OnnxNetwork:
         self._quiet = onnxruntime.RunOptions()
         self._quiet.log_severity_level = FATAL
 
+    def __deepcopy__(self, memo: dict[int, Any]) -> OnnxNetwork:
+        """Copies share it, as they would a function: a session cannot be copied."""
+        return self
+
     def __call__(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
         feed = {
             name: values.astype(dtype, copy=False)
