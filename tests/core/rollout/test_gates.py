@@ -25,7 +25,7 @@ def verdict(old, new, now=60.0):
     [
         ([Call(0.004, ONE)] * 100, 'latency'),
         ([LATE] * 10 + [GOOD] * 90, 'missed deadlines'),
-        ([Call(0.002, ONE, is_best_rung=False)] * 100, 'missed deadlines'),
+        ([Call(0.002, ONE, is_best_rung=False)] * 200, 'missed deadlines'),
         ([Call(0.002, ONE, False, 'not finite')] + [GOOD] * 99, 'bad outputs'),
         ([Call(0.0, flaw='too long', is_refusal=True)] + [GOOD] * 99, 'bad outputs'),
         ([Call(0.002, [np.full(4, 1.3)])] * 100, 'disagreement'),
@@ -33,7 +33,7 @@ def verdict(old, new, now=60.0):
     ],
 )
 def test_each_gate_fails(new, gate):
-    phase, reason = verdict([GOOD] * 100, new)
+    phase, reason = verdict([GOOD] * len(new), new)
     assert (phase, reason.partition(':')[0]) == (Phase.FAILED, gate)
 
 
@@ -41,6 +41,7 @@ def test_each_gate_fails(new, gate):
     ('old', 'new'),
     [
         ([GOOD] * 100, [LATE] * 4 + [GOOD] * 96),
+        ([GOOD] * 200, [LATE] + [Call(0.0, is_best_rung=False)] * 99 + [GOOD] * 100),
         ([LATE] * 40 + [GOOD] * 60, [GOOD] * 60 + [LATE] * 40),
         ([Call(0.0001, ONE)] * 100, [Call(0.0005, ONE)] * 100),
         ([Call(0.0, flaw='bad', is_refusal=True)] + [GOOD] * 99,) * 2,

@@ -17,12 +17,16 @@ from numpy.typing import NDArray
 
 from muster.core.model_versions import Gates, Phase
 
+GIVEN_UP = 0.7
+"""Share of the deadline after which a ladder may give a call up, for the sake of its fallback."""
 NOISE = 0.1
 """Share of the deadline by which latencies may differ, whatever their ratio."""
 FEW_MISSES = 5
 """So few missed deadlines are put down to the scheduler."""
 MOSTLY = 0.5
 """Share of the requests that a version's best rung may serve less often than the old one's."""
+RECOVERY_CALLS, RECOVERY_S = 200, 10.0
+"""After which a best rung that a stall has demoted is back."""
 WINDOW = 1000
 
 
@@ -51,7 +55,8 @@ class _Tally:
         if call.outputs and call.is_best_rung:
             self.best += 1
             self.latencies.append(call.took_s)
-        self.missed += call.took_s > deadline_s or not (call.outputs or call.flaw)
+        # After one stall a ladder may decline many requests at once; those are not counted.
+        self.missed += call.took_s > (1.0 if call.outputs else GIVEN_UP) * deadline_s
         self.bad += bool(call.flaw)
         self.flaw = call.flaw or self.flaw
 
@@ -64,6 +69,7 @@ class Trial:
         self._gates = gates
         self._deadline_s = deadline_s
         self._ends_at = now + gates.stage_s
+        self._recovered_at = now + RECOVERY_S
         self._old, self._new = _Tally(), _Tally()
         self._differences: dict[int, tuple[float, float, bool]] = {}
         """By output: the sums of `_terms`, and whether they are squares."""
@@ -100,7 +106,9 @@ class Trial:
             return Phase.FAILED, failure
         if now < self._ends_at:
             return Phase.TRYING, ''
-        return (Phase.PASSED if new.best >= gates.min_calls else Phase.IDLE), ''
+        if new.best >= gates.min_calls:
+            return Phase.PASSED, ''
+        return (Phase.IDLE if self.calls < gates.min_calls else Phase.TRYING), ''
 
     def _failure(self, now: float) -> str:
         gates, old, new = self._gates, self._old, self._new
@@ -108,7 +116,8 @@ class Trial:
         more_missed = new.missed - old.missed
         if is_over and more_missed > max(FEW_MISSES, gates.max_missed * self.calls):
             return f'missed deadlines: {new.missed} of {self.calls}, against {old.missed} before'
-        if is_over and new.best < gates.min_calls and old.best - new.best > MOSTLY * self.calls:
+        is_demoted = new.best < gates.min_calls and old.best - new.best > MOSTLY * self.calls
+        if is_demoted and self.calls >= RECOVERY_CALLS and now >= self._recovered_at:
             why = new.flaw or 'it is too slow for the deadline'
             return f'missed deadlines: its best rung served {new.best} of {self.calls}; {why}'
         if new.best < max(gates.min_calls, 1):
