@@ -113,6 +113,17 @@ def test_an_input_that_makes_every_rung_overflow_is_refused(tmp_path: Path) -> N
         assert exp.governor.name == 'exp'
 
 
+def test_an_image_with_a_nan_leaves_no_trace_in_the_next_output(tmp_path: Path) -> None:
+    """Its model starts on it before it has been checked."""
+    graph = 'top (float[1, 20000] x) => (float[1, 1] y) { y = ReduceMax(x) }'
+    write_onnx(tmp_path / 'top.onnx', graph)
+    with Respondent(write_ladder(tmp_path, 'top', 'top.onnx')) as top:
+        for number in range(5):
+            assert top.ask(np.full(20000, np.nan)).reason.startswith('inputs: ')
+            assert top.ask(np.full(20000, number)).values[0].item() == number
+        assert top.governor.flaws == ['']
+
+
 def test_integers_stay_exact_also_in_the_cache(tmp_path: Path) -> None:
     write_echo(tmp_path / 'echo.onnx')
     with Respondent(write_ladder(tmp_path, 'echo', 'echo.onnx', reuse_s=60.0, alike=9.0)) as echo:

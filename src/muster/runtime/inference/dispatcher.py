@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from muster.core.inference.governor import Change, Governor
 from muster.core.inference.signature import InputError
 from muster.core.inference.training import Strangeness
-from muster.core.inference.verdict import NOT_FINITE, Bounds, Examiner, Values
+from muster.core.inference.verdict import NOT_FINITE, Bounds, Examiner, Values, is_sound
 from muster.runtime.inference.ladder_file import LadderFile
 from muster.runtime.inference.loaded_rungs import LoadedRung
 from muster.runtime.inference.messages import Fault, Reply
@@ -60,8 +60,26 @@ class Dispatcher:
         """Those of them that are busy through no fault of their own."""
         self._replayed: set[int] = set()
         """Rungs whose open call is `_sample`."""
+        self._is_sent = False
+        """The rung in charge has the current input already."""
         self._sample: Arrays = ()
         """A copy of the first input that was served well; until then the models' own probes."""
+
+    def admit(self, inputs: Arrays) -> bool:
+        """Whether an input is finite; if so, `serve` must follow. A network in another process
+        starts on it during the check, which takes a while for an image."""
+        rung = self._governor.rung
+        one = self._rungs[rung] if rung < len(self._rungs) else None
+        if one is not None and one.may_start_early and one.model.is_ready():
+            self._put(rung, inputs)
+            self._is_sent = True
+        if is_sound(inputs):
+            return True
+        if self._is_sent:
+            self._is_sent = False
+            self._given_up.add(rung)
+            self._overrun.add(rung)
+        return False
 
     def serve(self, inputs: Arrays, until: float) -> tuple[Arrays, int | None]:
         """Have an input served by a time [s, steady clock].
@@ -78,7 +96,7 @@ class Dispatcher:
             the models cannot take the input.
         """
         size = elements(inputs)
-        detour = self._detour(size)
+        detour = None if self._is_sent else self._detour(size)
         outputs: Arrays = ()
         if detour is not None:
             reply, took_s = self._call(detour, inputs, until)
@@ -188,8 +206,10 @@ class Dispatcher:
                 found = self._answer_here(asked, model, inputs, until)
                 if found:
                     return found
-            elif model.is_ready():
-                self._put(asked, inputs)
+            elif self._is_sent or model.is_ready():
+                if not self._is_sent:
+                    self._put(asked, inputs)
+                self._is_sent = False
                 heard = self._wait(asked, until - self._reserve_s)
                 if heard is not None and (found := self._accept(asked, inputs, *heard, until)):
                     return found
@@ -218,8 +238,9 @@ class Dispatcher:
             self._put(rung, inputs)
 
     def _put(self, rung: int, inputs: Arrays) -> None:
-        for marks in (self._given_up, self._overrun, self._replayed):
-            marks.discard(rung)
+        self._given_up.discard(rung)
+        self._overrun.discard(rung)
+        self._replayed.discard(rung)
         one = self._rungs[rung]
         one.model.ask(one.to_model(inputs), 2.0 * self._deadline_s)
 

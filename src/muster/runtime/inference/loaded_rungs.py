@@ -22,6 +22,8 @@ from muster.runtime.inference.own_model import OwnModel
 
 START_S = 60.0
 """[s] that loading a model may take at first."""
+EARLY_ELEMENTS = 10_000
+"""Size of an input from which checking it takes longer than a message to another process."""
 OTHER_ANSWERS = (
     'rung %r answers with arrays of the shapes %s, but %r with %s: whoever asks must be able to '
     'take both'
@@ -54,6 +56,11 @@ class LoadedRung:
         """Elements of the largest input that it has served in time."""
         self.inputs: Shapes = loaded.inputs
         """In the ladder's order."""
+        self.is_static = all(map(all, loaded.inputs))
+        """It has no dynamic axis."""
+        is_large = self.is_static and loaded.timings[0][0] >= EARLY_ELEMENTS
+        self.may_start_early = is_large and isinstance(model, Seat) and path.suffix != '.py'
+        """It may be given an input that is still being checked: it keeps no state."""
         self._curve = LatencyCurve(loaded.timings)
         # A typical call has one row. Where other axes are dynamic, only the curve tells its time.
         is_relative = all(all(shape[1:]) for shape in loaded.inputs)
@@ -63,7 +70,7 @@ class LoadedRung:
 
     def scale(self, elements: int) -> float:
         """How many typical calls an input of this size is worth."""
-        return self._curve.seconds(elements) / self._unit_s
+        return 1.0 if self.is_static else self._curve.seconds(elements) / self._unit_s
 
     def expected_s(self, elements: int) -> float:
         """[s] of a call on an idle computer."""

@@ -10,6 +10,7 @@ in that memory. The process says `Loaded`, and `Answered` to each question.
 
 from __future__ import annotations
 
+import struct
 from dataclasses import dataclass, field
 from enum import IntEnum
 from pathlib import Path
@@ -71,6 +72,11 @@ class Fault(IntEnum):
     UNKNOWN = 2
     """A program raised an exception, yet still handles its probe: a bug, or a bad input."""
 
+
+SAME = b'='
+"""Begins a packet whose arrays have the layout of those before, which saves pickling: alone, it is
+a question; followed by `ENDED_AT`, a good answer."""
+ENDED_AT = struct.Struct('d')
 
 Answered = tuple[float, str, int, Layout]
 """Like `Reply`, with the layout of the values. A plain tuple, since it is the quickest to send."""

@@ -10,8 +10,16 @@ import select
 import socket
 
 from muster.core.inference.verdict import Values
-from muster.runtime.inference.messages import PACKET_BYTES, Answered, Load, Loaded, Reply
-from muster.runtime.inference.shared_arrays import SharedArrays
+from muster.runtime.inference.messages import (
+    ENDED_AT,
+    PACKET_BYTES,
+    SAME,
+    Answered,
+    Load,
+    Loaded,
+    Reply,
+)
+from muster.runtime.inference.shared_arrays import Layout, SharedArrays
 from muster.runtime.processes.child_process import ChildProcess
 
 WORKER = 'muster.runtime.inference.worker'
@@ -32,6 +40,8 @@ class ModelLine:
             )
             self._child = ChildProcess(WORKER, descriptors)
         self._child.connection.send((load, *descriptors))
+        self._asked: Layout | None = None
+        self._answered: Layout = ()
         self._poll = select.poll()
         self._poll.register(self._packets.fileno(), select.POLLIN)
 
@@ -41,7 +51,8 @@ class ModelLine:
 
     def ask(self, question: tuple[Values, ...]) -> None:
         """Only when it owes no answer."""
-        self._packets.send(pickle.dumps(self._questions.write(question)))
+        before, self._asked = self._asked, self._questions.write(question)
+        self._packets.send(SAME if self._asked is before else pickle.dumps(self._asked))
 
     def hear(self, within_s: float) -> Loaded | Reply | None:
         """What the process says next; None if that takes longer."""
@@ -50,11 +61,14 @@ class ModelLine:
         packet = self._packets.recv(PACKET_BYTES)
         if not packet:
             raise EOFError
+        if packet.startswith(SAME):
+            values = tuple([one.copy() for one in self._answers.read(self._answered)])
+            return Reply(ENDED_AT.unpack_from(packet, 1)[0], values)
         message: Loaded | Answered = pickle.loads(packet)
         if isinstance(message, Loaded):
             return message
-        ended_at, trouble, fault, layout = message
-        values = tuple([one.copy() for one in self._answers.read(layout)])
+        ended_at, trouble, fault, self._answered = message
+        values = tuple([one.copy() for one in self._answers.read(self._answered)])
         return Reply(ended_at, values, trouble, fault)
 
     def close(self) -> None:

@@ -14,7 +14,9 @@ from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
+from typing import Any, cast
 
+import numpy as np
 import psutil
 from numpy.typing import ArrayLike
 
@@ -29,7 +31,7 @@ from muster.core.inference.signature import (
     in_order,
 )
 from muster.core.inference.training import Training
-from muster.core.inference.verdict import Shapes, Values, in_rows, is_sound, misfit
+from muster.core.inference.verdict import Shapes, Values, in_rows, misfit
 from muster.core.types import ConfigurationError
 from muster.runtime.inference.dispatcher import Dispatcher
 from muster.runtime.inference.ladder_file import LadderFile, read_ladder, read_trainings
@@ -164,8 +166,8 @@ class Respondent:
         self._asked_at = 0.0
         self._last: tuple[float, Shapes, tuple[Values, ...]] = (0.0, (), ())
         """The last good output, with its time and the shapes of its input."""
-        self._fitting: Shapes = ()
-        """Of the last question that all models can take."""
+        self._fitting: list[tuple[np.dtype[Any], tuple[int, ...]]] | None = None
+        """Types and shapes of the last question that all models can take."""
         self.prioritise_thread()
 
     def __enter__(self) -> Respondent:
@@ -279,16 +281,16 @@ class Respondent:
 
     def read(self, /, *question: ArrayLike, **named: ArrayLike) -> tuple[Values, ...]:
         """A question as models take it; InputError like `ask`. Any thread may call it."""
+        forms = [(one.dtype, one.shape) if type(one) is np.ndarray else None for one in question]
+        if forms == self._fitting and not named:
+            return cast('tuple[Values, ...]', question)
         specs = self._signature.inputs
-        is_in_order = not named and len(question) == len(specs)
-        given = question if is_in_order else in_order(specs, question, named)
-        values = tuple(map(converted, given, specs))
-        if tuple([one.shape for one in values]) != self._fitting:
-            values = in_rows(values, self._rungs[0].inputs)
-            for problem in filter(None, (misfit(values, one.inputs) for one in self._rungs)):
-                raise InputError(f'{", ".join(one.name for one in specs)}: {problem}')
-            check_axes(values, specs)
-            self._fitting = tuple([one.shape for one in values])
+        values = tuple(map(converted, in_order(specs, question, named), specs))
+        values = in_rows(values, self._rungs[0].inputs)
+        for problem in filter(None, (misfit(values, one.inputs) for one in self._rungs)):
+            raise InputError(f'{", ".join(one.name for one in specs)}: {problem}')
+        check_axes(values, specs)
+        self._fitting = [(one.dtype, one.shape) for one in values]
         return values
 
     def predicted_s(self, elements: int) -> float:
@@ -327,7 +329,7 @@ class Respondent:
     def _serve(self, values: tuple[Values, ...], until: float) -> Answer:
         governor = self.governor
         self._dispatcher.hear_trials()
-        if not is_sound(values):
+        if not self._dispatcher.admit(values):
             if self.file.last_good_s:
                 self._tell(governor.suspend(time.monotonic()))
             return self._stand_in(values, f'{BAD_INPUT}some values are NaN or infinite')

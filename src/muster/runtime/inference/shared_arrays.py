@@ -34,6 +34,7 @@ class SharedArrays:
             descriptor = os.memfd_create('muster')
         self._file = os.fdopen(descriptor, 'r+b', buffering=0)
         self._layout: Layout = ()
+        self._forms: list[tuple[np.dtype[Any], tuple[int, ...]]] = []
         self._places: list[NDArray[Any]] = []
 
     @property
@@ -46,12 +47,15 @@ class SharedArrays:
         self._file.close()
 
     def write(self, arrays: Sequence[NDArray[Any]]) -> Layout:
-        """Leave arrays of numbers where the other process finds them."""
-        layout = tuple((one.dtype.str, one.shape) for one in arrays)
-        self._lay_out(layout)
+        """Leave arrays of numbers where the other process finds them. While their layout stays
+        the same, the same object is returned."""
+        forms = [(one.dtype, one.shape) for one in arrays]
+        if forms != self._forms:
+            self._lay_out(tuple((kind.str, shape) for kind, shape in forms))
+            self._forms = forms
         for place, one in zip(self._places, arrays, strict=True):
             place[...] = one
-        return layout
+        return self._layout
 
     def read(self, layout: Layout) -> tuple[NDArray[Any], ...]:
         """What was written, until something else is."""

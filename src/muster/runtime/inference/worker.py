@@ -12,11 +12,12 @@ from multiprocessing.connection import Connection
 
 import psutil
 
+from muster.core.inference.verdict import Values
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.messages import PACKET_BYTES, Answered, Load, Loaded
+from muster.runtime.inference.messages import ENDED_AT, PACKET_BYTES, SAME, Answered, Load, Loaded
 from muster.runtime.inference.model import Model
 from muster.runtime.inference.priority import take_priority
-from muster.runtime.inference.shared_arrays import SharedArrays
+from muster.runtime.inference.shared_arrays import Layout, SharedArrays
 from muster.runtime.processes.child_process import run_child
 
 
@@ -41,11 +42,18 @@ def _answer(
     if load.priority:
         take_priority(load.priority)  # the robot's process warns when that is not allowed
     packets.send(pickle.dumps(loaded))
+    question: tuple[Values, ...] = ()
+    layout: Layout | None = None
     while packet := packets.recv(PACKET_BYTES):
-        reply = model.answer(questions.read(pickle.loads(packet)))
-        layout = answers.write(reply.values)
-        answered: Answered = (reply.ended_at, reply.trouble, int(reply.fault), layout)
-        packets.send(pickle.dumps(answered))
+        if packet != SAME:
+            question = questions.read(pickle.loads(packet))
+        reply = model.answer(question)
+        before, layout = layout, answers.write(reply.values)
+        if layout is before and not reply.trouble:
+            packets.send(SAME + ENDED_AT.pack(reply.ended_at))
+        else:
+            answered: Answered = (reply.ended_at, reply.trouble, int(reply.fault), layout)
+            packets.send(pickle.dumps(answered))
         model.look_after()
 
 
