@@ -58,7 +58,7 @@ SHORT_RUNS = (
         ('commit_p50_vs_limit', 'failover_median_s'),
         REAL_TIME,
     ),
-    short_run('inference', '--quick --only switching sharing', '', ()),
+    short_run('inference', '--quick --only neighbours switching sharing', '', ()),
     short_run(
         'operators',
         '--quick',

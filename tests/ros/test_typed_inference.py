@@ -22,6 +22,7 @@ from wire import PATIENCE_S, Wire
 
 from muster.ros.base import names, qos
 from muster.ros.inference.tensors import from_named, to_named
+from muster.runtime.inference.priority import BACKGROUND_NICE
 
 pytestmark = [pytest.mark.ros]
 
@@ -108,6 +109,7 @@ def test_a_ladder_that_hangs_blocks_no_other_and_does_not_slow_the_body(robots: 
     wire.node.create_subscription(BodyLimits, f'/r1/{names.LIMITS}', limits.append, qos.SENSORS)
     assert robots.ask('r1', 'text', mask=[1], ids=[1]).outputs
     text = min(psutil.Process(robots.processes[0].pid).children(), key=lambda one: one.pid)
+    assert text.nice() >= BACKGROUND_NICE, 'its deadline is far longer'
     text.suspend()
     stuck = robots.put('r1', 'text', mask=[1], ids=[1])
     answers = [robots.ask('r1', 'echo', number=np.array([n])) for n in range(20)]

@@ -93,7 +93,7 @@ def test_a_bad_input_is_refused_with_the_reason_and_demotes_nothing(
 
 
 def test_an_input_that_no_program_takes_is_refused(tmp_path: Path) -> None:
-    program = 'INPUTS = ((1, 1),)\ndef answer(question): return question[0] + [7][int(question[0].max())]'
+    program = 'INPUTS = ((1, 1),)\ndef answer(asked): return asked[0] + [7][int(asked[0].max())]'
     for name in ('a.py', 'b.py'):
         (tmp_path / name).write_text(program, encoding='utf-8')
     with Respondent(write_ladder(tmp_path, 'look', own('a.py'), own('b.py'))) as look:
@@ -195,7 +195,7 @@ def test_a_large_input_goes_to_a_faster_rung_or_is_refused_and_demotes_nothing(
     with Respondent(ladder, changes.append) as sized:
         answer = sized.ask(np.zeros(1500))
         assert (answer.rung, answer.values[0].item()) == ('fast', 2.0)
-        with pytest.raises(InputError, match='100000 values would take about .* deadline is 1000'):
+        with pytest.raises(InputError, match=r'100000 values would take .* deadline is 1000'):
             sized.ask(np.zeros(100_000))
         assert [sized.ask(np.zeros(100)).rung for _ in range(8)] == ['slow'] * 8
         assert changes == []

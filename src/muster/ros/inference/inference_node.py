@@ -42,6 +42,7 @@ from muster.ros.inference.tensors import arguments, as_array, as_tensor, from_na
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.respondent import BAD_INPUT, Respondent
+from muster.runtime.inference.worker_pool import gives_way
 
 PERIOD_S = 1.0
 """[s] between two reports on the state of the models."""
@@ -87,13 +88,18 @@ class InferenceNode(BaseLifecycleNode):
         self._cache = ModelCache()
         assert self.executor is not None
         try:
-            for file in dict.fromkeys(self._files):
-                name = read_ladder(file)[0].ladder
+            ladders = {file: read_ladder(file)[0] for file in self._files}
+            for file, ladder in ladders.items():
+                name = ladder.ladder
                 if name in self._desks:
                     raise ConfigurationError(
                         f'{file}: there is a ladder {name!r} already; rename one, or leave it out'
                     )
-                self._desks[name] = ModelDesk(self.executor, partial(self._open, name, file))
+                self._desks[name] = ModelDesk(
+                    self.executor,
+                    partial(self._open, name, file),
+                    gives_way(ladder, ladders.values()),
+                )
         except ConfigurationError as error:
             self.refusal = str(error)
             self.get_logger().error(self.refusal)

@@ -23,12 +23,17 @@ class ModelDesk:
 
     Parameters
     ----------
-    open_server : see `WorkerPool`.
+    open_server, is_background : see `WorkerPool`.
     """
 
-    def __init__(self, executor: Executor, open_server: Callable[[], Respondent]) -> None:
+    def __init__(
+        self,
+        executor: Executor,
+        open_server: Callable[[], Respondent],
+        is_background: bool = False,
+    ) -> None:
         self._executor = executor
-        self.pool = WorkerPool(open_server)
+        self.pool = WorkerPool(open_server, is_background)
 
     @property
     def respondent(self) -> Respondent:

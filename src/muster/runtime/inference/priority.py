@@ -6,12 +6,39 @@ an answer may take, and an answer by another process waits twice more."""
 
 from __future__ import annotations
 
+import contextlib
+import ctypes
 import os
+import platform
+import struct
+
+import psutil
+
+BACKGROUND_NICE = 10
+LONG_SLICE_NS = 100_000_000
+"""Since Linux 6.12, threads with shorter time slices may interrupt one with a longer slice."""
+SCHED_SETATTR = {'x86_64': 314, 'aarch64': 274}
+"""Numbers of a system call that Python does not wrap."""
+SCHED_ATTR = struct.Struct('IIQiIQQQ')
+"""Size, policy, flags, nice, priority, runtime, deadline and period; see sched_setattr(2)."""
 
 
 def is_ordinary() -> bool:
     """Whether the calling thread takes turns with everybody else."""
     return os.sched_getscheduler(0) & ~os.SCHED_RESET_ON_FORK == os.SCHED_OTHER
+
+
+def move_to_background(pid: int) -> None:
+    """Let other programs go before all threads of a process. It needs no privilege, and a process
+    that has ended is ignored."""
+    number = SCHED_SETATTR.get(platform.machine())
+    with contextlib.suppress(psutil.Error, OSError):
+        for thread in psutil.Process(pid).threads():
+            nice = max(BACKGROUND_NICE, os.getpriority(os.PRIO_PROCESS, thread.id))
+            os.setpriority(os.PRIO_PROCESS, thread.id, nice)
+            if number is not None:
+                fields = SCHED_ATTR.size, os.SCHED_OTHER, 0, nice, 0, LONG_SLICE_NS, 0, 0
+                ctypes.CDLL(None).syscall(number, thread.id, SCHED_ATTR.pack(*fields), 0)
 
 
 def take_priority(priority: int) -> bool:

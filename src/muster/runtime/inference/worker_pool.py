@@ -16,7 +16,7 @@ import os
 import threading
 import time
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import Future
 from contextlib import closing
 from dataclasses import dataclass, field, replace
@@ -27,7 +27,9 @@ from muster.core.inference.sharing.counter import Counter, Waiting
 from muster.core.inference.signature import InputError
 from muster.core.inference.verdict import Values, is_sound
 from muster.core.types import ConfigurationError, RobotId
+from muster.runtime.inference.ladder_file import LadderFile
 from muster.runtime.inference.loaded_rungs import LoadedRung
+from muster.runtime.inference.priority import move_to_background
 from muster.runtime.inference.profiling import elements
 from muster.runtime.inference.respondent import BAD_INPUT, Answer, Respondent
 
@@ -39,6 +41,8 @@ GROW_S = 0.3
 """[s] for which requests must have kept waiting before a worker is added."""
 SHRINK_S = 5.0
 """[s] without work after which a replica ends, and after a failed one until the next."""
+URGENCY = 2.0
+"""Factor between two deadlines from which the ladder with the longer one gives way."""
 BUSY = 'there is too much to do: no answer in time'
 
 _log = logging.getLogger(__name__)
@@ -79,6 +83,7 @@ class WorkerPool:
     open_server : loads the ladder; called on the first worker's thread, which also calls
         `ask_models` and `close`. Other threads call `read`, `replica` and the properties, and
         `recall` and `remember` one at a time.
+    is_background : the models' processes give way to other programs.
 
     Raises
     ------
@@ -86,7 +91,10 @@ class WorkerPool:
         from `open_server`.
     """
 
-    def __init__(self, open_server: Callable[[], Respondent]) -> None:
+    def __init__(self, open_server: Callable[[], Respondent], is_background: bool = False) -> None:
+        self._is_background = is_background
+        self._moved: dict[int, dict[str, int]] = {}
+        """Processes that are in the background, by their worker's thread."""
         self._changed = threading.Condition()
         self._is_closed = False
         self._is_first_busy = False
@@ -244,6 +252,10 @@ class WorkerPool:
                 self._no_growth_until = time.monotonic() + SHRINK_S
 
     def _work(self, server: Respondent, batch: Batch) -> None:
+        if self._is_background and server.processes != self._moved.get(threading.get_ident()):
+            processes = self._moved[threading.get_ident()] = server.processes
+            for pid in processes.values():
+                move_to_background(pid)
         began_at, weight = time.monotonic(), batch[0].weight
         with self._changed:
             # Another program may have asked the same meanwhile.
@@ -302,6 +314,13 @@ class WorkerPool:
     ) -> None:
         took_s = time.monotonic() - began_at
         one.item.on_done(Result(answer, reason, began_at - one.came_at, took_s, len(self._queue)))
+
+
+def gives_way(ladder: LadderFile, others: Iterable[LadderFile]) -> bool:
+    """Whether a ladder runs in the background: another is far more urgent, and it neither has a
+    real-time priority nor steers the body."""
+    is_outranked = any(URGENCY * other.deadline_s <= ladder.deadline_s for other in others)
+    return is_outranked and not ladder.priority and not ladder.limits_speed
 
 
 def _split(answer: Answer, batch: Batch) -> list[Answer]:
