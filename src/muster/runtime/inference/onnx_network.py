@@ -94,6 +94,10 @@ class OnnxNetwork:
         is_openvino = any(_short(one) == 'openvino' for one in active)
         self._guard = StaleOutputGuard(self._run) if is_openvino else None
 
+    def __deepcopy__(self, memo: dict[int, Any]) -> OnnxNetwork:
+        """Copies share it, as they would a function: a session cannot be copied."""
+        return self
+
     def __call__(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
         return self._run(inputs) if self._guard is None else self._guard(inputs)
 
