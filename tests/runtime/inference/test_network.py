@@ -6,6 +6,7 @@ and programs answer with one array."""
 
 from __future__ import annotations
 
+from copy import deepcopy
 from pathlib import Path
 
 import numpy as np
@@ -38,6 +39,12 @@ def test_questions_become_the_numbers_that_a_model_takes(tmp_path: Path, kind: s
     assert inputs == ((0, 2),)
     (answer,) = network((np.array([[1.0, 2.0]], np.float32),))
     assert answer.tolist() == [[1.0, 2.0]]
+
+
+def test_what_holds_a_network_can_be_copied(tmp_path: Path) -> None:
+    """The simulator saves its robots so."""
+    network, _ = open_network(write_cast(tmp_path / 'cast.onnx', onnx.TensorProto.FLOAT))
+    assert deepcopy(network)((np.ones((1, 2), np.float32),))[0].tolist() == [[1.0, 1.0]]
 
 
 def test_a_model_that_takes_words_is_refused(tmp_path: Path) -> None:

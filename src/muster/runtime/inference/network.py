@@ -103,6 +103,10 @@ class Program:
             ) from error
         self.has_names = hasattr(program, 'INPUT_NAMES') or hasattr(program, 'INPUT_TYPES')
 
+    def __deepcopy__(self, memo: dict[int, object]) -> Program:
+        """Copies share it, as they would a function."""
+        return self
+
     def __call__(self, question: Sequence[Values]) -> tuple[Values, ...]:
         found = self._answer(tuple(map(converted, question, self.signature.inputs)))
         return (found,) if isinstance(found, np.ndarray) else found
