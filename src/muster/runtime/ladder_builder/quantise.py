@@ -91,7 +91,7 @@ class Quantiser:
             raise QuantisationError('the model has no layer that can be quantised')
 
 
-class _Calibration(quantization.CalibrationDataReader):  # type: ignore[misc]
+class _Calibration(quantization.CalibrationDataReader):
     def __init__(self, samples: Sequence[Sample]) -> None:
         self._samples = iter(samples)
 
