@@ -20,7 +20,7 @@ from muster_sim.failures.networks import ModelKill, NetworkFailure
 LEAST_REPLIES = 25
 """That must have been measured under starvation."""
 SLOWER = 1.5
-"""Factor by which starvation must raise the mean latency."""
+"""Factor by which starvation must raise the median latency."""
 
 
 class CpuStarvation(Injury):
@@ -33,7 +33,7 @@ class CpuStarvation(Injury):
         self._link = bodies.computers.policy_links[robot]
         if self._link.process is None or not self._link.latencies:
             raise ConfigurationError('its policy process does not run')
-        self._before_s = statistics.fmean(self._link.latencies)
+        self._before_s = statistics.median(self._link.latencies)
         self._replies = self._link.replies
         self._latencies: list[float] = []
 
@@ -47,16 +47,16 @@ class CpuStarvation(Injury):
         self._replies = link.replies
         self.has_bitten = (
             len(self._latencies) >= LEAST_REPLIES
-            and statistics.fmean(self._latencies) > SLOWER * self._before_s
+            and statistics.median(self._latencies) > SLOWER * self._before_s
         )
 
     def proof(self) -> tuple[str, Mapping[str, float]]:
         during = self._latencies or [0.0]
-        before, mean, worst = (
-            1e3 * one for one in (self._before_s, statistics.fmean(during), max(during))
+        before, median, worst = (
+            1e3 * one for one in (self._before_s, statistics.median(during), max(during))
         )
-        detail = f'measured latency {before:.2f} -> {mean:.2f} ms, at worst {worst:.1f} ms'
-        return detail, {'before_ms': before, 'mean_ms': mean, 'worst_ms': worst}
+        detail = f'median latency {before:.2f} -> {median:.2f} ms, at worst {worst:.1f} ms'
+        return detail, {'before_ms': before, 'median_ms': median, 'worst_ms': worst}
 
 
 class ModelProcessKill(Injury):

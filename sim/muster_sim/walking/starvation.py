@@ -3,8 +3,9 @@
 
 """Starves a process for real: pins it and its children to one core, and keeps that core busy.
 
-The busy processes outrank a real-time victim where the system allows it. They spin for a share of
-each period, so the victim is delayed but not stopped, and they end with their parent.
+The busy processes outrank a real-time victim where the system allows it; an ordinary victim loses
+its right to preempt them. They spin for a share of each period, so the victim is delayed but not
+stopped, and they end with their parent.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ class Starvation:
         ]
         for spinner in self._spinners:
             spinner.connection.send((self.core, share, priority and priority + 1))
-        self._pin({self.core})
+        self._pin({self.core}, os.SCHED_OTHER, os.SCHED_BATCH)
 
     @property
     def has_begun(self) -> bool:
@@ -52,14 +53,16 @@ class Starvation:
         """End the busy processes, and give the victim its cores back."""
         for spinner in self._spinners:
             spinner.kill()
-        self._pin(self._cores)
+        self._pin(self._cores, os.SCHED_BATCH, os.SCHED_OTHER)
 
-    def _pin(self, cores: set[int]) -> None:
+    def _pin(self, cores: set[int], old_policy: int, new_policy: int) -> None:
         with contextlib.suppress(psutil.NoSuchProcess):
             for process in (self._victim, *self._victim.children(recursive=True)):
                 with contextlib.suppress(psutil.NoSuchProcess, ProcessLookupError):
                     for thread in process.threads():
                         os.sched_setaffinity(thread.id, cores)
+                        if os.sched_getscheduler(thread.id) == old_policy:
+                            os.sched_setscheduler(thread.id, new_policy, os.sched_param(0))
 
 
 def serve(connection: Connection) -> None:
