@@ -24,7 +24,7 @@ from muster.runtime.processes.child_process import ChildProcess, run_child
 MODULE = 'muster_sim.walking.starvation'
 PERIOD_S = 0.011
 """[s] no divisor of the control period, so that requests meet every phase of it."""
-ORDINARY_SPINNERS = 4
+ORDINARY_SPINNERS = 6
 """Against a victim without real-time priority, with which each only takes turns."""
 
 
@@ -68,6 +68,7 @@ class Starvation:
 def serve(connection: Connection) -> None:
     """Spin until the connection closes."""
     core, share, priority = connection.recv()
+    os.setsid()  # the scheduler may share a core between sessions rather than processes
     os.sched_setaffinity(0, {core})
     if priority:
         take_priority(min(priority, os.sched_get_priority_max(os.SCHED_FIFO)))
