@@ -30,6 +30,7 @@ SAMPLES = {
     'docs/deploying.md': 1,  # test_own_robot.py
     'docs/extending.md': 4,  # the last two: test_own_cost.py
     'docs/inference.md': 2,
+    'docs/rollouts.md': 1,
     'docs/simulation.md': 2,
     'docs/tutorial.md': 2,  # test_tutorial.py
 }
@@ -80,8 +81,9 @@ def test_a_skill_declares_its_parameters() -> None:
     assert [one.name for one in wave.PARAMETERS] == ['times', 'hand']
 
 
+@pytest.mark.parametrize('page', ['inference.md', 'rollouts.md'])
 def test_a_program_has_its_questions_answered(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    page: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)
     (ladder,) = (one for one in blocks(DOCS / 'inference.md') if one.title == 'grasp.yaml')
@@ -97,7 +99,7 @@ def test_a_program_has_its_questions_answered(
         raise Enough
 
     given = {'read_sensors': read_sensors, 'act': acts.append, 'stop': lambda: 'stop'}
-    run(DOCS / 'inference.md', 0, **given)
+    run(DOCS / page, 0, **given)
     assert len(acts) == 3
 
 

@@ -21,7 +21,7 @@ SERVICES = {
     names.INFER_TENSORS,
     *(names.NAVIGATE_TO_POSE, names.DOCK_ROBOT, names.UNDOCK_ROBOT, names.READ_ARCHIVE, names.SIT),
 }
-NODES = {names.COORDINATOR_NODE, names.INFERENCE_NODE, names.SKILLS_NODE}
+NODES = {names.COORDINATOR_NODE, names.INFERENCE_NODE, names.MODELS_NODE, names.SKILLS_NODE}
 STATUSES = {names.HEALTH}
 """Names on `/diagnostics`."""
 TICK_S = 0.02

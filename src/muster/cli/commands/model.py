@@ -9,11 +9,15 @@ import click
 
 from muster.cli.models.ladder_command import ladder
 from muster.cli.models.rollout_commands import COMMANDS
+from muster.runtime.preparation import prepare_at_first_use
 
 
 @click.group()
-def model() -> None:
+@click.pass_context
+def model(context: click.Context) -> None:
     """Make ladders of your own models, and roll them out."""
+    if context.invoked_subcommand != ladder.name:  # the others need ROS
+        prepare_at_first_use()
 
 
 for command in (ladder, *COMMANDS):

@@ -69,6 +69,13 @@ class ManagedLadder:
     def status(self) -> LadderStatus:
         return self._versions.status
 
+    def has_room_for_replica(self, replicas: int) -> bool:
+        """Not during a trial: the gates would not see what a replica serves."""
+        versions = self._versions
+        return not versions.is_on_trial and versions.acting.respondent.has_room_for_replica(
+            replicas
+        )
+
     def close(self) -> None:
         """End the processes that run the models."""
         self._versions.close()

@@ -120,6 +120,10 @@ class VersionManager:
         self._thread = threading.Thread(target=self._run, name='rollout', daemon=True)
         self._thread.start()
 
+    @property
+    def is_on_trial(self) -> bool:
+        return self._candidate is not None
+
     def observe(
         self,
         served: LoadedVersion,
