@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 import multiprocessing
 import time
 from multiprocessing.connection import Connection
@@ -12,9 +13,10 @@ from pathlib import Path
 
 import numpy as np
 import yaml
+from questions import questions
 from tests.runtime.rollout.fleet import Fleet
 
-from muster.core.model_versions import Gates, Stage
+from muster.core.model_versions import Gates
 from muster.runtime.files.share import find_config
 from muster.runtime.rollout.managed_ladder import ManagedLadder
 
@@ -35,13 +37,14 @@ def _write(folder: Path, rungs: tuple[str, ...]) -> Path:
 
 def _control(file: Path, data: Path, parent: Connection) -> None:
     """The robot's program. Whenever it is asked, it tells its calls, misses and swaps so far."""
-    rng, calls, missed, swaps, version = np.random.default_rng(0), 0, 0, 0, ''
+    observations = itertools.cycle(questions(find_config('g1_walk', 'ladders')))
+    calls, missed, swaps, version = 0, 0, 0, ''
     with ManagedLadder(file, data, 'a') as ladder:
         due = time.monotonic()
         while True:
             due += PERIOD_S
             time.sleep(max(due - time.monotonic(), 0.0))
-            answer = ladder.ask(rng.normal(0.0, 0.1, (1, 100)))
+            answer = ladder.ask(*next(observations))
             calls += 1
             missed += answer.is_old or answer.is_safe or time.monotonic() > due + DEADLINE_S
             swaps, version = swaps + (ladder.version != version), ladder.version
@@ -68,6 +71,7 @@ def swap(folder: Path, quick: bool) -> dict[str, float]:
 
         def run_until_acting(version: str) -> None:
             def is_over() -> bool:
+                assert not version or not fleet.rollout.reason, fleet.rollout.reason
                 return fleet.rollout.stage.is_final and robot.statuses[0].version == version
 
             fleet.run_until(is_over, lambda _: time.sleep(PERIOD_S))
@@ -75,7 +79,6 @@ def swap(folder: Path, quick: bool) -> dict[str, float]:
         before, began = counts(), time.monotonic()
         for _ in range(1 if quick else 5):
             run_until_acting(fleet.start(fleet.package(new), Gates(stage_s=1.0, min_calls=30)))
-            assert fleet.rollout.stage is Stage.ALL
             fleet.steer('rollback')
             run_until_acting('')
         after = counts()

@@ -10,6 +10,7 @@ All of it happens on a thread of its own. The caller's thread serves requests wi
 from __future__ import annotations
 
 import contextlib
+import gc
 import logging
 import math
 import statistics
@@ -320,7 +321,7 @@ class VersionManager:
                 f'it is too large: {largest.name} has {largest.size / 1e6:,.0f} MB, but the '
                 f"robot's free memory and `memory_mb` leave {room / 1e6:,.0f}"
             )
-        with _short_turns():
+        with _without_long_pauses():
             loaded = self._load(version)
         take_priority(0)  # `Respondent` has raised that of this thread
         old, new = self._stable.respondent.signature, loaded.respondent.signature
@@ -353,10 +354,14 @@ def _id(version: Version | None) -> str:
 
 
 @contextlib.contextmanager
-def _short_turns() -> Iterator[None]:
-    before = sys.getswitchinterval()
+def _without_long_pauses() -> Iterator[None]:
+    """Loading must not keep the interpreter from a control loop, as a full collection would."""
+    before, was_collecting = sys.getswitchinterval(), gc.isenabled()
     sys.setswitchinterval(min(before, SWITCH_S))
+    gc.disable()
     try:
         yield
     finally:
         sys.setswitchinterval(before)
+        if was_collecting:
+            gc.enable()
