@@ -49,16 +49,23 @@ HONOURED: Mapping[str, str] = {
 """Names of fields, by model."""
 
 _NO_PHYSICS = 'bodies have no physics'
+_NO_MODELS = 'no models run'
 _NO_SERVERS = 'no server is called: a task is its stops and its duration'
 IGNORED: Mapping[str, Mapping[str, str]] = {
     'Team': {
         'network': 'the network is simulated',
         'health': 'bodies have no temperatures or computers',
+        'ladders': _NO_MODELS,
         'keys': 'messages are not signed',
         'operators': 'requests are not signed',
     },
     'Retention': {'archive_days': 'nothing is archived'},
-    'RobotEntry': {'model': _NO_PHYSICS, 'walks_by': _NO_PHYSICS, 'tier': _NO_PHYSICS},
+    'RobotEntry': {
+        'model': _NO_PHYSICS,
+        'walks_by': _NO_PHYSICS,
+        'ladders': _NO_MODELS,
+        'tier': _NO_PHYSICS,
+    },
     'SkillEntry': {'ros': _NO_SERVERS},
     'World': {
         'stairs': 'they are walked like level floor',
