@@ -9,6 +9,7 @@ import threading
 from functools import partial
 
 from muster.core.site.graph import Floats
+from muster.core.site.rules import lane
 from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.detection import find_aisles
 from muster.core.traffic.spots import Spots
@@ -49,10 +50,15 @@ def _build(world: World) -> tuple[Aisles, Spots]:
         is_near_stay = any(separation(at, place) <= 1.5 * STAY_M for place in stays)
         return is_near_stay or bool(zones.at(at)) or aisles.at(at) is not None
 
+    def is_cut_off(anchor: Pose2D, spot: Pose2D) -> bool:
+        return aisles.at(anchor) is None and aisles.crosses(anchor, spot)
+
     clearance = partial(_clearance, world)
     has_solids = world.walls or world.boxes or world.maps or world.stairs
-    aisles = find_aisles(roadmap, clearance, world.passing_m if has_solids else 0.0, is_exempt)
-    return aisles, Spots(roadmap, clearance, is_restricted)
+    passing_m = world.passing_m if has_solids else 0.0
+    marked = {lane(*x) for one in world.zones.values() if one.kind == 'aisle' for x in one.lanes}
+    aisles = find_aisles(roadmap, clearance, passing_m, is_exempt, marked)
+    return aisles, Spots(roadmap, clearance, is_restricted, is_cut_off)
 
 
 def _clearance(world: World, points: Floats, level: str) -> Floats:

@@ -23,6 +23,8 @@ GOOD_RAD = math.radians(9.0)
 """What is good enough once the body stands."""
 SETTLE_S = 0.8
 """[s] until a body that is told to stand does."""
+REST_M_S = 0.03
+"""[m/s] below which a body that need not face any way has settled already."""
 GAIN = 1.0
 """[1/s]"""
 SPEED = (0.12, 0.3)
@@ -51,7 +53,9 @@ class Arrival:
         distance = math.hypot(dx, dy)
         turn = math.remainder(self._goal.yaw - body.pose.yaw, math.tau) if self._faces else 0.0
         if self._stands_s is not None:
-            if body.now_s - self._stands_s < SETTLE_S:
+            speed = math.hypot(body.velocity.vx, body.velocity.vy)
+            is_at_rest = not self._faces and distance <= NEAR_M and speed < REST_M_S
+            if body.now_s - self._stands_s < SETTLE_S and not is_at_rest:
                 return STANDING
             if distance <= GOOD_M and abs(turn) <= GOOD_RAD:
                 return None

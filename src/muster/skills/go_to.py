@@ -87,6 +87,7 @@ class GoTo:
             route = self._router.route(later[0], later[1]) if len(later) > 1 else ()
             path = (*(route or later[1:]), *self._goals[self._at + 2 :])
             self._later = ((self._at, body.conditions), path)
+            self._navigator.onward = next(iter(path), None)
         return self._later[1]
 
     def _take_stand(self, body: BodyView, since_s: float) -> SkillStep:

@@ -56,9 +56,9 @@ QUEUE_M, QUEUE_S = 1.4, 10.0
 Otherwise the two would circle it."""
 LOOKS_AROUND_S = 5.0
 """[s] between looks for another way, while a robot waits for its turn on the nearest one."""
-ASIDE_M = 0.4
-"""[m] from the spot at which a robot is told to wait that will do."""
-APPROACH_GAIN = 0.9
+ASIDE_M = (0.15, 0.4)
+"""[m] from the spot at which a robot is told to wait: where it stops, and where it sets out."""
+APPROACH_GAIN = 1.3
 """[1/s] how the speed falls with the way that is left."""
 TURN_GAIN = 1.6
 TURN_LIMIT = 0.8
@@ -70,7 +70,7 @@ RETREAT_LIMIT = 0.35
 CROWDED_M = 1.1
 """[m] to somebody else, less than which a robot steps aside without turning first."""
 AHEAD_RAD = math.radians(60)
-"""Facing farther than this away from where it wants to go, a robot turns on the spot first."""
+"""Facing farther than this away from where it wants to go, a robot only steps aside as it turns."""
 BACKWARDS_RAD = math.radians(120)
 FACING_RAD = 0.12
 PATIENT_S = 2.0
@@ -124,6 +124,9 @@ class Navigator:
     """
 
     def __init__(self, router: Router, goal: Pose2D, must_arrive: bool = False) -> None:
+        self.onward: Pose2D | None = None
+        """Where the body heads after the goal, if it does not stop there."""
+        self._rests_at: Pose2D | None = None
         self._must_arrive = must_arrive
         self.goal = goal
         self._router = router
@@ -305,8 +308,10 @@ class Navigator:
     def _step_to(self, body: BodyView, spot: Pose2D, around: Surroundings) -> Twist2D:
         here = body.pose
         distance = gap(here, spot)
-        if distance <= ASIDE_M:
+        if distance <= ASIDE_M[spot == self._rests_at]:
+            self._rests_at = spot
             return STANDING
+        self._rests_at = None
         speed = min(SPEED, APPROACH_GAIN * distance)
         wanted = np.array((spot.x - here.x, spot.y - here.y)) / distance * speed
         soon = replace(around, others=around.others + LAG_S * around.velocities)
@@ -317,7 +322,9 @@ class Navigator:
         """Take another way if it is no longer than what would have been walked meanwhile."""
         self._looks_at_s = body.now_s + LOOKS_AROUND_S
         zone, _ = self._router.zones.ahead((body.pose, *self._route), math.inf)
-        self._detours[zone] = self._detours.get(zone, 0.0) + SPEED * LOOKS_AROUND_S
+        # In a crowd the other way has a queue too, and changing loses the place in this one.
+        metres = SPEED * LOOKS_AROUND_S / max(1, len(body.neighbours) - 1)
+        self._detours[zone] = self._detours.get(zone, 0.0) + metres
         self._route = self._find_way(body) or self._route
 
     def _find_way(self, body: BodyView) -> tuple[Pose2D, ...]:
@@ -345,9 +352,9 @@ class Navigator:
         """Drop waypoints that are behind, or that a straight line leads past."""
         while len(self._route) > 1 and not self._rides_next():
             first, second = self._route[:2]
-            is_near = gap(here, first) < near_m
-            if not is_near or not (
-                self._floor.is_clear(here, second) or gap(here, first) < ARRIVED_M
+            metres = gap(here, first)
+            if metres >= ARRIVED_M and not (
+                metres < near_m and self._router.can_cut(here, first, second)
             ):
                 return
             self._route = self._route[1:]
@@ -367,8 +374,19 @@ class Navigator:
             if self._floor.clearance(ahead).min() > COMFORT_M:
                 offset = (offset + aside) * distance / float(np.hypot(*(offset + aside)))
         left_m = distance if self._rides_next() else self._remaining(here)
-        speed = min(SPEED, APPROACH_GAIN * left_m)
+        speed = min(SPEED, APPROACH_GAIN * (left_m + self._run_out(here)))
         return offset / max(distance, 1e-6) * speed
+
+    def _run_out(self, here: Pose2D) -> float:
+        """[m] past the goal in which to brake, for a body that faces it and goes on that way."""
+        goal, onward = self.goal, self.onward
+        if onward is None or len(self._route) > 1:
+            return 0.0
+        bearing = math.atan2(goal.y - here.y, goal.x - here.x)
+        if abs(math.sin(bearing - here.yaw)) * gap(here, goal) > ARRIVED_M / 2:
+            return 0.0
+        turn = math.atan2(onward.y - goal.y, onward.x - goal.x) - bearing
+        return max(0.0, math.cos(turn)) * min(span(goal, onward), SPEED / APPROACH_GAIN)
 
     def _is_occupied(self, others: Array) -> bool:
         return _nearest(self.goal, others) < OCCUPIED_M
@@ -378,8 +396,8 @@ def body_command(yaw: float, velocity: Array, is_crowded: bool = False) -> Twist
     """A velocity of the map frame (2,) [m/s] as a command for a body that walks best straight
     ahead.
 
-    Where it has to go elsewhere it turns on the spot first. When somebody is so near that there is
-    no time for that, it steps aside while it turns, and backwards without turning.
+    Where it has to go elsewhere it steps aside while it turns; to go back it turns on the spot
+    first. When somebody is so near that there is no time for that, it steps backwards.
     """
     speed = float(np.hypot(*velocity))
     if speed < 0.02:
@@ -392,7 +410,9 @@ def body_command(yaw: float, velocity: Array, is_crowded: bool = False) -> Twist
     if is_crowded:
         backwards = max(-RETREAT_LIMIT, speed * math.cos(error))
         return Twist2D(backwards, sideways, 0.0 if abs(error) > BACKWARDS_RAD else turn)
-    return Twist2D(0.0, 0.0, turn)
+    if abs(error) > BACKWARDS_RAD:
+        return Twist2D(0.0, 0.0, turn)
+    return Twist2D(sideways / math.tan(error), sideways, turn)
 
 
 def facing(yaw: float, wanted: float) -> Twist2D | None:

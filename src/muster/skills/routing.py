@@ -121,7 +121,34 @@ class Router:
         if not route and is_open_floor and self._solid.is_clear(start, goal, 0.0):
             return (goal,)
         # A robot that was pushed off the roadmap, or must stand off it, walks there in a line.
-        return route or roadmap.variant(penalties, access_m=ANYWHERE_M).route(start, goal)
+        route = route or roadmap.variant(penalties, access_m=ANYWHERE_M).route(start, goal)
+        return (*self._round_zones(start, route), *route)
+
+    def can_cut(self, here: Pose2D, corner: Pose2D, beyond: Pose2D) -> bool:
+        """Whether the straight line past a corner is free, and enters no other zone."""
+        if not self.floor_at(here).is_clear(here, beyond):
+            return False
+        entered = self._first_zone(here, beyond)
+        return not entered or entered == self._first_zone(here, corner, beyond)
+
+    def _first_zone(self, *way: Pose2D) -> str:
+        return self.zones.ahead(way, math.inf)[0]
+
+    def _round_zones(self, start: Pose2D, route: Sequence[Pose2D]) -> tuple[Pose2D, ...]:
+        """A point on a lane by which to begin a route whose first leg would only clip a zone.
+        The body would have to queue for that."""
+        if not route or self.zones.at(start) or self.zones.at(route[0]):
+            return ()
+        if self._first_zone(start, route[0]):
+            floor = self.floor_at(start)
+            for ends, _ in self._roadmap.lanes_near(start, NEAR_M):
+                a, b = (self._roadmap.places[name] for name in ends)
+                foot = _foot(start, a, b)
+                is_first_lane = distance_to_line(route[0], a, b) < 0.1
+                is_free = is_first_lane and not self._first_zone(start, foot, route[0])
+                if is_free and floor.is_clear(start, foot, 0.0):
+                    return (foot,)
+        return ()
 
     def obstacle_ahead(self, here: Pose2D, towards: Pose2D, metres: float) -> Blocker | None:
         """The blocker that stops a robot on its way to a waypoint; None away from all lanes."""

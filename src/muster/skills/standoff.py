@@ -133,7 +133,7 @@ class Standoff:
 
     def _is_reserved(self, at: Pose2D) -> bool:
         aisles, _ = traffic_of(self._world)
-        return aisles.at(at) is not None or bool(self._zones.at(at))
+        return aisles.is_deep(at) or bool(self._zones.at(at))
 
     def _has_tried(self, other: Pose2D, now_s: float) -> bool:
         last = self._yielding

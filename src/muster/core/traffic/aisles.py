@@ -33,6 +33,8 @@ GAP_M = 1.5
 """[m] of open floor between two aisles, below which there is no room to wait."""
 TURN_M = 12.0
 """[m] that an exit may be longer to avoid turning round, which keeps followers out."""
+APRON_M = 0.3
+"""[m] before and behind a doorway that belong to it, so that no step passes over all of it."""
 PROBE_M, CELL_M = 0.2, 2.0
 
 
@@ -47,6 +49,8 @@ class Piece:
     """Equal where pieces meet."""
     allowed: tuple[bool, bool] = (True, True)
     """By direction."""
+    is_doorway: bool = False
+    """Its aisle is so short that bodies can sort out a meeting there by themselves."""
 
     @cached_property
     def length(self) -> float:
@@ -107,6 +111,7 @@ class Aisles:
                 self._cells[a.level, x, y].append(number)
         self._mouths = {node for node in self._leaving if node in mouths}
         self._numbers = {piece.name: number for number, piece in enumerate(self.pieces)}
+        self._doorway_slots = dict(self._through_doorways())
         self._known_legs = lru_cache(4096)(self._leg)
 
     def __bool__(self) -> bool:
@@ -115,6 +120,24 @@ class Aisles:
     def at(self, pose: Pose2D) -> int | None:
         """The number of the piece that a pose is on; None on open floor."""
         return min(self._under(pose.x, pose.y, pose.level), default=(0.0, None))[1]
+
+    def is_deep(self, pose: Pose2D) -> bool:
+        """Whether a pose is in an aisle that is no doorway."""
+        number = self.at(pose)
+        return number is not None and not self.pieces[number].is_doorway
+
+    def is_on_apron(self, pose: Pose2D) -> bool:
+        """Whether a pose is on the step of floor before a doorway, which passers-by may use."""
+        number = self.at(pose)
+        if number is None or not (piece := self.pieces[number]).is_doorway:
+            return False
+        along = piece.locate(pose.x, pose.y)[0]
+        ends = zip(piece.nodes, (along, piece.length - along), strict=True)
+        return any(node in self._mouths and metres < APRON_M for node, metres in ends)
+
+    def crosses(self, a: Pose2D, b: Pose2D) -> bool:
+        """Whether the straight line between two poses leads along an aisle."""
+        return 0.0 < separation(a, b) < math.inf and bool(self._leg(a, b))
 
     def around(self, pose: Pose2D) -> list[int]:
         """The pieces that a body there takes up."""
@@ -125,7 +148,8 @@ class Aisles:
         ]
 
     def slot_of(self, move: Move) -> Slot:
-        return slot(self.pieces[move.piece].name, move.direction)
+        shared = self._doorway_slots.get(move)
+        return shared or slot(self.pieces[move.piece].name, move.direction)
 
     def arc_of(self, move: Move) -> Arc:
         a, b = self.pieces[move.piece].lane
@@ -137,6 +161,20 @@ class Aisles:
 
     def corridors(self) -> Iterator[list[Move]]:
         """Two-way chains of pieces that lead from a mouth or a junction to another."""
+        for chain in self._chains():
+            is_two_way = all(all(self.pieces[move.piece].allowed) for move in chain)
+            if is_two_way and self._forks(self._end_of(chain[-1])):
+                yield chain
+
+    def _through_doorways(self) -> Iterator[tuple[Move, Slot]]:
+        """A doorway is reserved as one piece, even if several short lanes lead through it."""
+        for chain in self._chains():
+            first = self.pieces[chain[0].piece]
+            for piece, direction in chain if first.is_doorway else ():
+                yield Move(piece, direction), slot(first.name, 0)
+                yield Move(piece, 1 - direction), slot(first.name, 1)
+
+    def _chains(self) -> Iterator[list[Move]]:
         seen: set[int] = set()
         for first in (m for node, ms in self._leaving.items() if self._forks(node) for m in ms):
             if first.piece in seen:
@@ -145,8 +183,7 @@ class Aisles:
             while not self._forks(end := self._end_of(chain[-1])) and len(self._leaving[end]) == 2:
                 chain += [move for move in self._leaving[end] if move.piece != chain[-1].piece]
             seen.update(move.piece for move in chain)
-            if self._forks(end) and all(all(self.pieces[move.piece].allowed) for move in chain):
-                yield chain
+            yield chain
 
     def point(self, move: Move, metres: float) -> Pose2D:
         """The point of a move's axis that is so far from its start; also beyond its ends."""

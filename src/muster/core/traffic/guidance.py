@@ -25,7 +25,7 @@ from muster.core.types import Delay, Pose2D
 NEIGHBOUR_M = 12.0
 """[m] across to the next aisle within which that is an alternative."""
 PARALLEL = math.cos(math.radians(30))
-DELAY_M = 80.0
+DELAY_M = 25.0
 """[m] that a metre against the flow costs, at a crowding of one robot per metre."""
 SPARSE = 0.02
 """[robots/m] up to which robots rarely meet."""

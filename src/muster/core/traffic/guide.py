@@ -24,6 +24,8 @@ from muster.core.types import OBSTACLE, Delay, Pose2D, separation
 
 ASKS_M = 3.0
 """[m] before an aisle at which its passage is requested."""
+KEEPS_M = 9.0
+"""[m] before it up to which a request stands, for a waiting spot may be farther off."""
 STOPS_M = 1.3
 """[m] before an aisle at which a body without an answer stops."""
 ANCHOR_M = 0.9
@@ -63,6 +65,8 @@ class Permit(NamedTuple):
     slots: frozenset[Slot] = frozenset()
     refused: frozenset[Slot] = frozenset()
     """A request that the ledger has queued behind others."""
+    has_lapsed: bool = False
+    """The lease has run out, so nothing can be granted."""
 
 
 class Guide:
@@ -83,6 +87,8 @@ class Guide:
         """When each was first and last refused, and its cost [m]."""
         self._stands_since = math.inf
         self._spot: tuple[Move, Pose2D] | None = None
+        self._entry: Move | None = None
+        """The first move of the newest passage."""
         self._inside_at = -math.inf
         self._headway: tuple[Pose2D, float] | None = None
         """Where and when the body last got on."""
@@ -107,7 +113,7 @@ class Guide:
         """The body is idle. Inside, it keeps the exit that it holds, and asks for none."""
         aisles, held = self._aisles, permit.slots if permit is not None else frozenset()
         self.wait_at, self._stands_since, self._spot = None, math.inf, None
-        self._headway, self._back = None, ()
+        self._headway, self._back, self._entry = None, (), None
         out = aisles.exit(here, None, lambda move: aisles.slot_of(move) in held) if held else ()
         needs = held & (aisles.slots(out) | self._under(here)) if out else frozenset()
         self.demand = Demand(needs, is_inside=aisles.at(here) is not None)
@@ -131,7 +137,7 @@ class Guide:
         others : bodies nearby.
         """
         aisles, held = self._aisles, permit.slots
-        own = aisles.at(here)
+        own = self._piece_at(here, held)
         is_inside = own is not None
         is_open = self._open_moves(here, own, conditions)
 
@@ -142,7 +148,11 @@ class Guide:
             return aisles.pieces[move.piece].allowed[move.direction] and is_open(move)
 
         exits = (is_held, is_allowed, is_open)
-        passage = aisles.passage(here, path or (ahead,), ASKS_M, exits)
+        passage = self._next_passage(here, path or (ahead,), exits)
+        if own is None and path and separation(here, path[0]) < WOBBLE_M:
+            # A step so short shows no direction, but may end just inside.
+            stop = aisles.passage(path[0], (), ASKS_M, exits)
+            passage = passage if passage and passage.metres < WOBBLE_M else stop or passage
         if own is not None and not self._holds(own, held):
             # It may have strayed in, so that its path leaves at once: it needs the floor under it.
             is_on_path = passage is not None and any(move.piece == own for move in passage.moves)
@@ -151,6 +161,8 @@ class Guide:
         needs = held & self._under(here) if now - self._inside_at < LEAVES_S else frozenset()
         self.wait_at, self.must_stand = None, False
         wants: frozenset[Slot] = frozenset()
+        if permit.has_lapsed and passage is not None and self._are_doorways(passage.moves):
+            passage = None  # work that goes on without a leader relies on local avoidance there
         if back := self._way_back(here, own, path, held, others, now):
             needs, self.wait_at = held & aisles.slots(back), self._next_point(here, back)
         elif passage is None or passage.slots <= held:
@@ -164,12 +176,33 @@ class Guide:
         else:
             wants = passage.slots
             self._wait_outside(here, passage, permit, others, now)
-        entered = own if is_inside else aisles.at(ahead)
+        entered = own if is_inside else self._piece_at(ahead, held)
         if entered is not None and not self._holds(entered, held):
-            self.must_stand = True
+            self.must_stand |= not (permit.has_lapsed and aisles.pieces[entered].is_doorway)
         self.may_turn = not is_inside or bool(needs)
         self.demand = Demand(needs, wants, is_inside)
         self._update_delays(now)
+
+    def _next_passage(
+        self, here: Pose2D, path: Sequence[Pose2D], exits: Sequence[CanWalk]
+    ) -> Passage | None:
+        """One that is near, or the one that the body has stepped back from to wait."""
+        passage = self._aisles.passage(here, path, KEEPS_M if self._entry else ASKS_M, exits)
+        if passage is not None and passage.metres > ASKS_M and passage.moves[0] != self._entry:
+            passage = None
+        self._entry = passage.moves[0] if passage is not None else None
+        return passage
+
+    def _piece_at(self, pose: Pose2D, held: frozenset[Slot]) -> int | None:
+        """None on open floor, and on the apron of a doorway that the body does not hold."""
+        piece = self._aisles.at(pose)
+        is_outside = piece is None or (
+            not self._holds(piece, held) and self._aisles.is_on_apron(pose)
+        )
+        return None if is_outside else piece
+
+    def _are_doorways(self, moves: Sequence[Move]) -> bool:
+        return all(self._aisles.pieces[move.piece].is_doorway for move in moves)
 
     def _holds(self, piece: int, held: frozenset[Slot]) -> bool:
         return any(self._aisles.slot_of(Move(piece, side)) in held for side in (0, 1))

@@ -19,7 +19,7 @@ from muster.core.types import Pose2D, separation
 GRID_M, REACH_M = 0.3, 4.2
 ROOM_M = 0.45
 """[m] from anything solid."""
-OFF_LANE_M = 0.95
+OFF_LANE_M = 1.1
 """[m] from all lanes at which a standing body makes nobody swerve."""
 ON_LANE_COST = 10.0
 """Metres that a spot may be farther for each metre that it is more off the lanes."""
@@ -33,14 +33,20 @@ class Spots:
     Parameters
     ----------
     is_restricted : whether a pose is where nobody may wait.
+    is_cut_off : whether the line from one pose to another leads through an aisle.
     """
 
     def __init__(
-        self, roadmap: Roadmap, clearance: Clearance, is_restricted: Callable[[Pose2D], bool]
+        self,
+        roadmap: Roadmap,
+        clearance: Clearance,
+        is_restricted: Callable[[Pose2D], bool],
+        is_cut_off: Callable[[Pose2D, Pose2D], bool] = lambda a, b: False,
     ) -> None:
         self._roadmap = roadmap
         self.clearance = clearance
         self._is_restricted = is_restricted
+        self._is_cut_off = is_cut_off
         self.near = lru_cache(1024)(self._find)
         """Spots with a straight walk to a pose, the best first, a body's room apart."""
 
@@ -81,7 +87,9 @@ class Spots:
         for x, y in points[np.argsort(costs.round(6), kind='stable')].round(3).tolist():
             spot = Pose2D(x, y, 0.0, level)
             is_apart = all(separation(spot, other) >= APART_M - 1e-3 for other in chosen)
-            if is_apart and not self._is_restricted(spot) and self._roadmap.is_reachable(spot):
+            if not is_apart or self._is_restricted(spot) or self._is_cut_off(anchor, spot):
+                continue
+            if self._roadmap.is_reachable(spot):
                 chosen.append(spot)
                 if len(chosen) == MOST:
                     break

@@ -55,7 +55,7 @@ class Authority:
         word = self._cleared
         if now < self._word.exclusive_until:
             return word
-        return ClearZone('', word.order, None if word.aisles is None else Permit())
+        return ClearZone('', word.order, None if word.aisles is None else Permit(has_lapsed=True))
 
     def deadline(self, is_exclusive: bool, patience_s: float) -> float:
         """[s] steady time at which work must stop without a renewal; see `why_not`."""

@@ -22,7 +22,7 @@ from muster.core.site.zones import Zones
 from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.guide import Demand, Guide, Permit
 from muster.core.traffic.spots import Spots, is_taken
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, separation
 from muster.runtime.skills import BodyView, SkillStep, Twist2D
 
 ASKS_M = 5.0
@@ -31,6 +31,8 @@ WAITS_M = 3.0
 """[m] before a zone from which on a body goes and waits, if the zone is not its own."""
 LOOKS_S = 1.5
 """[s] for which a command is taken to go on: a body needs some of it to come to a stop."""
+EDGE_M = 0.15
+"""[m] before a zone at which a body that walks past it stops at the latest."""
 BRAKES_S = 0.8
 """[s] likewise before an aisle, whose mouth robots pass closely."""
 
@@ -78,12 +80,17 @@ class Gate:
             self._refuge = None
         if not is_inside and zone != word.zone and metres < WAITS_M:
             self.wait_at = self._spot_before(zone, here, view.neighbours if view else ())
-        entered = zone if is_inside else self._zones.ahead((here, ahead), ASKS_M)[0]
+        entered, room_m = (zone, 0.0) if is_inside else self._zones.ahead((here, ahead), ASKS_M)
+        is_passing = bool(step.path) and (entered != zone or self.wait_at is not None)
         if self._guide is not None and word.aisles is not None and view is not None:
             step, demand = self._let_into_aisle(self._guide, step, view, word.aisles)
         self.whereabouts = Whereabouts(zone, is_inside, word.order, demand)
         if entered in ('', word.zone):
             return step
+        if is_passing and room_m > EDGE_M:  # it heads elsewhere, so it only needs to slow down
+            share, wish = (room_m - EDGE_M) / separation(here, ahead), step.command
+            slower = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
+            return dataclasses.replace(step, command=slower)
         turn = Twist2D(0.0, 0.0, 0.0 if is_inside else step.command.wz)
         return dataclasses.replace(step, command=turn, activity=f'waiting for {entered}')
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import math
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from pydantic import Field, field_validator, model_validator
 
@@ -124,6 +124,8 @@ class ZoneEntry(Strict):
     """Some of the roadmap's."""
     width: float = Field(default=1.5, gt=0)
     """[m] of floor that belongs to it, across its lanes."""
+    kind: Literal['exclusive', 'aisle'] = 'exclusive'
+    """`aisle`: robots may follow each other through it, in one direction at a time."""
 
 
 class Person(Strict):
@@ -281,6 +283,12 @@ class World(Strict):
     def _zones_have_ways_out(self) -> World:
         try:
             self.one_at_a_time()
+            if aisles := {
+                name: Narrows(zone.lanes, zone.width)
+                for name, zone in self.zones.items()
+                if zone.kind == 'aisle'
+            }:
+                Zones(self._poses(), self.lanes, aisles, self._rules())
         except ConfigurationError as error:
             raise ValueError(str(error)) from error
         return self
@@ -297,7 +305,8 @@ class World(Strict):
 
     def one_at_a_time(self) -> Zones:
         """Parts of the roadmap with room for one robot, lifts among them."""
-        marked = {name: Narrows(zone.lanes, zone.width) for name, zone in self.zones.items()}
+        zones = ((name, zone) for name, zone in self.zones.items() if zone.kind == 'exclusive')
+        marked = {name: Narrows(zone.lanes, zone.width) for name, zone in zones}
         if not marked and not self.lifts:
             return Zones()
         return Zones(self._poses(), self.lanes, marked, self._rules())

@@ -68,7 +68,7 @@ class AisleClaims:
             demand.wants if is_missing else frozenset() if waiting else rest, demand, purpose
         )
         if not has_authority:
-            return Permit()
+            return Permit(has_lapsed=True)
         is_refused = waiting is not None and now - self._first_seen[waiting.number] >= ANSWER_S
         return Permit(held, frozenset(waiting.names if waiting and is_refused else ()))
 

@@ -56,6 +56,8 @@ class RightOfWay:
         self._order = 0
         """Of the newest word to the body."""
         self._asked_for = ''
+        self._passed: tuple[TaskId, int] | None = None
+        """The newest attempt during which the body was in a zone."""
         self._over: set[int] = set()
         """Reservations that were given back, though the ledger still shows them."""
         self._ways_made = 0
@@ -103,6 +105,8 @@ class RightOfWay:
             self._clear('')
             return
         ledger, seen = self._ledger, self._seen
+        if seen.is_inside and running is not None:
+            self._passed = (running.task_id, running.attempt)
         self._over &= ledger.reservations.keys()
         mine = ledger.reservation_of(self._me, ZONE)
         is_wanted = mine is not None and mine.number not in self._over and self._wants(mine)
@@ -140,8 +144,14 @@ class RightOfWay:
             self._claims.withdraw(ReserveResources, ZONE)
         if not zone:
             return
+        task_id, attempt, priority = _purpose(running)
+        if (task_id, attempt) == self._passed and not self._seen.is_inside:
+            # Otherwise robots fill the floor between two zones until nobody can leave either.
+            priority = min(priority + 1, FIRST)
         self._claims.make(
-            ReserveResources(self._me, ZONE, (zone,), *_purpose(running), self._seen.is_inside)
+            ReserveResources(
+                self._me, ZONE, (zone,), task_id, attempt, priority, self._seen.is_inside
+            )
         )
 
     def _clear(self, zone: str) -> None:
