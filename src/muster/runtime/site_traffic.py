@@ -47,18 +47,17 @@ def _build(world: World) -> tuple[Aisles, Spots]:
         return is_near_stay or is_near_zone or bool(zones.at(at))
 
     def is_restricted(at: Pose2D) -> bool:
-        is_near_stay = any(separation(at, place) <= 1.5 * STAY_M for place in stays)
-        return is_near_stay or bool(zones.at(at)) or aisles.at(at) is not None
+        return bool(zones.at(at)) or aisles.at(at) is not None
 
-    def is_cut_off(anchor: Pose2D, spot: Pose2D) -> bool:
-        return aisles.at(anchor) is None and aisles.crosses(anchor, spot)
+    def is_at_stay(at: Pose2D) -> bool:
+        return any(separation(at, place) <= 1.5 * STAY_M for place in stays)
 
     clearance = partial(_clearance, world)
     has_solids = world.walls or world.boxes or world.maps or world.stairs
     passing_m = world.passing_m if has_solids else 0.0
     marked = {lane(*x) for one in world.zones.values() if one.kind == 'aisle' for x in one.lanes}
     aisles = find_aisles(roadmap, clearance, passing_m, is_exempt, marked)
-    return aisles, Spots(roadmap, clearance, is_restricted, is_cut_off)
+    return aisles, Spots(roadmap, clearance, is_restricted, is_at_stay)
 
 
 def _clearance(world: World, points: Floats, level: str) -> Floats:

@@ -136,6 +136,8 @@ class Navigator:
         self._standoff = Standoff(router)
         self._goal_comfort_m = min(COMFORT_M, self._floor.room_at(goal) - ARRIVED_M)
         self._route: tuple[Pose2D, ...] = ()
+        self._seen: tuple[Pose2D, Pose2D] | None = None
+        """From where the body last had a waypoint in sight, and that waypoint."""
         self._best_m = math.inf
         self._headway_s = -math.inf
         self._patience_s = -math.inf
@@ -174,6 +176,7 @@ class Navigator:
         has_company = _nearest(here, others) < COMPANY_M
         if not self._standoff.is_on(body.now_s):
             self._pass_waypoints(here, CUT_M if has_company else CARROT_M)
+            self._keep_in_sight(here)
         remaining_m = self._remaining(here)
         if body.is_held or self._is_in_cabin(here):
             self._headway_s = self._patience_s = body.now_s
@@ -358,6 +361,17 @@ class Navigator:
             ):
                 return
             self._route = self._route[1:]
+
+    def _keep_in_sight(self, here: Pose2D) -> None:
+        """A body that has swerved behind a wall goes back to where it last saw its waypoint."""
+        to, seen = self._route[0], self._seen
+        is_same = seen is not None and seen[1] == to
+        if is_same and seen is not None and gap(here, seen[0]) < HEADWAY_M:
+            return
+        if self._floor.is_clear(here, to, 0.1):
+            self._seen = (here, to)
+        elif is_same and seen is not None and not self._floor.is_clear(here, to, 0.0):
+            self._route, self._seen = (seen[0], *self._route), None
 
     def _remaining(self, here: Pose2D) -> float:
         legs = (here, *self._route)

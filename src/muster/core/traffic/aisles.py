@@ -126,14 +126,15 @@ class Aisles:
         number = self.at(pose)
         return number is not None and not self.pieces[number].is_doorway
 
-    def is_on_apron(self, pose: Pose2D) -> bool:
-        """Whether a pose is on the step of floor before a doorway, which passers-by may use."""
+    def off_apron(self, pose: Pose2D) -> Pose2D:
+        """The open floor beside a pose on the step before a doorway; any other pose itself."""
         number = self.at(pose)
-        if number is None or not (piece := self.pieces[number]).is_doorway:
-            return False
-        along = piece.locate(pose.x, pose.y)[0]
-        ends = zip(piece.nodes, (along, piece.length - along), strict=True)
-        return any(node in self._mouths and metres < APRON_M for node, metres in ends)
+        if number is not None and (piece := self.pieces[number]).is_doorway:
+            along = piece.locate(pose.x, pose.y)[0]
+            for direction, metres in enumerate((along, piece.length - along)):
+                if piece.nodes[direction] in self._mouths and metres < APRON_M:
+                    return self.point(Move(number, direction), -0.01)
+        return pose
 
     def crosses(self, a: Pose2D, b: Pose2D) -> bool:
         """Whether the straight line between two poses leads along an aisle."""
@@ -206,11 +207,17 @@ class Aisles:
         turns: list[Pose2D] = []
         for to in path:
             length = separation(last, to)
-            if length < WOBBLE_M:
-                continue
             if math.isinf(length) or walked > (left_at + GAP_M if moves else within_m):
                 break
-            for move, enter, leave in (self._leg if last is here else self._known_legs)(last, to):
+            leg = self._leg if last is here else self._known_legs
+            steps = leg(last, to) if length >= WOBBLE_M else ()
+            if not (steps or moves) and self.at(last) is None:
+                # A step that is short, or comes from the side, may still end inside.
+                out = self.exit(to, None, lambda move: True)
+                steps = tuple((Move(x.piece, 1 - x.direction), length, length) for x in out[:1])
+            if length < WOBBLE_M and not steps:
+                continue
+            for move, enter, leave in steps:
                 if walked + enter > (left_at + GAP_M if moves else within_m):
                     return self._made(moves, begins, turns)
                 if moves and self._is_turn(moves[-1], move):
@@ -223,7 +230,8 @@ class Aisles:
         if ends_inside and (moves or not walked):
             came = moves[-1] if moves else None
             out = next(filter(None, (self.exit(last, came, can) for can in exits)), ())
-            turns += [last] if not out or (came and self._is_turn(came, out[0])) else []
+            may_turn = not out or (came and self._is_turn(came, out[0]))
+            turns += [last] if may_turn or (came and not self.is_deep(last)) else []
             moves += (move for move in out if move != came)
             if not out:  # it is shut in, so it keeps everybody out
                 moves += [Move(piece, 1 - direction) for piece, direction in reversed(moves)]

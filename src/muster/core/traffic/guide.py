@@ -137,7 +137,8 @@ class Guide:
         others : bodies nearby.
         """
         aisles, held = self._aisles, permit.slots
-        own = self._piece_at(here, held)
+        here, ahead = self._counted_at(here, held), self._counted_at(ahead, held)
+        own = aisles.at(here)
         is_inside = own is not None
         is_open = self._open_moves(here, own, conditions)
 
@@ -149,10 +150,6 @@ class Guide:
 
         exits = (is_held, is_allowed, is_open)
         passage = self._next_passage(here, path or (ahead,), exits)
-        if own is None and path and separation(here, path[0]) < WOBBLE_M:
-            # A step so short shows no direction, but may end just inside.
-            stop = aisles.passage(path[0], (), ASKS_M, exits)
-            passage = passage if passage and passage.metres < WOBBLE_M else stop or passage
         if own is not None and not self._holds(own, held):
             # It may have strayed in, so that its path leaves at once: it needs the floor under it.
             is_on_path = passage is not None and any(move.piece == own for move in passage.moves)
@@ -176,7 +173,7 @@ class Guide:
         else:
             wants = passage.slots
             self._wait_outside(here, passage, permit, others, now)
-        entered = own if is_inside else self._piece_at(ahead, held)
+        entered = own if is_inside else aisles.at(ahead)
         if entered is not None and not self._holds(entered, held):
             self.must_stand |= not (permit.has_lapsed and aisles.pieces[entered].is_doorway)
         self.may_turn = not is_inside or bool(needs)
@@ -193,13 +190,10 @@ class Guide:
         self._entry = passage.moves[0] if passage is not None else None
         return passage
 
-    def _piece_at(self, pose: Pose2D, held: frozenset[Slot]) -> int | None:
-        """None on open floor, and on the apron of a doorway that the body does not hold."""
+    def _counted_at(self, pose: Pose2D, held: frozenset[Slot]) -> Pose2D:
+        """On the apron of a doorway that it does not hold, a body counts as outside."""
         piece = self._aisles.at(pose)
-        is_outside = piece is None or (
-            not self._holds(piece, held) and self._aisles.is_on_apron(pose)
-        )
-        return None if is_outside else piece
+        return pose if piece is None or self._holds(piece, held) else self._aisles.off_apron(pose)
 
     def _are_doorways(self, moves: Sequence[Move]) -> bool:
         return all(self._aisles.pieces[move.piece].is_doorway for move in moves)
@@ -224,10 +218,23 @@ class Guide:
             self.wait_at = here
             return
         if self._spot is None or self._spot[0] != entry or is_taken(self._spot[1], here, others):
-            anchor = self._aisles.point(entry, -ANCHOR_M)
-            spot = self._spots.choose(anchor, here, others) if self._spots is not None else None
-            self._spot = (entry, spot or here)
+            self._spot = (entry, self._spot_before(entry, here, others) or here)
         self.wait_at = self._spot[1]
+
+    def _spot_before(self, entry: Move, here: Pose2D, others: Sequence[Pose2D]) -> Pose2D | None:
+        """Near the mouth; where the floor there is cramped or full, near the body."""
+        spots, aisles = self._spots, self._aisles
+        if spots is None:
+            return None
+
+        def can_reach(spot: Pose2D) -> bool:
+            return spots.is_in_sight(here, spot) and not aisles.crosses(here, spot)
+
+        anchor = aisles.point(entry, -ANCHOR_M)
+        if spot := spots.choose(anchor, here, others, can_reach):
+            return spot
+        beside = Pose2D(round(here.x, 1), round(here.y, 1), 0.0, here.level)
+        return spots.choose(beside, here, others, can_reach)
 
     def _leave(
         self, here: Pose2D, passage: Passage, permit: Permit, is_held: CanWalk, now: float

@@ -6,8 +6,9 @@ zones. They lie on one grid for the whole site, so all robots mean the same ones
 
 from __future__ import annotations
 
+import itertools
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import lru_cache
 
 import numpy as np
@@ -33,7 +34,7 @@ class Spots:
     Parameters
     ----------
     is_restricted : whether a pose is where nobody may wait.
-    is_cut_off : whether the line from one pose to another leads through an aisle.
+    is_last_resort : whether a pose is to be a spot only where there is no other.
     """
 
     def __init__(
@@ -41,12 +42,12 @@ class Spots:
         roadmap: Roadmap,
         clearance: Clearance,
         is_restricted: Callable[[Pose2D], bool],
-        is_cut_off: Callable[[Pose2D, Pose2D], bool] = lambda a, b: False,
+        is_last_resort: Callable[[Pose2D], bool] = lambda spot: False,
     ) -> None:
         self._roadmap = roadmap
         self.clearance = clearance
         self._is_restricted = is_restricted
-        self._is_cut_off = is_cut_off
+        self._is_last_resort = is_last_resort
         self.near = lru_cache(1024)(self._find)
         """Spots with a straight walk to a pose, the best first, a body's room apart."""
 
@@ -66,6 +67,12 @@ class Spots:
         best = min(free, key=lambda one: 0.5 * one[0] + separation(one[1], here), default=None)
         return best[1] if best is not None else None
 
+    def is_in_sight(self, here: Pose2D, spot: Pose2D) -> bool:
+        """Whether nothing solid stands on the straight line between two poses."""
+        line = np.linspace((here.x, here.y), (spot.x, spot.y), 48)
+        room = self.clearance(line, self._roadmap.on_level(here).level)
+        return bool(room.min() >= min(0.2, room[0]))
+
     def _find(self, anchor: Pose2D) -> tuple[Pose2D, ...]:
         level, origin = self._roadmap.on_level(anchor).level, np.array((anchor.x, anchor.y))
         steps = np.arange(-math.ceil(REACH_M / GRID_M), math.ceil(REACH_M / GRID_M) + 1)
@@ -83,13 +90,15 @@ class Spots:
             share = np.clip((points - a) @ (b - a) / max((b - a) @ (b - a), 1e-9), 0.0, 1.0)
             off_lane = np.minimum(off_lane, np.hypot(*(a + share[:, None] * (b - a) - points).T))
         costs = np.hypot(*(points - origin).T) + ON_LANE_COST * (OFF_LANE_M - off_lane)
+        ranked = points[np.argsort(costs.round(6), kind='stable')].round(3).tolist()
+        poses = [Pose2D(x, y, 0.0, level) for x, y in ranked]
+        return self._apart(itertools.filterfalse(self._is_last_resort, poses)) or self._apart(poses)
+
+    def _apart(self, candidates: Iterable[Pose2D]) -> tuple[Pose2D, ...]:
         chosen: list[Pose2D] = []
-        for x, y in points[np.argsort(costs.round(6), kind='stable')].round(3).tolist():
-            spot = Pose2D(x, y, 0.0, level)
+        for spot in candidates:
             is_apart = all(separation(spot, other) >= APART_M - 1e-3 for other in chosen)
-            if not is_apart or self._is_restricted(spot) or self._is_cut_off(anchor, spot):
-                continue
-            if self._roadmap.is_reachable(spot):
+            if is_apart and not self._is_restricted(spot) and self._roadmap.is_reachable(spot):
                 chosen.append(spot)
                 if len(chosen) == MOST:
                     break
