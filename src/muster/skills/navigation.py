@@ -38,7 +38,7 @@ CARROT_M = 0.7
 CUT_M = 2.0
 """[m] before a waypoint at which a robot among others may head for the next, if that is in sight.
 Otherwise they would all press for the same point."""
-COMPANY_M = 3.0
+COMPANY_M = 5.0
 """[m] within which others make a robot cut corners and keep right."""
 RIGHT_M = 0.45
 """[m] to the right of a waypoint at which it aims then, where there is room."""
@@ -70,7 +70,7 @@ RETREAT_LIMIT = 0.35
 CROWDED_M = 1.1
 """[m] to somebody else, less than which a robot steps aside without turning first."""
 AHEAD_RAD = math.radians(60)
-"""Facing farther than this away from where it wants to go, a robot only steps aside as it turns."""
+"""Facing farther than this away from where it wants to go, a robot turns before it walks."""
 BACKWARDS_RAD = math.radians(120)
 FACING_RAD = 0.12
 PATIENT_S = 2.0

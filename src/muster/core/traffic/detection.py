@@ -33,7 +33,7 @@ ALONG_M, ACROSS_M = 0.2, 0.05
 DOORWAY_M = 1.5
 """[m] of narrow floor below which it is a doorway."""
 MOUTH_M = 1.5
-"""[m] before a place with other lanes at which a marked aisle ends, so that robots can pass there."""
+"""[m] before a place with other lanes at which a marked aisle ends, to leave room there."""
 OPPOSITE = -0.7
 """Cosine between the directions to two solids, below which a point lies between them."""
 PIECE_M = 3.0
@@ -73,7 +73,9 @@ def find_aisles(
     is_exempt : whether something else decides who may be at a point.
     marked : lanes that are narrow whatever the geometry says.
     """
-    stretches = list(_stretches(roadmap, clearance, passing_m, marked)) if passing_m or marked else []
+    stretches = (
+        list(_stretches(roadmap, clearance, passing_m, marked)) if passing_m or marked else []
+    )
     if not any(one.is_narrow for one in stretches):
         return Aisles()
     stretches = _with_aprons(_with_junctions(stretches, passing_m))
@@ -169,10 +171,13 @@ def _gaps(
 
     def away(at: Floats) -> Floats:
         steps = np.eye(2) * ACROSS_M
-        slope = np.column_stack([clearance(at + x, level) - clearance(at - x, level) for x in steps])
+        slope = np.column_stack(
+            [clearance(at + x, level) - clearance(at - x, level) for x in steps]
+        )
         unit: Floats = slope / np.maximum(np.hypot(*slope.T), 1e-9)[:, None]
         return unit
 
+    points = points + 2 * ACROSS_M * across  # midway between two solids, there is no slope
     room, first = clearance(points, level), away(points)
     is_beside = np.abs((first * across).sum(axis=1)) > 0.5
     gaps = np.full(len(points), math.inf)

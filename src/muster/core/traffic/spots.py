@@ -92,7 +92,9 @@ class Spots:
         costs = np.hypot(*(points - origin).T) + ON_LANE_COST * (OFF_LANE_M - off_lane)
         ranked = points[np.argsort(costs.round(6), kind='stable')].round(3).tolist()
         poses = [Pose2D(x, y, 0.0, level) for x, y in ranked]
-        return self._apart(itertools.filterfalse(self._is_last_resort, poses)) or self._apart(poses)
+        return self._apart(itertools.filterfalse(self._is_last_resort, poses)) or self._apart(
+            poses
+        )
 
     def _apart(self, candidates: Iterable[Pose2D]) -> tuple[Pose2D, ...]:
         chosen: list[Pose2D] = []

@@ -15,7 +15,7 @@ from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
-from muster.core.coordinator.planning.batch import PLANNING_S, BatchWindow
+from muster.core.coordinator.planning.batch import BatchWindow, planning_s
 from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.ledger.commands import (
     EndTask,
@@ -50,7 +50,7 @@ class Backlog:
         self._state = state
         self._alone = alone
         self._heartbeats = heartbeats
-        self._batch = BatchWindow(PLANNING_S)
+        self._batch = BatchWindow(planning_s(bool(config.levels)))
         self._standby_until: float | None = None
         self._stood_by_for: set[TaskId] = set()
 

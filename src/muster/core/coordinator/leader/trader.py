@@ -31,7 +31,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.planning.backlog_plan import BacklogPlan
-from muster.core.coordinator.planning.batch import PLANNING_S, BatchWindow
+from muster.core.coordinator.planning.batch import BatchWindow, planning_s
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.present_plan import LATE_S, present_plan, recalls_of_lost
 from muster.core.coordinator.planning.private_costs import PrivateCosts
@@ -98,7 +98,7 @@ class Trader:
         self._searches = replica.raft.term << 20
         self._search: _Search | None = None
         self._ask: _Ask | None = None
-        self._batch = BatchWindow(PLANNING_S)
+        self._batch = BatchWindow(planning_s(bool(config.levels)))
         self._backlog = BacklogPlan(config.auction, replica.ledger)
         self._is_stale = False
         self._next_at = -math.inf

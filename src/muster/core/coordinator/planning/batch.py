@@ -20,8 +20,15 @@ BATCH_TASKS = 16
 BATCH_S = 1.0
 PLANNING_S = 0.7
 """[s] that the leader of a squad has to improve the plan of a batch."""
+DEALT_PLANNING_S = 0.25
+"""[s] likewise for the squad's share of a batch that the level above has planned already."""
 QUIET_S = 30.0
 """[s] from one wait to the next, at least: a steady stream of tasks is not held up."""
+
+
+def planning_s(has_parent: bool) -> float:
+    """[s] for which the robots of a squad put off a batch."""
+    return DEALT_PLANNING_S if has_parent else PLANNING_S
 
 
 class BatchWindow:

@@ -46,7 +46,7 @@ PERIOD_S = 2.0
 """[s] between searches."""
 VALID_S = 3.0
 """[s] for which a plan is followed."""
-HOLDS_S, BATCH_SEARCH_S = 0.3, 0.15
+HOLDS_S, BATCH_SEARCH_S = 0.45, 0.3
 """[s] for which a batch waits for its plan at most, and for which that is searched."""
 IMMINENT_S = 2.0
 """[s] before its start from which a task stays where it is."""
