@@ -8,6 +8,7 @@ A simulated second of 32 robots takes about a second of processor time.
 
 from __future__ import annotations
 
+import gc
 import random
 import statistics
 import sys
@@ -37,7 +38,7 @@ AIMS = {
     'contacts_walking_8': Aim(Bound.AT_MOST, 0.0),
 }
 PARTS = ('16', '32', 'dead', '64', 'walking', 'zones', 'gap')
-DOINGS = ('walking', 'slow', 'waiting', 'idle')
+DOINGS = ('walking', 'turning', 'slow', 'waiting', 'idle')
 KILLED_AFTER_S = 30
 
 
@@ -117,6 +118,7 @@ def main() -> int:
     chosen = options.parse_args()
     seconds, seeds = (10.0, range(1)) if chosen.quick else (chosen.seconds, range(chosen.seeds))
     parts = ('4',) if chosen.quick else chosen.only
+    gc.set_threshold(200_000)  # one process holds the objects of all robots
     found: dict[str, float] = {}
     for part in (one for one in parts if one.isdigit()):
         found |= figures_of(part, [on_warehouse(int(part), seconds, seed) for seed in seeds])
@@ -126,7 +128,10 @@ def main() -> int:
         runs = [on_warehouse(8, seconds, 0, tier='dynamic')]
         found |= figures_of('walking_8', runs) | {'falls_walking_8': runs[0][0].falls}
     if 'zones' in parts:
-        found |= figures_of('zones', [on_warehouse(32, seconds, n, has_zones=True) for n in seeds])
+        runs = [on_warehouse(32, seconds, n, has_zones=True) for n in seeds]
+        inside_s = statistics.fmean(one.seconds_in_zones for one, _ in runs)
+        found |= figures_of('zones', runs)
+        found['occupied_share_zones'] = inside_s / seconds / len(warehouse(6, True)['zones'])
     if 'gap' in parts:
         found |= gaps(seeds)
     sizes = sorted((one for one in parts if one.isdigit()), key=int)

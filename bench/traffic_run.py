@@ -40,7 +40,7 @@ from muster_sim.world import World as Physics
 
 START_S, RATE_HZ = 6.0, 10
 SENSED_M, CONTACT_M, STILL_M = 5.0, 0.5, 1.5
-FULL_SPEED = 0.5
+FULL_SPEED, TURNING_RAD_S = 0.5, 0.4
 
 
 @dataclass
@@ -57,6 +57,8 @@ class Result:
     envelopes_per_robot_s: float = 0.0
     metres: float = 0.0
     """Walked by all robots."""
+    seconds_in_zones: int = 0
+    """Of all robots."""
     shares: Counter[str] = field(default_factory=Counter)
     """Robot seconds by what was done in them."""
     failures: Counter[str] = field(default_factory=Counter)
@@ -239,7 +241,10 @@ class TrafficRun:
         for n, body in enumerate(self.bodies):
             speed = math.hypot(*self._physics.robots.velocity[n, :2])
             result.metres += speed
-            doing = 'waiting' if body.gate.wait_at else 'slow' if speed < FULL_SPEED else 'walking'
+            is_turning = abs(self._physics.robots.rotation_rate[n, 2]) > TURNING_RAD_S
+            doing = 'walking' if speed >= FULL_SPEED else 'turning' if is_turning else 'slow'
+            doing = 'waiting' if body.gate.wait_at else doing
+            result.seconds_in_zones += body.gate.whereabouts.is_inside
             result.shares[doing if body.work else 'idle'] += 1
             if body.work is None or _apart(body.pose, self._anchors[n][0]) > STILL_M:
                 self._anchors[n] = (body.pose, now)

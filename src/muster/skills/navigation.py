@@ -15,8 +15,10 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.site.rules import RouteConditions
+from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
 from muster.runtime.files.floor import BODY_M
+from muster.runtime.site_traffic import traffic_of
 from muster.runtime.skills import SHUT, BodyView, Trouble, Twist2D
 from muster.skills.avoidance import (
     COMFORT_M,
@@ -142,6 +144,7 @@ class Navigator:
         self._headway_s = -math.inf
         self._patience_s = -math.inf
         self._has_waited = False
+        self._own_spot = ZoneSpot(router.zones, None)
         self._queued_s = math.inf
         self._goal_free_s = -math.inf
         self._traffic_s = -math.inf
@@ -302,6 +305,9 @@ class Navigator:
         if not self._has_waited:
             self._has_waited = True
             self._looks_at_s = body.now_s + LOOKS_AROUND_S
+            self._own_spot = ZoneSpot(self._router.zones, traffic_of(self._router.world)[1])
+        if self._router.zones.is_refuge(spot):  # all who wait for that zone may be sent there
+            spot = self._own_spot.near(spot, body.pose, body.neighbours)
         self._headway_s = self._patience_s = body.now_s
         if body.now_s >= self._looks_at_s:
             self._look_around(body)

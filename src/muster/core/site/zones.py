@@ -146,6 +146,9 @@ class Zones:
         """Where to wait for a zone, and to step out to, at all its ends."""
         return self._refuges[zone]
 
+    def is_refuge(self, pose: Pose2D) -> bool:
+        return any(pose in refuges for refuges in self._refuges.values())
+
     def nearest_refuge(self, zone: str, here: Pose2D) -> Pose2D:
         """In a straight line, and on the same level if it has one."""
         level = self._level_of(here)

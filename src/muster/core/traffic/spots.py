@@ -14,6 +14,7 @@ from functools import lru_cache
 import numpy as np
 
 from muster.core.site.roadmap import Roadmap
+from muster.core.site.zones import Zones
 from muster.core.traffic.detection import Clearance
 from muster.core.types import Pose2D, separation
 
@@ -105,6 +106,30 @@ class Spots:
                 if len(chosen) == MOST:
                     break
         return tuple(chosen)
+
+
+class ZoneSpot:
+    """Where one body waits for a zone."""
+
+    def __init__(self, zones: Zones, spots: Spots | None) -> None:
+        self._zones, self._spots = zones, spots
+        self._spot: Pose2D | None = None
+
+    def forget(self) -> None:
+        self._spot = None
+
+    def near(self, refuge: Pose2D, here: Pose2D, others: Sequence[Pose2D]) -> Pose2D:
+        """The refuge itself for a body that is alone; else a spot near it, off its lane."""
+        spots, spot = self._spots, self._spot
+        if spots is None or not (others or spot):
+            return refuge
+
+        def can_reach(at: Pose2D) -> bool:
+            return not self._zones.ahead((here, at), math.inf)[0]
+
+        if spot is None or is_taken(spot, here, others) or not can_reach(spot):
+            self._spot = spot = spots.choose(refuge, here, others, can_reach) or here
+        return spot
 
 
 def is_taken(spot: Pose2D, here: Pose2D, others: Sequence[Pose2D]) -> bool:

@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import dataclasses
 import math
-from collections.abc import Sequence
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
@@ -21,7 +20,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.guide import Demand, Guide, Permit
-from muster.core.traffic.spots import Spots, is_taken
+from muster.core.traffic.spots import Spots, ZoneSpot
 from muster.core.types import Pose2D, separation
 from muster.runtime.skills import BodyView, SkillStep, Twist2D
 
@@ -48,9 +47,8 @@ class Gate:
         self.wait_at: Pose2D | None = None
         """Where the skill is to wait, by what it did last."""
         self._zones = zones
-        self._spots = spots
         self._guide = Guide(aisles, spots) if aisles else None
-        self._refuge: Pose2D | None = None
+        self._spot = ZoneSpot(zones, spots)
 
     def conditions(self, known: RouteConditions, here: Pose2D) -> RouteConditions:
         """The conditions under which this body is to plan its routes."""
@@ -58,7 +56,8 @@ class Gate:
 
     def stand(self, here: Pose2D, word: ClearZone) -> None:
         """The body has no work."""
-        self.wait_at = self._refuge = None
+        self.wait_at = None
+        self._spot.forget()
         zone = self._zones.at(here)
         demand = self._guide.stand(here, word.aisles) if self._guide is not None else Demand()
         self.whereabouts = Whereabouts(zone, bool(zone), word.order, demand)
@@ -77,9 +76,10 @@ class Gate:
             zone, metres = self._zones.ahead(way, ASKS_M)
         self.wait_at, demand = None, Demand()
         if zone != self.whereabouts.zone:
-            self._refuge = None
+            self._spot.forget()
         if not is_inside and zone != word.zone and metres < WAITS_M:
-            self.wait_at = self._spot_before(zone, here, view.neighbours if view else ())
+            refuge = self._zones.nearest_refuge(zone, here)
+            self.wait_at = self._spot.near(refuge, here, view.neighbours if view else ())
         entered, room_m = (zone, 0.0) if is_inside else self._zones.ahead((here, ahead), ASKS_M)
         is_passing = bool(step.path) and (entered != zone or self.wait_at is not None)
         if self._guide is not None and word.aisles is not None and view is not None:
@@ -109,19 +109,6 @@ class Gate:
         if guide.wait_at is not None:
             step = dataclasses.replace(step, activity='waiting for an aisle')
         return step, guide.demand
-
-    def _spot_before(self, zone: str, here: Pose2D, others: Sequence[Pose2D]) -> Pose2D:
-        """The zone's nearest refuge. That lies on a lane, so among others a spot near it."""
-        refuge, spots, spot = self._zones.nearest_refuge(zone, here), self._spots, self._refuge
-        if spots is None or not (others or spot):
-            return refuge
-
-        def can_reach(at: Pose2D) -> bool:
-            return not self._zones.ahead((here, at), math.inf)[0]
-
-        if spot is None or is_taken(spot, here, others) or not can_reach(spot):
-            self._refuge = spot = spots.choose(refuge, here, others, can_reach) or here
-        return spot
 
 
 def _projected(here: Pose2D, command: Twist2D, seconds: float) -> Pose2D:
