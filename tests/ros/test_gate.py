@@ -12,7 +12,7 @@ from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import Pose2D
 from muster.ros.base.authority import Authority
-from muster.ros.skills.gate import Gate
+from muster.ros.skills.gate import LOOKS_S, Gate
 from muster.runtime.skills import SkillStep, Twist2D
 
 PLACES = {'hall': Pose2D(0, 0), 'door': Pose2D(10, 0), 'yard': Pose2D(20, 0), 'end': Pose2D(30, 0)}
@@ -51,6 +51,13 @@ def test_a_skill_that_does_not_listen_is_stopped_at_the_edge() -> None:
     assert (stopped.command, stopped.activity) == (Twist2D(), 'waiting for aisle')
     turned = gate.let(blind, Pose2D(10.0, 0, 3.14159), CLOSED)
     assert turned == blind, 'it may go away'
+
+
+def test_a_body_that_walks_past_a_zone_slows_down_for_it() -> None:
+    past = SkillStep(command=Twist2D(0.6, 0.0, 0.8), path=(Pose2D(10, 8),))
+    command = Gate(ZONES).let(past, Pose2D(10.0, 0), CLOSED).command
+    assert 0.0 < command.vx * LOOKS_S < 0.75
+    assert command.wz == 0.8
 
 
 def test_a_body_inside_moves_only_while_the_zone_is_its_own() -> None:

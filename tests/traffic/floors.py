@@ -44,6 +44,16 @@ def two_rooms():
     }
 
 
+def closet():
+    """The same, but the room in the east is 1.5 m deep and 2 m wide."""
+    world = two_rooms()
+    corners = [[4, 2], [5.5, 2], [5.5, 4], [4, 4]]
+    world['walls'] += [{'start': a, 'end': b} for a, b in itertools.pairwise(corners)]
+    del world['places']['behind']
+    world['places']['east']['x'] = 4.8
+    return world | {'lanes': [['west', 'before'], ['before', 'east']]}
+
+
 def hall(columns, rows):
     """Open floor with places `pX_Y`, 2 m apart."""
     cells = list(itertools.product(range(columns), range(rows)))

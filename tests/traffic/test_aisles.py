@@ -46,11 +46,21 @@ def test_a_zone_stays_a_zone():
     assert aisles.at(Pose2D(9, Y + 2.4)) is not None
 
 
-def test_a_doorway_is_no_aisle():
-    walls = [{'start': (5, 0), 'end': (5, 2)}, {'start': (5, 3.1), 'end': (5, 5)}]
-    places = {'a': {'x': 2, 'y': 2.55}, 'b': {'x': 8, 'y': 2.55}}
-    room = {'name': 'w', 'bounds': (0, 0, 10, 5), 'walls': walls, 'places': places}
-    assert not found(room | {'lanes': [('a', 'b')]})[0]
+@pytest.mark.parametrize('has_shelves', [True, False])
+def test_a_zone_of_kind_aisle_admits_followers_whatever_the_geometry(has_shelves):
+    lanes = list(itertools.pairwise(['w0', 'a0', 'b0', 'c0', 'd0', 'e0']))
+    contents = shelves(zones={'z': {'lanes': lanes, 'kind': 'aisle'}})
+    contents |= {} if has_shelves else {'boxes': []}
+    aisles, _ = found(contents)
+    assert not World.model_validate(contents).one_at_a_time()
+    assert not conflict(slots(aisles, 4, 14), slots(aisles, 3.5, 14))
+    assert conflict(slots(aisles, 4, 14), slots(aisles, 14, 4))
+    assert aisles.at(Pose2D(4, Y)) is None, 'the lane across its end stays open'
+
+
+def test_a_marked_aisle_needs_lanes_that_exist():
+    with pytest.raises(ValueError, match=r'zones\.z.*a0 and d0'):
+        found(shelves(zones={'z': {'lanes': [('a0', 'd0')], 'kind': 'aisle'}}))
 
 
 @pytest.mark.parametrize(

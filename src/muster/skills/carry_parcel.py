@@ -22,9 +22,10 @@ from muster.runtime.skill_parameters import Parameter
 from muster.runtime.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble, Twist2D
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.navigation import Getting, Leg, Navigator, facing
+from muster.skills.navigation import Getting, Leg, Navigator
 from muster.skills.parameters import parameter_of, parcels_of_others
 from muster.skills.routing import Router, gap
+from muster.skills.steering import facing
 
 LIES_AT_M = 1.0
 """[m] within which a parcel counts as lying at a place."""

@@ -12,8 +12,9 @@ from muster.runtime.files.world_file import World
 from muster.runtime.skills import SHUT, BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.navigation import Getting, Navigator, facing
+from muster.skills.navigation import Getting, Navigator
 from muster.skills.routing import Router
+from muster.skills.steering import facing
 
 CAMERA = 'camera'
 STAND_OFF_M = 0.65

@@ -18,9 +18,10 @@ from muster.runtime.skill_parameters import Parameter
 from muster.runtime.skills import FALLEN, BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.navigation import Getting, Navigator, facing
+from muster.skills.navigation import Getting, Navigator
 from muster.skills.parameters import parameter_of
 from muster.skills.routing import Router, gap
+from muster.skills.steering import facing
 
 BESIDE_M = 1.5
 """[m] from the middle of who lies: out of reach of its arms and legs, and of those who help."""

@@ -11,8 +11,9 @@ from muster.runtime.files.world_file import World
 from muster.runtime.skills import BodyView, SkillStep
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
-from muster.skills.navigation import Getting, Navigator, facing
+from muster.skills.navigation import Getting, Navigator
 from muster.skills.routing import Router
+from muster.skills.steering import facing
 
 WALK_SHARE = 0.7
 """Of the progress that is shown."""

@@ -132,11 +132,16 @@ def _stretches(
             is_mouth = np.array([ends[side] in open_places for ends in lanes])[owner]
             is_narrow &= ~is_mouth | (share > np.minimum(MOUTH_M / lengths[owner], 0.4))
         close = np.flatnonzero((room > 0.0) & (room < passing_m / 2) & ~is_narrow)
+        is_pinched = np.zeros(len(points), dtype=np.bool_)
         for batch in (close[n : n + BATCH] for n in range(0, len(close), BATCH)):
             across = vectors[owner[batch], ::-1] * (-1, 1) / lengths[owner[batch], None]
             widths = _widths(points[batch], across, level, clearance, passing_m)
             gaps = _gaps(points[batch], across, level, clearance, passing_m)
-            is_narrow[batch] = np.minimum(widths, gaps) < passing_m - ACROSS_M
+            is_narrow[batch] = widths < passing_m - ACROSS_M
+            is_pinched[batch] = gaps < passing_m - ACROSS_M
+        for step in (-1, 1):  # the corners at an aisle's mouth do not make it longer
+            is_pinched &= ~(np.roll(is_narrow, step) & (np.roll(owner, step) == owner))
+        is_narrow |= is_pinched
         if not is_narrow.any():
             continue
         is_tight = room < passing_m / math.sqrt(2)
