@@ -58,6 +58,21 @@ def test_a_closet_admits_one_robot():
     assert conflict(first, second)
 
 
+def test_a_closet_with_a_dock_keeps_others_out_until_its_robot_has_settled():
+    world = closet()
+    world['walls'][2:] = [
+        {'start': a, 'end': b} for a, b in itertools.pairwise(([4, 2], [7, 2], [7, 4], [4, 4]))
+    ]
+    world['places'] |= {'east': {'x': 5, 'y': 3}, 'dock': {'x': 6.2, 'y': 3, 'kind': 'dock'}}
+    world['lanes'].append(['east', 'dock'])
+    guide, dock = guide_of(world), Pose2D(6.2, 3)
+    wants = look(guide, WEST, dock)
+    assert conflict(wants, look(guide_of(world), Pose2D(2, 3), dock))
+    for here, now, needs in ((Pose2D(4.5, 3), 3, wants), (dock, 10, wants), (dock, 30, set())):
+        guide.update(here, (dock,), here, Permit(wants), RouteConditions(), (), now)
+        assert guide.demand.needs == needs
+
+
 @pytest.mark.parametrize('here', [Pose2D(3.5, 3), Pose2D(3.7, 4.5)])
 def test_a_goal_in_a_doorway_is_reserved_from_close_by_and_from_the_side(here):
     assert look(guide_of(two_rooms()), here, Pose2D(3.8, 3))

@@ -93,10 +93,15 @@ class Aisles:
     Parameters
     ----------
     mouths : nodes at which open floor begins.
+    bays : the mouths beyond which there is only a cramped dead end, such as a dock's.
     """
 
     def __init__(
-        self, pieces: Sequence[Piece] = (), mouths: Container[Hashable] = (), first_level: str = ''
+        self,
+        pieces: Sequence[Piece] = (),
+        mouths: Container[Hashable] = (),
+        first_level: str = '',
+        bays: Container[Hashable] = (),
     ) -> None:
         self.pieces = tuple(pieces)
         self._first_level = first_level
@@ -112,6 +117,7 @@ class Aisles:
         self._mouths = {node for node in self._leaving if node in mouths}
         self._numbers = {piece.name: number for number, piece in enumerate(self.pieces)}
         self._doorway_slots = dict(self._through_doorways())
+        self._bays = dict(self._into_bays(bays))
         self._known_legs = lru_cache(4096)(self._leg)
 
     def __bool__(self) -> bool:
@@ -174,6 +180,13 @@ class Aisles:
             for piece, direction in chain if first.is_doorway else ():
                 yield Move(piece, direction), slot(first.name, 0)
                 yield Move(piece, 1 - direction), slot(first.name, 1)
+
+    def _into_bays(self, bays: Container[Hashable]) -> Iterator[tuple[Move, frozenset[Slot]]]:
+        """The last move into each bay, with both directions of the chain that leads there."""
+        for chain in self._chains():
+            back = [Move(piece, 1 - direction) for piece, direction in reversed(chain)]
+            for last in (one for one in (chain[-1], back[-1]) if self._end_of(one) in bays):
+                yield last, frozenset(map(self.slot_of, (*chain, *back)))
 
     def _chains(self) -> Iterator[list[Move]]:
         seen: set[int] = set()
@@ -264,6 +277,10 @@ class Aisles:
                     heapq.heappush(queue, (longer, (*moves, move)))
         return ()
 
+    def way_back_from_bay(self, moves: Sequence[Move]) -> frozenset[Slot]:
+        """The slots that keep others out of a bay into which moves lead; none if they do not."""
+        return frozenset[Slot]().union(*(self._bays.get(move, ()) for move in moves[-1:]))
+
     def slots(self, moves: Sequence[Move]) -> set[Slot]:
         """Of moves, and of the junctions between them, which one approach uses at a time."""
         found = set(map(self.slot_of, moves))
@@ -278,7 +295,7 @@ class Aisles:
         """Where a body turns round it also needs the floor just ahead."""
         if not moves:
             return None
-        slots = self.slots(moves)
+        slots = self.slots(moves).union(*(self._bays.get(move, ()) for move in moves))
         for number in {number for turn in turns for number in self.around(turn)}:
             slots |= {self.slot_of(Move(number, direction)) for direction in (0, 1)}
         return Passage(tuple(moves), frozenset(slots), metres)

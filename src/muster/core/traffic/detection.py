@@ -89,7 +89,22 @@ def find_aisles(
         has_exit = any(node in mouths for one in group for node in one.nodes)
         if has_exit and not all(one.lane in one_way for one in group):
             pieces += (_piece(roadmap, one) for one in group)
-    return Aisles(pieces, mouths, roadmap.rules.first_level)
+    open_floor = {node for one in stretches if not one.is_narrow for node in one.nodes}
+    bays = _bays([one for one in narrow if one in exempt], pieces, open_floor)
+    return Aisles(pieces, mouths, roadmap.rules.first_level, bays)
+
+
+def _bays(
+    exempt: Sequence[_Stretch], pieces: Sequence[Piece], open_floor: set[Hashable]
+) -> set[Hashable]:
+    """The mouths of narrow floor that is in no aisle, and can be left by one aisle only."""
+    in_aisles = {node for piece in pieces for node in piece.nodes}
+    found: set[Hashable] = set()
+    for group in _connected(exempt):
+        nodes = {node for one in group for node in one.nodes}
+        if nodes.isdisjoint(open_floor) and len(nodes & in_aisles) == 1:
+            found |= nodes & in_aisles
+    return found
 
 
 def _piece(roadmap: Roadmap, one: _Stretch) -> Piece:

@@ -45,6 +45,8 @@ BACKS_OUT_S, AHEAD_M = 8.0, 2.0
 """[s] without headway after which a body backs out, if somebody is within so many metres ahead."""
 LEAVES_S = 3.0
 """[s] for which a body that has come out keeps the floor behind it."""
+VISIT_S = 15.0
+"""[s] for which a body keeps its way back from a bay. One that stays longer lets others in."""
 SELF_M = 0.55
 """[m] within which an obstacle that was reported in an aisle is the body itself."""
 
@@ -89,6 +91,8 @@ class Guide:
         self._spot: tuple[Move, Pose2D] | None = None
         self._entry: Move | None = None
         """The first move of the newest passage."""
+        self._bay: frozenset[Slot] = frozenset()
+        """The way back, if that passage leads into a bay."""
         self._inside_at = -math.inf
         self._headway: tuple[Pose2D, float] | None = None
         """Where and when the body last got on."""
@@ -156,6 +160,10 @@ class Guide:
             passage = passage if is_on_path else aisles.passage(here, (), ASKS_M, exits) or passage
         self._inside_at = now if is_inside else self._inside_at
         needs = held & self._under(here) if now - self._inside_at < LEAVES_S else frozenset()
+        if passage is not None:
+            self._bay = aisles.way_back_from_bay(passage.moves)
+        elif now - self._inside_at < VISIT_S:
+            needs |= held & self._bay
         self.wait_at, self.must_stand = None, False
         wants: frozenset[Slot] = frozenset()
         if permit.has_lapsed and passage is not None and self._are_doorways(passage.moves):

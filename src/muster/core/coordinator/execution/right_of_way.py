@@ -33,10 +33,12 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import ZONE, Reservation
 from muster.core.ledger.task import Task
 from muster.core.traffic.guide import Demand, Permit
+from muster.core.traffic.slots import Slot
 from muster.core.types import Outcome, Pose2D, Standing, TaskId
 
 FIRST = 255
 """Priority of a robot on its way to a dock, say: as that of the most urgent task."""
+HANDOVER_S = 1.0
 
 
 class RightOfWay:
@@ -67,6 +69,9 @@ class RightOfWay:
         self._has_aisles = bool(config.aisles)
         self._aisles = AisleClaims(config.me, ledger, claims)
         self._permit: Permit | None = None
+        self._work: tuple[TaskId, int] = ('', 0)
+        self._needs: frozenset[Slot] = frozenset()
+        self._handed_over = (self._needs, 0.0)
 
     def sensed(self, whereabouts: Whereabouts) -> None:
         """The body has told where it is among the zones."""
@@ -97,7 +102,8 @@ class RightOfWay:
         is_fit : the body could walk. One that cannot keeps no exit from an aisle.
         """
         if self._has_aisles and self._ledger.all_have(Feature.AISLES):
-            demand = self._seen.aisles if is_fit or running is not None else Demand()
+            demand = self._with_handover(self._seen.aisles, running, now)
+            demand = demand if is_fit or running is not None else Demand()
             self._tick_aisles(demand, running, is_present and has_authority, now)
         if not self._zones:
             return
@@ -127,6 +133,17 @@ class RightOfWay:
             self._tell()
         if self._seen.heard == self._order:
             self._aisles.release()
+
+    def _with_handover(self, demand: Demand, running: Running | None, now: float) -> Demand:
+        """The slots of one task are kept until the body has planned the path of the next."""
+        work = _purpose(running)[:2]
+        if work != self._work:
+            self._work, self._handed_over = work, (self._needs, now + HANDOVER_S)
+        needs, until = self._handed_over
+        if now < until:
+            demand = demand._replace(needs=demand.needs | needs)
+        self._needs = demand.needs
+        return demand
 
     def _wants(self, mine: Reservation) -> bool:
         """The body still needs what is reserved, and nobody needs it more."""
