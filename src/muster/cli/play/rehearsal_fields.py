@@ -34,7 +34,7 @@ HONOURED: Mapping[str, str] = {
     'Box': 'name center size yaw level',
     'Door': 'name lane width is_open posts level automatic',
     'Place': 'x y yaw kind level',
-    'ZoneEntry': 'lanes width',
+    'ZoneEntry': 'lanes width kind',
     'Level': 'elevation',
     'Lift': 'places wait_s travel_s width',
     'SpeedLimit': 'speed lanes directed',
