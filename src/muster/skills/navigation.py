@@ -15,8 +15,10 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.site.rules import RouteConditions
+from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
 from muster.runtime.files.floor import BODY_M
+from muster.runtime.site_traffic import traffic_of
 from muster.runtime.skills import SHUT, BodyView, Trouble, Twist2D
 from muster.skills.avoidance import (
     COMFORT_M,
@@ -28,6 +30,7 @@ from muster.skills.avoidance import (
 )
 from muster.skills.routing import Router, gap, span
 from muster.skills.standoff import PASSING_M, Standoff
+from muster.skills.steering import SIDESTEP_LIMIT, body_command
 
 Array = NDArray[np.float64]
 
@@ -38,7 +41,7 @@ CARROT_M = 0.7
 CUT_M = 2.0
 """[m] before a waypoint at which a robot among others may head for the next, if that is in sight.
 Otherwise they would all press for the same point."""
-COMPANY_M = 3.0
+COMPANY_M = 5.0
 """[m] within which others make a robot cut corners and keep right."""
 RIGHT_M = 0.45
 """[m] to the right of a waypoint at which it aims then, where there is room."""
@@ -56,23 +59,12 @@ QUEUE_M, QUEUE_S = 1.4, 10.0
 Otherwise the two would circle it."""
 LOOKS_AROUND_S = 5.0
 """[s] between looks for another way, while a robot waits for its turn on the nearest one."""
-ASIDE_M = 0.4
-"""[m] from the spot at which a robot is told to wait that will do."""
-APPROACH_GAIN = 0.9
+ASIDE_M = (0.15, 0.4)
+"""[m] from the spot at which a robot is told to wait: where it stops, and where it sets out."""
+APPROACH_GAIN = 1.3
 """[1/s] how the speed falls with the way that is left."""
-TURN_GAIN = 1.6
-TURN_LIMIT = 0.8
-"""[rad/s]"""
-SIDESTEP_LIMIT = 0.25
-"""[m/s]"""
-RETREAT_LIMIT = 0.35
-"""[m/s] backwards."""
 CROWDED_M = 1.1
 """[m] to somebody else, less than which a robot steps aside without turning first."""
-AHEAD_RAD = math.radians(60)
-"""Facing farther than this away from where it wants to go, a robot turns on the spot first."""
-BACKWARDS_RAD = math.radians(120)
-FACING_RAD = 0.12
 PATIENT_S = 2.0
 """[s] without getting nearer after which a robot begins to put up with less room."""
 STUCK_S = 6.0
@@ -124,6 +116,9 @@ class Navigator:
     """
 
     def __init__(self, router: Router, goal: Pose2D, must_arrive: bool = False) -> None:
+        self.onward: Pose2D | None = None
+        """Where the body heads after the goal, if it does not stop there."""
+        self._rests_at: Pose2D | None = None
         self._must_arrive = must_arrive
         self.goal = goal
         self._router = router
@@ -133,10 +128,13 @@ class Navigator:
         self._standoff = Standoff(router)
         self._goal_comfort_m = min(COMFORT_M, self._floor.room_at(goal) - ARRIVED_M)
         self._route: tuple[Pose2D, ...] = ()
+        self._seen: tuple[Pose2D, Pose2D] | None = None
+        """From where the body last had a waypoint in sight, and that waypoint."""
         self._best_m = math.inf
         self._headway_s = -math.inf
         self._patience_s = -math.inf
         self._has_waited = False
+        self._own_spot = ZoneSpot(router.zones, None)
         self._queued_s = math.inf
         self._goal_free_s = -math.inf
         self._traffic_s = -math.inf
@@ -171,6 +169,7 @@ class Navigator:
         has_company = _nearest(here, others) < COMPANY_M
         if not self._standoff.is_on(body.now_s):
             self._pass_waypoints(here, CUT_M if has_company else CARROT_M)
+            self._keep_in_sight(here)
         remaining_m = self._remaining(here)
         if body.is_held or self._is_in_cabin(here):
             self._headway_s = self._patience_s = body.now_s
@@ -296,6 +295,9 @@ class Navigator:
         if not self._has_waited:
             self._has_waited = True
             self._looks_at_s = body.now_s + LOOKS_AROUND_S
+            self._own_spot = ZoneSpot(self._router.zones, traffic_of(self._router.world)[1])
+        if self._router.zones.is_refuge(spot):  # all who wait for that zone may be sent there
+            spot = self._own_spot.near(spot, body.pose, body.neighbours)
         self._headway_s = self._patience_s = body.now_s
         if body.now_s >= self._looks_at_s:
             self._look_around(body)
@@ -305,8 +307,10 @@ class Navigator:
     def _step_to(self, body: BodyView, spot: Pose2D, around: Surroundings) -> Twist2D:
         here = body.pose
         distance = gap(here, spot)
-        if distance <= ASIDE_M:
+        if distance <= ASIDE_M[spot == self._rests_at]:
+            self._rests_at = spot
             return STANDING
+        self._rests_at = None
         speed = min(SPEED, APPROACH_GAIN * distance)
         wanted = np.array((spot.x - here.x, spot.y - here.y)) / distance * speed
         soon = replace(around, others=around.others + LAG_S * around.velocities)
@@ -317,7 +321,9 @@ class Navigator:
         """Take another way if it is no longer than what would have been walked meanwhile."""
         self._looks_at_s = body.now_s + LOOKS_AROUND_S
         zone, _ = self._router.zones.ahead((body.pose, *self._route), math.inf)
-        self._detours[zone] = self._detours.get(zone, 0.0) + SPEED * LOOKS_AROUND_S
+        # In a crowd the other way has a queue too, and changing loses the place in this one.
+        metres = SPEED * LOOKS_AROUND_S / max(1, len(body.neighbours) - 1)
+        self._detours[zone] = self._detours.get(zone, 0.0) + metres
         self._route = self._find_way(body) or self._route
 
     def _find_way(self, body: BodyView) -> tuple[Pose2D, ...]:
@@ -345,12 +351,23 @@ class Navigator:
         """Drop waypoints that are behind, or that a straight line leads past."""
         while len(self._route) > 1 and not self._rides_next():
             first, second = self._route[:2]
-            is_near = gap(here, first) < near_m
-            if not is_near or not (
-                self._floor.is_clear(here, second) or gap(here, first) < ARRIVED_M
+            metres = gap(here, first)
+            if metres >= ARRIVED_M and not (
+                metres < near_m and self._router.can_cut(here, first, second)
             ):
                 return
             self._route = self._route[1:]
+
+    def _keep_in_sight(self, here: Pose2D) -> None:
+        """A body that has swerved behind a wall goes back to where it last saw its waypoint."""
+        to, seen = self._route[0], self._seen
+        is_same = seen is not None and seen[1] == to
+        if is_same and seen is not None and gap(here, seen[0]) < HEADWAY_M:
+            return
+        if self._floor.is_clear(here, to, 0.1):
+            self._seen = (here, to)
+        elif is_same and seen is not None and not self._floor.is_clear(here, to, 0.0):
+            self._route, self._seen = (seen[0], *self._route), None
 
     def _remaining(self, here: Pose2D) -> float:
         legs = (here, *self._route)
@@ -367,41 +384,22 @@ class Navigator:
             if self._floor.clearance(ahead).min() > COMFORT_M:
                 offset = (offset + aside) * distance / float(np.hypot(*(offset + aside)))
         left_m = distance if self._rides_next() else self._remaining(here)
-        speed = min(SPEED, APPROACH_GAIN * left_m)
+        speed = min(SPEED, APPROACH_GAIN * (left_m + self._run_out(here)))
         return offset / max(distance, 1e-6) * speed
+
+    def _run_out(self, here: Pose2D) -> float:
+        """[m] past the goal in which to brake, for a body that faces it and goes on that way."""
+        goal, onward = self.goal, self.onward
+        if onward is None or len(self._route) > 1:
+            return 0.0
+        bearing = math.atan2(goal.y - here.y, goal.x - here.x)
+        if abs(math.sin(bearing - here.yaw)) * gap(here, goal) > ARRIVED_M / 2:
+            return 0.0
+        turn = math.atan2(onward.y - goal.y, onward.x - goal.x) - bearing
+        return max(0.0, math.cos(turn)) * min(span(goal, onward), SPEED / APPROACH_GAIN)
 
     def _is_occupied(self, others: Array) -> bool:
         return _nearest(self.goal, others) < OCCUPIED_M
-
-
-def body_command(yaw: float, velocity: Array, is_crowded: bool = False) -> Twist2D:
-    """A velocity of the map frame (2,) [m/s] as a command for a body that walks best straight
-    ahead.
-
-    Where it has to go elsewhere it turns on the spot first. When somebody is so near that there is
-    no time for that, it steps aside while it turns, and backwards without turning.
-    """
-    speed = float(np.hypot(*velocity))
-    if speed < 0.02:
-        return Twist2D()
-    error = wrapped(math.atan2(velocity[1], velocity[0]) - yaw)
-    turn = max(-TURN_LIMIT, min(TURN_LIMIT, TURN_GAIN * error))
-    sideways = max(-SIDESTEP_LIMIT, min(SIDESTEP_LIMIT, speed * math.sin(error)))
-    if abs(error) <= AHEAD_RAD:
-        return Twist2D(speed * math.cos(error), sideways, turn)
-    if is_crowded:
-        backwards = max(-RETREAT_LIMIT, speed * math.cos(error))
-        return Twist2D(backwards, sideways, 0.0 if abs(error) > BACKWARDS_RAD else turn)
-    return Twist2D(0.0, 0.0, turn)
-
-
-def facing(yaw: float, wanted: float) -> Twist2D | None:
-    """The command that turns a body on the spot to a heading; None when it faces it."""
-    error = wrapped(wanted - yaw)
-    if abs(error) < FACING_RAD:
-        return None
-    rate = max(0.3, min(TURN_LIMIT, TURN_GAIN * abs(error)))
-    return Twist2D(0.0, 0.0, math.copysign(rate, error))
 
 
 def _soon(body: BodyView) -> Array:
@@ -419,8 +417,3 @@ def _soon(body: BodyView) -> Array:
 def _nearest(at: Pose2D, others: Array) -> float:
     """[m] from a pose to the nearest of others (k, 2)."""
     return float(np.hypot(*(others - (at.x, at.y)).T).min(initial=math.inf))
-
-
-def wrapped(angle: float) -> float:
-    """The same direction in [-pi, pi)."""
-    return (angle + math.pi) % (2.0 * math.pi) - math.pi

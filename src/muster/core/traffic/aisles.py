@@ -33,6 +33,8 @@ GAP_M = 1.5
 """[m] of open floor between two aisles, below which there is no room to wait."""
 TURN_M = 12.0
 """[m] that an exit may be longer to avoid turning round, which keeps followers out."""
+APRON_M = 0.3
+"""[m] before and behind a doorway that belong to it, so that no step passes over all of it."""
 PROBE_M, CELL_M = 0.2, 2.0
 
 
@@ -47,6 +49,8 @@ class Piece:
     """Equal where pieces meet."""
     allowed: tuple[bool, bool] = (True, True)
     """By direction."""
+    is_doorway: bool = False
+    """Its aisle is so short that bodies can sort out a meeting there by themselves."""
 
     @cached_property
     def length(self) -> float:
@@ -89,10 +93,15 @@ class Aisles:
     Parameters
     ----------
     mouths : nodes at which open floor begins.
+    bays : the mouths beyond which there is only a cramped dead end, such as a dock's.
     """
 
     def __init__(
-        self, pieces: Sequence[Piece] = (), mouths: Container[Hashable] = (), first_level: str = ''
+        self,
+        pieces: Sequence[Piece] = (),
+        mouths: Container[Hashable] = (),
+        first_level: str = '',
+        bays: Container[Hashable] = (),
     ) -> None:
         self.pieces = tuple(pieces)
         self._first_level = first_level
@@ -107,6 +116,8 @@ class Aisles:
                 self._cells[a.level, x, y].append(number)
         self._mouths = {node for node in self._leaving if node in mouths}
         self._numbers = {piece.name: number for number, piece in enumerate(self.pieces)}
+        self._doorway_slots = dict(self._through_doorways())
+        self._bays = dict(self._into_bays(bays))
         self._known_legs = lru_cache(4096)(self._leg)
 
     def __bool__(self) -> bool:
@@ -115,6 +126,25 @@ class Aisles:
     def at(self, pose: Pose2D) -> int | None:
         """The number of the piece that a pose is on; None on open floor."""
         return min(self._under(pose.x, pose.y, pose.level), default=(0.0, None))[1]
+
+    def is_deep(self, pose: Pose2D) -> bool:
+        """Whether a pose is in an aisle that is no doorway."""
+        number = self.at(pose)
+        return number is not None and not self.pieces[number].is_doorway
+
+    def off_apron(self, pose: Pose2D) -> Pose2D:
+        """The open floor beside a pose on the step before a doorway; any other pose itself."""
+        number = self.at(pose)
+        if number is not None and (piece := self.pieces[number]).is_doorway:
+            along = piece.locate(pose.x, pose.y)[0]
+            for direction, metres in enumerate((along, piece.length - along)):
+                if piece.nodes[direction] in self._mouths and metres < APRON_M:
+                    return self.point(Move(number, direction), -0.01)
+        return pose
+
+    def crosses(self, a: Pose2D, b: Pose2D) -> bool:
+        """Whether the straight line between two poses leads along an aisle."""
+        return 0.0 < separation(a, b) < math.inf and bool(self._leg(a, b))
 
     def around(self, pose: Pose2D) -> list[int]:
         """The pieces that a body there takes up."""
@@ -125,7 +155,8 @@ class Aisles:
         ]
 
     def slot_of(self, move: Move) -> Slot:
-        return slot(self.pieces[move.piece].name, move.direction)
+        shared = self._doorway_slots.get(move)
+        return shared or slot(self.pieces[move.piece].name, move.direction)
 
     def arc_of(self, move: Move) -> Arc:
         a, b = self.pieces[move.piece].lane
@@ -137,6 +168,27 @@ class Aisles:
 
     def corridors(self) -> Iterator[list[Move]]:
         """Two-way chains of pieces that lead from a mouth or a junction to another."""
+        for chain in self._chains():
+            is_two_way = all(all(self.pieces[move.piece].allowed) for move in chain)
+            if is_two_way and self._forks(self._end_of(chain[-1])):
+                yield chain
+
+    def _through_doorways(self) -> Iterator[tuple[Move, Slot]]:
+        """A doorway is reserved as one piece, even if several short lanes lead through it."""
+        for chain in self._chains():
+            first = self.pieces[chain[0].piece]
+            for piece, direction in chain if first.is_doorway else ():
+                yield Move(piece, direction), slot(first.name, 0)
+                yield Move(piece, 1 - direction), slot(first.name, 1)
+
+    def _into_bays(self, bays: Container[Hashable]) -> Iterator[tuple[Move, frozenset[Slot]]]:
+        """The last move into each bay, with both directions of the chain that leads there."""
+        for chain in self._chains():
+            back = [Move(piece, 1 - direction) for piece, direction in reversed(chain)]
+            for last in (one for one in (chain[-1], back[-1]) if self._end_of(one) in bays):
+                yield last, frozenset(map(self.slot_of, (*chain, *back)))
+
+    def _chains(self) -> Iterator[list[Move]]:
         seen: set[int] = set()
         for first in (m for node, ms in self._leaving.items() if self._forks(node) for m in ms):
             if first.piece in seen:
@@ -145,8 +197,7 @@ class Aisles:
             while not self._forks(end := self._end_of(chain[-1])) and len(self._leaving[end]) == 2:
                 chain += [move for move in self._leaving[end] if move.piece != chain[-1].piece]
             seen.update(move.piece for move in chain)
-            if self._forks(end) and all(all(self.pieces[move.piece].allowed) for move in chain):
-                yield chain
+            yield chain
 
     def point(self, move: Move, metres: float) -> Pose2D:
         """The point of a move's axis that is so far from its start; also beyond its ends."""
@@ -169,11 +220,17 @@ class Aisles:
         turns: list[Pose2D] = []
         for to in path:
             length = separation(last, to)
-            if length < WOBBLE_M:
-                continue
             if math.isinf(length) or walked > (left_at + GAP_M if moves else within_m):
                 break
-            for move, enter, leave in (self._leg if last is here else self._known_legs)(last, to):
+            leg = self._leg if last is here else self._known_legs
+            steps = leg(last, to) if length >= WOBBLE_M else ()
+            if not (steps or moves) and self.at(last) is None:
+                # A step that is short, or comes from the side, may still end inside.
+                out = self.exit(to, None, lambda move: True)
+                steps = tuple((Move(x.piece, 1 - x.direction), length, length) for x in out[:1])
+            if length < WOBBLE_M and not steps:
+                continue
+            for move, enter, leave in steps:
                 if walked + enter > (left_at + GAP_M if moves else within_m):
                     return self._made(moves, begins, turns)
                 if moves and self._is_turn(moves[-1], move):
@@ -186,7 +243,8 @@ class Aisles:
         if ends_inside and (moves or not walked):
             came = moves[-1] if moves else None
             out = next(filter(None, (self.exit(last, came, can) for can in exits)), ())
-            turns += [last] if not out or (came and self._is_turn(came, out[0])) else []
+            may_turn = not out or (came and self._is_turn(came, out[0]))
+            turns += [last] if may_turn or (came and not self.is_deep(last)) else []
             moves += (move for move in out if move != came)
             if not out:  # it is shut in, so it keeps everybody out
                 moves += [Move(piece, 1 - direction) for piece, direction in reversed(moves)]
@@ -219,6 +277,10 @@ class Aisles:
                     heapq.heappush(queue, (longer, (*moves, move)))
         return ()
 
+    def way_back_from_bay(self, moves: Sequence[Move]) -> frozenset[Slot]:
+        """The slots that keep others out of a bay into which moves lead; none if they do not."""
+        return frozenset[Slot]().union(*(self._bays.get(move, ()) for move in moves[-1:]))
+
     def slots(self, moves: Sequence[Move]) -> set[Slot]:
         """Of moves, and of the junctions between them, which one approach uses at a time."""
         found = set(map(self.slot_of, moves))
@@ -233,7 +295,7 @@ class Aisles:
         """Where a body turns round it also needs the floor just ahead."""
         if not moves:
             return None
-        slots = self.slots(moves)
+        slots = self.slots(moves).union(*(self._bays.get(move, ()) for move in moves))
         for number in {number for turn in turns for number in self.around(turn)}:
             slots |= {self.slot_of(Move(number, direction)) for direction in (0, 1)}
         return Passage(tuple(moves), frozenset(slots), metres)

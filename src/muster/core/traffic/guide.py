@@ -24,6 +24,8 @@ from muster.core.types import OBSTACLE, Delay, Pose2D, separation
 
 ASKS_M = 3.0
 """[m] before an aisle at which its passage is requested."""
+KEEPS_M = 9.0
+"""[m] before it up to which a request stands, for a waiting spot may be farther off."""
 STOPS_M = 1.3
 """[m] before an aisle at which a body without an answer stops."""
 ANCHOR_M = 0.9
@@ -43,6 +45,8 @@ BACKS_OUT_S, AHEAD_M = 8.0, 2.0
 """[s] without headway after which a body backs out, if somebody is within so many metres ahead."""
 LEAVES_S = 3.0
 """[s] for which a body that has come out keeps the floor behind it."""
+VISIT_S = 15.0
+"""[s] for which a body keeps its way back from a bay. One that stays longer lets others in."""
 SELF_M = 0.55
 """[m] within which an obstacle that was reported in an aisle is the body itself."""
 
@@ -63,6 +67,8 @@ class Permit(NamedTuple):
     slots: frozenset[Slot] = frozenset()
     refused: frozenset[Slot] = frozenset()
     """A request that the ledger has queued behind others."""
+    has_lapsed: bool = False
+    """The lease has run out, so nothing can be granted."""
 
 
 class Guide:
@@ -83,6 +89,10 @@ class Guide:
         """When each was first and last refused, and its cost [m]."""
         self._stands_since = math.inf
         self._spot: tuple[Move, Pose2D] | None = None
+        self._entry: Move | None = None
+        """The first move of the newest passage."""
+        self._bay: frozenset[Slot] = frozenset()
+        """The way back, if that passage leads into a bay."""
         self._inside_at = -math.inf
         self._headway: tuple[Pose2D, float] | None = None
         """Where and when the body last got on."""
@@ -107,7 +117,7 @@ class Guide:
         """The body is idle. Inside, it keeps the exit that it holds, and asks for none."""
         aisles, held = self._aisles, permit.slots if permit is not None else frozenset()
         self.wait_at, self._stands_since, self._spot = None, math.inf, None
-        self._headway, self._back = None, ()
+        self._headway, self._back, self._entry = None, (), None
         out = aisles.exit(here, None, lambda move: aisles.slot_of(move) in held) if held else ()
         needs = held & (aisles.slots(out) | self._under(here)) if out else frozenset()
         self.demand = Demand(needs, is_inside=aisles.at(here) is not None)
@@ -131,6 +141,7 @@ class Guide:
         others : bodies nearby.
         """
         aisles, held = self._aisles, permit.slots
+        here, ahead = self._counted_at(here, held), self._counted_at(ahead, held)
         own = aisles.at(here)
         is_inside = own is not None
         is_open = self._open_moves(here, own, conditions)
@@ -142,15 +153,21 @@ class Guide:
             return aisles.pieces[move.piece].allowed[move.direction] and is_open(move)
 
         exits = (is_held, is_allowed, is_open)
-        passage = aisles.passage(here, path or (ahead,), ASKS_M, exits)
+        passage = self._next_passage(here, path or (ahead,), exits)
         if own is not None and not self._holds(own, held):
             # It may have strayed in, so that its path leaves at once: it needs the floor under it.
             is_on_path = passage is not None and any(move.piece == own for move in passage.moves)
             passage = passage if is_on_path else aisles.passage(here, (), ASKS_M, exits) or passage
         self._inside_at = now if is_inside else self._inside_at
         needs = held & self._under(here) if now - self._inside_at < LEAVES_S else frozenset()
+        if passage is not None:
+            self._bay = aisles.way_back_from_bay(passage.moves)
+        elif now - self._inside_at < VISIT_S:
+            needs |= held & self._bay
         self.wait_at, self.must_stand = None, False
         wants: frozenset[Slot] = frozenset()
+        if permit.has_lapsed and passage is not None and self._are_doorways(passage.moves):
+            passage = None  # work that goes on without a leader relies on local avoidance there
         if back := self._way_back(here, own, path, held, others, now):
             needs, self.wait_at = held & aisles.slots(back), self._next_point(here, back)
         elif passage is None or passage.slots <= held:
@@ -166,10 +183,28 @@ class Guide:
             self._wait_outside(here, passage, permit, others, now)
         entered = own if is_inside else aisles.at(ahead)
         if entered is not None and not self._holds(entered, held):
-            self.must_stand = True
+            self.must_stand |= not (permit.has_lapsed and aisles.pieces[entered].is_doorway)
         self.may_turn = not is_inside or bool(needs)
         self.demand = Demand(needs, wants, is_inside)
         self._update_delays(now)
+
+    def _next_passage(
+        self, here: Pose2D, path: Sequence[Pose2D], exits: Sequence[CanWalk]
+    ) -> Passage | None:
+        """One that is near, or the one that the body has stepped back from to wait."""
+        passage = self._aisles.passage(here, path, KEEPS_M if self._entry else ASKS_M, exits)
+        if passage is not None and passage.metres > ASKS_M and passage.moves[0] != self._entry:
+            passage = None
+        self._entry = passage.moves[0] if passage is not None else None
+        return passage
+
+    def _counted_at(self, pose: Pose2D, held: frozenset[Slot]) -> Pose2D:
+        """On the apron of a doorway that it does not hold, a body counts as outside."""
+        piece = self._aisles.at(pose)
+        return pose if piece is None or self._holds(piece, held) else self._aisles.off_apron(pose)
+
+    def _are_doorways(self, moves: Sequence[Move]) -> bool:
+        return all(self._aisles.pieces[move.piece].is_doorway for move in moves)
 
     def _holds(self, piece: int, held: frozenset[Slot]) -> bool:
         return any(self._aisles.slot_of(Move(piece, side)) in held for side in (0, 1))
@@ -191,10 +226,23 @@ class Guide:
             self.wait_at = here
             return
         if self._spot is None or self._spot[0] != entry or is_taken(self._spot[1], here, others):
-            anchor = self._aisles.point(entry, -ANCHOR_M)
-            spot = self._spots.choose(anchor, here, others) if self._spots is not None else None
-            self._spot = (entry, spot or here)
+            self._spot = (entry, self._spot_before(entry, here, others) or here)
         self.wait_at = self._spot[1]
+
+    def _spot_before(self, entry: Move, here: Pose2D, others: Sequence[Pose2D]) -> Pose2D | None:
+        """Near the mouth; where the floor there is cramped or full, near the body."""
+        spots, aisles = self._spots, self._aisles
+        if spots is None:
+            return None
+
+        def can_reach(spot: Pose2D) -> bool:
+            return spots.is_in_sight(here, spot) and not aisles.crosses(here, spot)
+
+        anchor = aisles.point(entry, -ANCHOR_M)
+        if spot := spots.choose(anchor, here, others, can_reach):
+            return spot
+        beside = Pose2D(round(here.x, 1), round(here.y, 1), 0.0, here.level)
+        return spots.choose(beside, here, others, can_reach)
 
     def _leave(
         self, here: Pose2D, passage: Passage, permit: Permit, is_held: CanWalk, now: float

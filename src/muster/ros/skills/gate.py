@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import dataclasses
 import math
-from collections.abc import Sequence
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
@@ -21,8 +20,8 @@ from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.guide import Demand, Guide, Permit
-from muster.core.traffic.spots import Spots, is_taken
-from muster.core.types import Pose2D
+from muster.core.traffic.spots import Spots, ZoneSpot
+from muster.core.types import Pose2D, separation
 from muster.runtime.skills import BodyView, SkillStep, Twist2D
 
 ASKS_M = 5.0
@@ -31,6 +30,8 @@ WAITS_M = 3.0
 """[m] before a zone from which on a body goes and waits, if the zone is not its own."""
 LOOKS_S = 1.5
 """[s] for which a command is taken to go on: a body needs some of it to come to a stop."""
+EDGE_M = 0.15
+"""[m] before a zone at which a body that walks past it stops at the latest."""
 BRAKES_S = 0.8
 """[s] likewise before an aisle, whose mouth robots pass closely."""
 
@@ -46,9 +47,8 @@ class Gate:
         self.wait_at: Pose2D | None = None
         """Where the skill is to wait, by what it did last."""
         self._zones = zones
-        self._spots = spots
         self._guide = Guide(aisles, spots) if aisles else None
-        self._refuge: Pose2D | None = None
+        self._spot = ZoneSpot(zones, spots)
 
     def conditions(self, known: RouteConditions, here: Pose2D) -> RouteConditions:
         """The conditions under which this body is to plan its routes."""
@@ -56,7 +56,8 @@ class Gate:
 
     def stand(self, here: Pose2D, word: ClearZone) -> None:
         """The body has no work."""
-        self.wait_at = self._refuge = None
+        self.wait_at = None
+        self._spot.forget()
         zone = self._zones.at(here)
         demand = self._guide.stand(here, word.aisles) if self._guide is not None else Demand()
         self.whereabouts = Whereabouts(zone, bool(zone), word.order, demand)
@@ -75,15 +76,21 @@ class Gate:
             zone, metres = self._zones.ahead(way, ASKS_M)
         self.wait_at, demand = None, Demand()
         if zone != self.whereabouts.zone:
-            self._refuge = None
+            self._spot.forget()
         if not is_inside and zone != word.zone and metres < WAITS_M:
-            self.wait_at = self._spot_before(zone, here, view.neighbours if view else ())
-        entered = zone if is_inside else self._zones.ahead((here, ahead), ASKS_M)[0]
+            refuge = self._zones.nearest_refuge(zone, here)
+            self.wait_at = self._spot.near(refuge, here, view.neighbours if view else ())
+        entered, room_m = (zone, 0.0) if is_inside else self._zones.ahead((here, ahead), ASKS_M)
+        is_passing = bool(step.path) and (entered != zone or self.wait_at is not None)
         if self._guide is not None and word.aisles is not None and view is not None:
             step, demand = self._let_into_aisle(self._guide, step, view, word.aisles)
         self.whereabouts = Whereabouts(zone, is_inside, word.order, demand)
         if entered in ('', word.zone):
             return step
+        if is_passing and room_m > EDGE_M:  # it heads elsewhere, so it only needs to slow down
+            share, wish = (room_m - EDGE_M) / separation(here, ahead), step.command
+            slower = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
+            return dataclasses.replace(step, command=slower)
         turn = Twist2D(0.0, 0.0, 0.0 if is_inside else step.command.wz)
         return dataclasses.replace(step, command=turn, activity=f'waiting for {entered}')
 
@@ -102,19 +109,6 @@ class Gate:
         if guide.wait_at is not None:
             step = dataclasses.replace(step, activity='waiting for an aisle')
         return step, guide.demand
-
-    def _spot_before(self, zone: str, here: Pose2D, others: Sequence[Pose2D]) -> Pose2D:
-        """The zone's nearest refuge. That lies on a lane, so among others a spot near it."""
-        refuge, spots, spot = self._zones.nearest_refuge(zone, here), self._spots, self._refuge
-        if spots is None or not (others or spot):
-            return refuge
-
-        def can_reach(at: Pose2D) -> bool:
-            return not self._zones.ahead((here, at), math.inf)[0]
-
-        if spot is None or is_taken(spot, here, others) or not can_reach(spot):
-            self._refuge = spot = spots.choose(refuge, here, others, can_reach) or here
-        return spot
 
 
 def _projected(here: Pose2D, command: Twist2D, seconds: float) -> Pose2D:
