@@ -13,6 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import msgspec
+from rich.filesize import decimal
 
 from muster.cli.arguments.options import new_request_id
 from muster.cli.client.order import ask
@@ -131,7 +132,7 @@ def _fetched(models: Models, rollout: RolloutSummary) -> str:
     if rollout.stage is not Stage.TRANSFER or not shares:
         return ''
     tenths = int(10 * min(shares))
-    return f', {10 * tenths} % of {rollout.size / 1e6:.3g} MB on all {len(shares)} robots'
+    return f', {10 * tenths} % of {decimal(rollout.size)} on all {len(shares)} robots'
 
 
 def _once(say: Callable[[str], None]) -> Callable[[str], None]:
