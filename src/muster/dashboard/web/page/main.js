@@ -12,7 +12,6 @@ import { TeamMap } from './map/map.js';
 import { consensusView } from './panel/consensus.js';
 import { eventsView } from './panel/events.js';
 import { modelsView } from './panel/models.js';
-import { modelsView } from './panel/models.js';
 import { Panel } from './panel/panel.js';
 import { robotsView } from './panel/robots.js';
 import { schedulesView } from './panel/schedules.js';
@@ -43,7 +42,6 @@ const panel = new Panel(team, [
   eventsView(team, choose),
   trafficView(map),
   schedulesView(team, steering, choose),
-  modelsView(team, steering),
   modelsView(team, steering),
 ]);
 const chosen = details(team, steering, map, choose);
