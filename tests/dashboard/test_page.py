@@ -541,6 +541,7 @@ def test_models_are_shown_and_a_rollout_is_steered(page: Any, stage: PageStage) 
     expect(page.locator('.ladders td')).to_have_text(
         ['r1', 'walk', '<b>int8', '1.23 ms', '3.7 mJ']
     )
+    expect(page.locator('#tab-models')).to_be_in_viewport(ratio=1)
     buttons = page.locator('.rollout').get_by_role('button')
     expect(buttons).to_have_text(['Pause', 'Promote', 'Roll back'])
     with page.expect_response('**/requests'):

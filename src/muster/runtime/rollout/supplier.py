@@ -119,7 +119,8 @@ class ModelSupplier:
         kept = [one for one in versions if one is not None], [one.version for one in statuses]
         if orders and kept != self._kept:
             self._kept = kept
-            self._store.keep_only(*kept)
+            with contextlib.suppress(OSError):  # the next version will say that the disk is broken
+                self._store.keep_only(*kept)
 
     def _is_needed(self, version: Version, run: int, now: float) -> bool:
         key = version.id, run
