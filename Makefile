@@ -11,7 +11,7 @@ BIN := .venv/bin
 SOLVERS := build/bench/solvers
 FLEET := build/bench/fleet
 GAZEBO := gz-sim9 gz-transport14-python gz-msgs11-python python=3.11
-BENCHMARKS := api consensus allocation awards recovery inference simulation operators rollout trust talk scale sites startup traffic
+BENCHMARKS := api campaign consensus allocation awards recovery inference simulation operators rollout trust talk scale sites startup traffic
 
 # A Python that somebody asked for is used as it is; else a better one may be picked (tools/bootstrap).
 THIS_PYTHON := $(if $(filter command environment,$(firstword $(origin PYTHON))),--this-python)
@@ -112,7 +112,7 @@ docs: ready ## The documentation, in build/docs
 lock: ready ## Bring the locked packages up to date
 	cd requirements && export UV_PYTHON_DOWNLOADS=never UV_CUSTOM_COMPILE_COMMAND='make lock' && \
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \
-			--python-version 3.10 ros.in run.in sim.in dev.in -o lock.txt && \
+			--python-version 3.10 ros.in run.in sim.in dask.in dev.in -o lock.txt && \
 		../$(BIN)/uv pip compile --quiet --upgrade --resolution lowest-direct --generate-hashes --no-emit-index-url \
 			--python-version 3.10 --python-platform x86_64-manylinux_2_28 jazzy.in run.in -o jazzy.txt && \
 		../$(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --no-emit-index-url \

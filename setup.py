@@ -74,6 +74,7 @@ setup(
     extras_require={
         'ros': ros_wheels(),
         'sim': [*ros_wheels(), *requirements('sim.in'), 'pip'],
+        'dask': requirements('dask.in'),
         'test': ['pytest', 'hypothesis'],
     },
     zip_safe=False,

@@ -85,6 +85,7 @@ def run_campaign(
     jobs: int = 1,
     on_progress: Callable[[int, RunResult], None] = lambda done, result: None,
     squads: int = 1,
+    scheduler: str = '',
 ) -> CampaignResult:
     """Run a team once per seed.
 
@@ -93,9 +94,10 @@ def run_campaign(
     jobs : processes to spread the runs over.
     on_progress : called after every run with the number of runs so far and its result.
     squads : into which the robots are divided.
+    scheduler : address of a Dask scheduler, whose workers are used instead.
     """
     jobs_to_do = ((seed, robots, seconds, squads) for seed in seeds)
-    result = sum_up(results_of(_run_one, jobs_to_do, jobs), on_progress)
+    result = sum_up(results_of(_run_one, jobs_to_do, jobs, scheduler), on_progress)
     if result.failure is None:
         return result
     return msgspec.structs.replace(result, failure=shrink_failure(result.failure))

@@ -95,6 +95,29 @@ def write_trial(world: World, folder: Path, robots: int, tasks: int, seed: int) 
     return Trial(folder / 'team.yaml', folder / 'scenario.yaml')
 
 
+def standing_places(
+    world: World, count: int, taken: Sequence[Pose2D], purpose: str
+) -> tuple[World, list[str]]:
+    """Places with room for a robot, apart from each other and from `taken`, in a world that has
+    gained some if it had too few. ConfigurationError, naming the `purpose`, if there is no room."""
+    for missing in (0, count):
+        world = _with_more_places(world, missing) if missing else world
+        found: list[str] = []
+        poses = list(taken)
+        spots = _spots(world, random.Random(0))
+        for name in sorted(spots, key=lambda one: world.places[one].kind != PARKING):
+            at = world.pose_of(name)
+            if all(separation(at, other) >= APART_M for other in poses):
+                found.append(name)
+                poses.append(at)
+            if len(found) == count:
+                return world, found
+    raise ConfigurationError(
+        f'{world.name} has room for {len(found)} {purpose}, not for {count}: ask for fewer, or add '
+        'places to the site'
+    )
+
+
 def _spots(world: World, rng: random.Random) -> list[str]:
     """Connected places where a robot can stand, shuffled; those that block nobody come first."""
     names, zones = connected_places(world), world.one_at_a_time()

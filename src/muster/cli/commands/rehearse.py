@@ -15,6 +15,7 @@ import click
 
 from muster.cli.arguments.seeds import Seeds
 from muster.cli.arguments.site_options import site_options
+from muster.cli.arguments.workers import scheduler_option
 from muster.cli.runs.preflight import check_before_run
 from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import echo, json_option
@@ -30,10 +31,11 @@ from muster.cli.terminal.simulation_report import failure_text, team_summary
 @click.option(
     '--jobs', type=click.IntRange(1), default=None, help='Processes.  [default: one per core]'
 )
+@scheduler_option
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
 @json_option
 @site_options('scenario')
-def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json: bool) -> None:
+def rehearse(scenario: str, seeds: range, jobs: int | None, scheduler: str, trace: bool, as_json: bool) -> None:
     """Play a scenario in virtual time, once per seed, and check muster's invariants after every
     event.
 
@@ -51,7 +53,7 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     """
     if trace and len(seeds) > 1:
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
-    from muster.cli.play.rehearsal import rehearse_one
+    from muster.cli.play.rehearsal import rehearse_stage
     from muster.cli.play.rehearsal_faults import FAULT_MARK
     from muster.cli.play.rehearsal_fields import ignored_in
     from muster.runtime.files.scenario_file import read_scenario
@@ -66,14 +68,14 @@ def rehearse(scenario: str, seeds: range, jobs: int | None, trace: bool, as_json
     if ignored and not as_json:
         echo('\n  '.join(('This rehearsal ignores or approximates:', *ignored)), err=True)
     if trace:
-        run = rehearse_one((file, seeds[0]))
+        run = rehearse_stage((stage, seeds[0]))
         echo('\n'.join(run.trace))
         sys.exit(ExitCode.FAILED if run.violation else ExitCode.OK)
     began = time.monotonic()
     shown = RunProgress(len(seeds))
-    played = ((file, seed) for seed in seeds)
+    played = ((stage, seed) for seed in seeds)
     processes = min(jobs or len(os.sched_getaffinity(0)), len(seeds))
-    result = sum_up(results_of(rehearse_one, played, processes), shown.after)
+    result = sum_up(results_of(rehearse_stage, played, processes, scheduler), shown.after)
     shown.close()
     took_s = time.monotonic() - began
     failure = result.failure

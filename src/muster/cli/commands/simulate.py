@@ -19,6 +19,7 @@ import click
 
 from muster.cli.arguments.quantities import Duration
 from muster.cli.arguments.seeds import Seeds
+from muster.cli.arguments.workers import scheduler_option
 from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import echo, json_option
 from muster.cli.terminal.run_progress import RunProgress
@@ -86,6 +87,7 @@ RANDOM_SEEDS = 10**9
 @click.option(
     '--jobs', type=click.IntRange(1), default=None, help='Processes.  [default: one per core]'
 )
+@scheduler_option
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
 @json_option
 def simulate(
@@ -98,6 +100,7 @@ def simulate(
     jobs: int | None,
     trace: bool,
     as_json: bool,
+    scheduler: str = '',
 ) -> None:
     """Run real coordinators, or real Raft groups, in virtual time under random faults, and check
     muster's invariants.
@@ -134,7 +137,7 @@ def simulate(
     shown = RunProgress(None if forever else len(seeds or DEFAULT_SEEDS))
     with StopSignals() if forever else nullcontext() as stop:
         wanted = seeds or DEFAULT_SEEDS if stop is None else _endless(seeds, stop)
-        result = _search(is_team, wanted, robots, squads, seconds, jobs, shown)
+        result = _search(is_team, wanted, robots, squads, seconds, jobs, shown, scheduler)
     shown.close()
     took_s = time.monotonic() - began
     failure = result.failure
@@ -175,14 +178,15 @@ def _search(
     seconds: float,
     jobs: int | None,
     shown: RunProgress,
+    scheduler: str,
 ) -> CampaignResult | GroupCampaignResult:
     from muster.simulation.campaign import run_campaign
     from muster.simulation.consensus.campaign import run_group_campaign
 
     jobs = jobs or len(os.sched_getaffinity(0))
     if is_team and robots is not None:
-        return run_campaign(seeds, robots, seconds, jobs, shown.after, squads)
-    return run_group_campaign(seeds, robots, seconds, jobs, shown.after)
+        return run_campaign(seeds, robots, seconds, jobs, shown.after, squads, scheduler)
+    return run_group_campaign(seeds, robots, seconds, jobs, shown.after, scheduler)
 
 
 def _summary(result: CampaignResult | GroupCampaignResult) -> str:

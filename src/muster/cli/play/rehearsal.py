@@ -33,6 +33,11 @@ LOOK_S = 0.1
 """Between two looks at the team."""
 
 
+def rehearse_stage(job: tuple[Stage, int]) -> RunResult:
+    """A scenario that has been read, with a seed."""
+    return Rehearsal(*job).run()
+
+
 def rehearse_one(job: tuple[Path, int]) -> RunResult:
     """A scenario file, with a seed."""
     file, seed = job
@@ -60,16 +65,22 @@ class Rehearsal:
         self._injector = FaultInjector(self._run, stage)
         self._ready_at: float | None = None
         """The scenario's times count from here."""
+        self.asked_at: dict[str, float] = {}
+        """[s] team time at which each request was first sent, by its id."""
 
     @property
     def team_run(self) -> GivenTeamRun:
         """The simulated team, to look at."""
         return self._run
 
+    def play(self) -> RunResult:
+        """Play to the end: the result's `violation` is a broken invariant."""
+        self._run.agenda.after(LOOK_S, self._direct)
+        return self._run.run()
+
     def run(self) -> RunResult:
         """The verdict: its `violation` is a broken invariant, or else what is not done."""
-        self._run.agenda.after(LOOK_S, self._direct)
-        result = self._run.run()
+        result = self.play()
         undone = '' if result.violation else '; '.join(self._undone())
         if not undone:
             return result
@@ -137,6 +148,7 @@ class Rehearsal:
         for action in self._director.step(self._scene(now)):
             match action:
                 case Ask(submit=submit):
+                    self.asked_at.setdefault(submit.request_id, run.node_time)
                     run.operators.ask(submit)
                 case Restart(robot=robot):
                     run.note(f'{robot} is started again')

@@ -7,16 +7,17 @@ from __future__ import annotations
 
 import sys
 import time
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from muster.cli.terminal.output import echo
 
-if TYPE_CHECKING:
-    from muster.simulation.consensus.run import GroupResult
-    from muster.simulation.run import RunResult
-
 TELL_EVERY_S = 10.0
 """Where there is no terminal to write one line over and over."""
+
+
+class _Seeded(Protocol):
+    @property
+    def seed(self) -> int: ...
 
 
 class RunProgress:
@@ -27,7 +28,7 @@ class RunProgress:
         self._is_terminal = sys.stderr.isatty()
         self._began = self._told_at = time.monotonic()
 
-    def after(self, done: int, result: RunResult | GroupResult) -> None:
+    def after(self, done: int, result: _Seeded) -> None:
         now = time.monotonic()
         if not self._is_terminal and now - self._told_at < TELL_EVERY_S:
             return

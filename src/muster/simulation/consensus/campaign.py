@@ -36,6 +36,7 @@ def run_group_campaign(
     seconds: float = SECONDS,
     jobs: int = 1,
     on_progress: Callable[[int, GroupResult], None] = lambda done, result: None,
+    scheduler: str = '',
 ) -> GroupCampaignResult:
     """Run a group once per seed, until the seeds end or a run fails.
 
@@ -44,6 +45,7 @@ def run_group_campaign(
     members : by default a run's seed decides.
     jobs : processes to spread the runs over.
     on_progress : called after every run with the number of runs so far and its result.
+    scheduler : address of a Dask scheduler, whose workers are used instead.
     """
     total: Counter[str] = Counter()
     requests: Counter[str] = Counter()
@@ -51,7 +53,8 @@ def run_group_campaign(
     worst = 0.0
     failure: GroupResult | None = None
     done = 0
-    for result in results_of(_run_one, ((seed, members, seconds) for seed in seeds), jobs):
+    runs = ((seed, members, seconds) for seed in seeds)
+    for result in results_of(_run_one, runs, jobs, scheduler):
         done += 1
         for name in ('events', 'elections', 'commands'):
             total[name] += getattr(result, name)

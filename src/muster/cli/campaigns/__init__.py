@@ -1,0 +1,11 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What-if studies: `muster campaign`.
+
+`campaign_file` reads a campaign and `staging` turns one configuration and seed into a scenario,
+which `running` plays and measures. `store` keeps the results, `study` makes the runs that are
+missing, and `analysis` and `report` sum them up.
+
+May import `orders`, `play`, `runs`, `arguments` and `terminal`; no command.
+"""

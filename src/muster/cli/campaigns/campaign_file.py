@@ -1,0 +1,265 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Campaign files (`config/campaigns/*.yaml`), and everything that they name."""
+
+from __future__ import annotations
+
+import hashlib
+import itertools
+import json
+import math
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cached_property
+from pathlib import Path
+from typing import Annotated, Any, Literal
+
+from pydantic import Field, model_validator
+
+from muster import __version__
+from muster.core.types import ConfigurationError, TaskSpec
+from muster.runtime.files.limits import MAX_ITEMS
+from muster.runtime.files.share import find_config, is_file
+from muster.runtime.files.team_file import FINITE, Team, read_team
+from muster.runtime.files.text_file import decode, read_bytes
+from muster.runtime.files.yaml_document import parse_yaml
+from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
+from muster.runtime.files.yaml_values import Notes, typed
+from muster.sites import load_site
+from muster.sites.trial import SKILLS, SPEED
+from muster.sites.writing import world_text
+
+METRICS = {
+    'tasks_per_hour': 'Throughput [tasks per hour]',
+    'wait_p50_s': 'Waiting, p50 [s]',
+    'wait_p95_s': 'Waiting, p95 [s]',
+    'missed_deadlines': 'Missed deadlines [share]',
+    'undone': 'Tasks not done [share]',
+    'energy_per_task_j': 'Energy per task [J]',
+    'broken_invariants': 'Runs with a broken invariant [share]',
+}
+"""What is measured of each run, with its heading."""
+DEFAULT_TEAM = {
+    'team': 'site',
+    'skills': SKILLS,
+    'motion': {
+        'speed': SPEED,
+        'battery_j': 1.5e6,
+        'idle_w': 145.0,
+        'walking_w': 265.0,
+        'charge_w': 1000.0,
+    },
+    'coordination': {'timing': 'wifi'},
+}
+ORDER_FIELDS = (
+    *('kind', 'priority', 'deadline_is_soft', 'late_cost', 'duration_s', 'duration_spread_s'),
+    *('capabilities', 'quantities', 'robots_needed', 'is_critical', 'exclusive', 'retries'),
+)
+Configuration = dict[str, Any]
+"""A value for each axis."""
+
+
+class Rate(Strict):
+    """Tasks of one kind that arrive at random (a Poisson process)."""
+
+    model_config = FINITE
+
+    kind: str
+    per_hour: float = Field(gt=0)
+    places: tuple[str, ...] = ()
+    """Names or kinds of places from which stops are drawn; left out, all but docks."""
+    priority: int = Field(default=100, ge=0, le=255)
+    deadline_s: float = Field(default=0.0, ge=0)
+    deadline_is_soft: bool = False
+    duration_s: float = Field(default=0.0, ge=0)
+
+
+class Workload(Strict):
+    """The work that arrives."""
+
+    rates: tuple[Rate, ...] = ()
+    orders: str = ''
+    """An order list, relative to the campaign file."""
+
+    @model_validator(mode='after')
+    def _there_is_work(self) -> Workload:
+        if not (self.rates or self.orders):
+            raise ValueError('has neither rates nor orders; give one of them')
+        return self
+
+
+class Goal(Strict):
+    """Limits by the name of a metric."""
+
+    model_config = FINITE
+
+    at_least: dict[str, float] = Field(default_factory=dict)
+    at_most: dict[str, float] = Field(default_factory=dict)
+
+    @model_validator(mode='after')
+    def _metrics_exist(self) -> Goal:
+        for name in (*self.at_least, *self.at_most):
+            if name not in METRICS:
+                raise ValueError(f'names {name!r}, but metrics are {", ".join(METRICS)}')
+        return self
+
+
+class Conditions(Strict):
+    """The fields of a campaign that can also be axes."""
+
+    model_config = FINITE
+
+    robots: int | None = Field(default=None, ge=1, le=1000)
+    squads: int | None = Field(default=None, ge=1)
+    docks: int | None = Field(default=None, ge=0)
+    timing: Literal['lan', 'wifi'] | None = None
+    loss: float = Field(default=0.0, ge=0, le=1)
+    delay_s: float = Field(default=0.0, ge=0, le=10)
+    load: float = Field(default=1.0, gt=0)
+    failures: dict[str, Annotated[float, Field(ge=0, le=3600)]] = Field(default_factory=dict)
+    """Per robot and hour, by the name of the failure."""
+    repair_s: float = Field(default=30.0, gt=0)
+
+
+class Campaign(Conditions):
+    """A campaign file."""
+
+    title: str = ''
+    site: str = ''
+    team: str = ''
+    workload: Workload
+    duration_s: float = Field(default=600.0, gt=0)
+    drain_s: float = Field(default=300.0, gt=0)
+    axes: dict[str, Annotated[tuple[Any, ...], Field(min_length=1)]] = Field(default_factory=dict)
+    seeds: int = Field(default=5, ge=1)
+    goal: Goal | None = None
+    engine: Literal['virtual', 'pybullet'] = 'virtual'
+    timeout_s: float = Field(default=3600.0, gt=0, le=1e6)
+
+    @model_validator(mode='after')
+    def _is_complete(self) -> Campaign:
+        if not (self.site or self.team):
+            raise ValueError('site: is missing; name a site, or a team whose world is the site')
+        for axis, values in self.axes.items():
+            if len(set(map(label, values))) < len(values):
+                raise ValueError(f'axes.{axis}: has a value twice; remove one')
+        return self
+
+
+def label(value: Any) -> str:
+    """A value of an axis, as tables and `--only` write it."""
+    return value if isinstance(value, str) else json.dumps(value, sort_keys=True)
+
+
+@dataclass(frozen=True)
+class Plan:
+    """A campaign with the content of the files that it names: all that a worker needs."""
+
+    campaign: Campaign
+    world: str
+    """The text of a world file."""
+    team: dict[str, Any]
+    """The fields that the team file gives."""
+    health: str
+    """The text of the team's own health file, if it has one."""
+    orders: tuple[dict[str, Any], ...]
+    """As tasks of a scenario."""
+
+    @property
+    def size(self) -> int:
+        """Runs in all."""
+        return self.campaign.seeds * math.prod(map(len, self.campaign.axes.values()))
+
+    def configurations(self) -> Iterator[Configuration]:
+        """Every combination of the axes' values."""
+        axes = self.campaign.axes
+        return (dict(zip(axes, one, strict=True)) for one in itertools.product(*axes.values()))
+
+    def key(self, configuration: Configuration) -> str:
+        """A digest of all that decides a run's result, but its seed."""
+        return _digest([self._inputs, configuration])
+
+    @cached_property
+    def _inputs(self) -> str:
+        unused = {'title', 'site', 'team', 'axes', 'seeds', 'goal', 'timeout_s'}
+        fields = self.campaign.model_dump(exclude=unused)
+        del fields['workload']['orders']
+        return _digest([__version__, fields, self.world, self.team, self.health, self.orders])
+
+
+def _digest(value: Any) -> str:
+    text = json.dumps(value, sort_keys=True)
+    return hashlib.blake2b(text.encode(), digest_size=10).hexdigest()
+
+
+def read_campaign(path: Path) -> Plan:
+    """Read a campaign file and those that it names; ConfigurationError lists the mistakes."""
+    campaign = read_yaml(path, Campaign)
+    team: dict[str, Any] = DEFAULT_TEAM
+    health = ''
+    if campaign.team:
+        team_file = find_config(campaign.team, 'teams', beside=path.parent)
+        read, world = read_team(team_file)
+        # As written: a dump of the model would fix the values that depend on others.
+        team = typed(parse_yaml(_text(team_file)).value, Team, Notes())
+        if is_file(own := team_file.parent / read.health):
+            health = _text(own)
+    if campaign.site:
+        world = load_site(find_config(campaign.site, 'worlds', beside=path.parent)).world
+        if campaign.team and world_text(world) != world_text(read_team(team_file)[1]):
+            unplaced = [{k: v for k, v in one.items() if k != 'start'} for one in team['robots']]
+            team = team | {'robots': unplaced}
+    orders = campaign.workload.orders
+    arrivals = _arrivals(path.parent / Path(orders).expanduser()) if orders else ()
+    expected = sum(one.per_hour for one in campaign.workload.rates) * campaign.duration_s / 3600
+    if expected > MAX_ITEMS['tasks']:
+        raise file_error(path, [f'workload.rates: make {expected:.0f} tasks a run; lower them'])
+    return Plan(campaign, world_text(world), team, health, arrivals)
+
+
+def _text(path: Path) -> str:
+    return decode(read_bytes(path), str(path))
+
+
+def _arrivals(path: Path) -> tuple[dict[str, Any], ...]:
+    """An order arrives at its `not_before`. Dates count from the earliest arrival in the list."""
+    from muster.cli.orders.reading import in_words, read_orders
+
+    orders = read_orders(path)
+    starts = [one.times.get('earliest_start_s') for one in orders]
+    origin = min((one for one in starts if isinstance(one, datetime)), default=None)
+    arrivals, mistakes = [], []
+    for order in orders:
+        spec = order.work.to_spec(0.0)
+        times = {'earliest_start_s': spec.earliest_start_s, 'deadline_s': spec.deadline_s}
+        for name, at in order.times.items():
+            if not isinstance(at, datetime):
+                times[name] = at
+            elif origin is not None:
+                times[name] = (at - origin).total_seconds() or (-1 if name == 'deadline_s' else 0)
+            else:
+                mistakes.append((order.line, 'deadline: is a date; give not_before as one too'))
+        at, due = max(times['earliest_start_s'], 0.0), times['deadline_s']
+        if spec.steps or spec.predecessors or spec.starts_with or spec.robot:
+            mistakes.append((order.line, 'a campaign takes single tasks: no steps, after or robot'))
+        if due and due <= at:
+            mistakes.append((order.line, 'deadline: is not after not_before; postpone it'))
+        times = {'at': at, 'deadline_s': due - at if due else 0.0}
+        arrivals.append({'name': f'order-{order.line}', **times, **_fields(spec)})
+    if mistakes:
+        raise ConfigurationError(in_words(path, mistakes))
+    return tuple(arrivals)
+
+
+def _fields(spec: TaskSpec) -> dict[str, Any]:
+    return {
+        **{name: getattr(spec, name) for name in ORDER_FIELDS},
+        'stops': [one.place or [one.pose.x, one.pose.y, one.pose.yaw] for one in spec.stops],
+        'roles': [
+            {'name': one.name, 'capabilities': one.capabilities, 'quantities': one.quantities}
+            for one in spec.roles
+        ],
+        'parameters': json.loads(spec.parameters or '{}'),
+    }

@@ -1,0 +1,175 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Plays one run of a campaign, in virtual time or in PyBullet, and measures it."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+import tempfile
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import numpy as np
+
+from muster.cli.campaigns.campaign_file import Configuration, Plan
+from muster.cli.campaigns.staging import stage_run
+from muster.cli.play.rehearsal import RUN, Rehearsal
+from muster.core.types import ConfigurationError, TaskState
+from muster.runtime.files.scenario_file import Stage
+from muster.simulation.workers.process import CrashError
+
+OK, BROKEN, CRASHED, HUNG, INVALID = 'ok', 'broken', 'crashed', 'hung', 'invalid'
+SAMPLE_S = 1.0
+"""[s] between two readings of the batteries and the ledger, which forgets ended tasks."""
+_DEMO = (
+    'import os, signal, sys, threading; from muster.cli.main import main\n'
+    'def watch(): os.read(0, 1); os.kill(os.getpid(), signal.SIGTERM)\n'
+    'threading.Thread(target=watch, daemon=True).start(); main()'
+)
+"""`muster`, stopping its team when the process that started it is gone."""
+
+
+@dataclass(frozen=True)
+class Job:
+    """One run."""
+
+    plan: Plan
+    configuration: Configuration
+    seed: int
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """What a run came to."""
+
+    status: str
+    detail: str = ''
+    metrics: Mapping[str, float] = field(default_factory=dict)
+    """Without those that are undefined, such as energy per task where none was done."""
+
+
+@dataclass(frozen=True)
+class _Times:
+    """[s] team time of one task; 0: never."""
+
+    arrived: float
+    started: float = 0.0
+    done: float = 0.0
+
+
+def run_job(job: Job) -> Outcome:
+    """Make a run in a temporary folder."""
+    with tempfile.TemporaryDirectory(prefix='muster_campaign_') as folder:
+        return play(job, Path(folder))[0]
+
+
+def play(job: Job, folder: Path) -> tuple[Outcome, Sequence[str]]:
+    """Make a run with its files in a folder. Also returns its trace."""
+    try:
+        stage = stage_run(job.plan, job.configuration, job.seed, folder)
+    except ConfigurationError as error:
+        return Outcome(INVALID, str(error).replace(f'{folder}/', '')), ()
+    if job.plan.campaign.engine == 'pybullet':
+        return _in_pybullet(job, stage, folder), ()
+    return _in_virtual_time(job, stage)
+
+
+def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
+    rehearsal = Rehearsal(stage, job.seed)
+    run, asked_at = rehearsal.team_run, rehearsal.asked_at
+    batteries = [one.body.battery for one in run.robots.values()]
+    levels = [one.level for one in batteries]
+    seen: dict[str, _Times] = {}
+    spent_j = 0.0
+
+    def sample() -> None:
+        nonlocal spent_j
+        for index, battery in enumerate(batteries):
+            spent_j += max(levels[index] - battery.level, 0.0) * battery.capacity_j
+            levels[index] = battery.level
+        for task in run.ledger.tasks.values():
+            request = task.request_id
+            if request in asked_at and not (request in seen and seen[request].done):
+                done = task.ended_at if task.state is TaskState.DONE else 0.0
+                started = task.started_at or (task.awarded_at if done else 0.0)
+                seen[request] = _Times(asked_at[request], started, done)
+        run.agenda.after(SAMPLE_S, sample)
+
+    run.agenda.after(SAMPLE_S, sample)
+    result = rehearsal.play()
+    sample()
+    times = {
+        request.removeprefix(f'{RUN}/'): seen.get(request, _Times(at))
+        for request, at in asked_at.items()
+    }
+    return _measured(job, stage, times, run.node_time, spent_j, result.violation), result.trace
+
+
+def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
+    from muster.invariants.record import ledger_of, read_history
+
+    options = ['--seed', str(job.seed), '--runs', str(folder / 'runs'), '--no-view', '--json']
+    with (
+        (folder / 'demo.json').open('w') as out,
+        (folder / 'demo.log').open('w') as log,
+        subprocess.Popen(
+            [sys.executable, '-c', _DEMO, 'demo', str(stage.scenario_file), *options],
+            stdin=subprocess.PIPE,
+            stdout=out,
+            stderr=log,
+        ) as demo,
+    ):
+        demo.wait()
+    try:
+        summary = json.loads((folder / 'demo.json').read_text())
+    except ValueError:
+        raise CrashError((folder / 'demo.log').read_text()[-1000:].strip()) from None
+    history = read_history(Path(summary['folder']) / 'events.jsonl')
+    if not (ledger := ledger_of(history)):
+        raise CrashError('; '.join(summary['shortcomings']))
+    from muster.cli.play.summary import summarise
+    from muster.dashboard.report.figures import robot_figures
+
+    times = {}
+    for task in ledger.values():
+        done = task.ended_at_s if task.state == TaskState.DONE.name else 0.0
+        started = task.started_at_s or (task.awarded_at_s if done else 0.0)
+        times[task.request_id.rpartition('/')[2]] = _Times(task.submitted_at_s, started, done)
+    team = stage.team
+    spent_j = sum(
+        one.spent * team.motion_of(team.robot(one.robot)).battery_j
+        for one in robot_figures(history, [robot.name for robot in team.robots])
+    )
+    broken = [one for one in summarise(history).verdicts if not one.holds]
+    violation = '; '.join(f'{one.invariant}: {one.offences[0].text}' for one in broken)
+    return _measured(job, stage, times, history[-1].at, spent_j, violation)
+
+
+def _measured(
+    job: Job, stage: Stage, times: Mapping[str, _Times], end: float, spent_j: float, violation: str
+) -> Outcome:
+    """A task that never started has waited until the end."""
+    tasks = stage.scenario.tasks
+    arrived = [(task, times[task.name]) for task in tasks if task.name in times]
+    done = [(task, one) for task, one in arrived if one.done]
+    least_s = job.plan.campaign.duration_s if job.plan.campaign.workload.rates else SAMPLE_S
+    ends = [task.at + (one.done or end) - one.arrived for task, one in arrived]
+    metrics = {
+        'tasks_per_hour': 3600 * len(done) / max([least_s, *ends]),
+        'undone': 1 - len(done) / len(tasks),
+        'broken_invariants': float(bool(violation)),
+    }
+    if waits := [max((one.started or end) - one.arrived, 0.0) for _, one in arrived]:
+        metrics |= {f'wait_p{p}_s': float(np.percentile(waits, p)) for p in (50, 95)}
+    due = sum(bool(task.deadline_s) for task in tasks)
+    met = sum(
+        bool(task.deadline_s) and one.done - one.arrived <= task.deadline_s for task, one in done
+    )
+    metrics['missed_deadlines'] = 1 - met / due if due else 0.0
+    if done:
+        metrics['energy_per_task_j'] = spent_j / len(done)
+    return Outcome(BROKEN if violation else OK, violation, metrics)

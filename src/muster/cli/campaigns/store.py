@@ -1,0 +1,109 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The results of a campaign in an SQLite file, keyed by configuration and seed."""
+
+from __future__ import annotations
+
+import sqlite3
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+from muster.cli.campaigns.campaign_file import METRICS, Plan, label
+from muster.cli.campaigns.running import BROKEN, CRASHED, HUNG, OK, Job, Outcome
+from muster.core.types import ConfigurationError
+
+Values = Sequence[float | None]
+"""In the order of `METRICS`."""
+_COLUMNS = ', '.join(METRICS)
+_OURS = 'runs JOIN wanted USING (key) WHERE seed < :seeds'
+
+
+class Store:
+    """The file may hold runs of other versions of the campaign; they are kept and not counted."""
+
+    def __init__(self, database: sqlite3.Connection, plan: Plan) -> None:
+        self._database, self._plan = database, plan
+        self._seeds = {'seeds': plan.campaign.seeds}
+        database.executescript(
+            'PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; '
+            'PRAGMA synchronous = NORMAL; '
+            'CREATE TABLE IF NOT EXISTS runs (key, seed, configuration, status, detail, command, '
+            f'{_COLUMNS}, PRIMARY KEY (key, seed)) WITHOUT ROWID; '
+            'CREATE TEMP TABLE wanted (key PRIMARY KEY); '
+            'CREATE TEMP TABLE cells (axis, value, key, PRIMARY KEY (axis, value, key));'
+        )
+        with database:
+            for configuration in plan.configurations():
+                key = plan.key(configuration)
+                database.execute('INSERT INTO wanted VALUES (?)', (key,))
+                cells = ((axis, label(value), key) for axis, value in configuration.items())
+                database.executemany('INSERT INTO cells VALUES (?, ?, ?)', cells)
+
+    def add(self, job: Job, outcome: Outcome, command: str) -> None:
+        """Once this returns, the result survives the end of the process."""
+        row = (
+            *(self._plan.key(job.configuration), job.seed, label(job.configuration)),
+            *(outcome.status, outcome.detail, command),
+            *map(outcome.metrics.get, METRICS),
+        )
+        with self._database:
+            marks = ', '.join('?' * len(row))
+            self._database.execute(f'INSERT OR REPLACE INTO runs VALUES ({marks})', row)
+
+    def has(self, key: str, seed: int) -> bool:
+        query = 'SELECT 1 FROM runs WHERE key = ? AND seed = ?'
+        return self._database.execute(query, (key, seed)).fetchone() is not None
+
+    def forget_unfinished(self) -> None:
+        """Have the runs that crashed or hung count as missing."""
+        with self._database:
+            self._database.execute(
+                'DELETE FROM runs WHERE status IN (?, ?) AND key IN wanted', (CRASHED, HUNG)
+            )
+
+    def counts(self) -> dict[str, int]:
+        """Runs by status."""
+        query = f'SELECT status, count(*) FROM {_OURS} GROUP BY status'
+        return dict(self._database.execute(query, self._seeds))
+
+    def problems(self, most: int) -> list[tuple[str, str, str]]:
+        """Status, detail and command of runs that are not ok."""
+        query = f"SELECT status, detail, command FROM {_OURS} AND status != '{OK}' LIMIT {most}"
+        return self._database.execute(query, self._seeds).fetchall()
+
+    def of_configuration(self, key: str) -> Iterator[Values]:
+        """The metrics of each run that was measured."""
+        return self._database.execute(
+            f'SELECT {_COLUMNS} FROM runs WHERE key = :key AND seed < :seeds '
+            f"AND status IN ('{OK}', '{BROKEN}') ORDER BY seed",
+            self._seeds | {'key': key},
+        )
+
+    def of_axis(self, axis: str, value: str) -> Iterator[Values]:
+        """For each seed, the means over all configurations with one value of an axis."""
+        means = ', '.join(f'avg({name})' for name in METRICS)
+        return self._database.execute(
+            f'SELECT {means} FROM cells JOIN runs USING (key) '
+            'WHERE axis = :axis AND value = :value AND seed < :seeds GROUP BY seed',
+            self._seeds | {'axis': axis, 'value': value},
+        )
+
+
+@contextmanager
+def open_store(folder: Path, plan: Plan) -> Iterator[Store]:
+    """The results in a folder, for one process at a time."""
+    path = folder / 'results.sqlite'
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise ConfigurationError(
+            f'{folder}: cannot be made ({error.strerror}); choose another --out'
+        ) from error
+    try:
+        with closing(sqlite3.connect(path, timeout=1.0)) as database:
+            yield Store(database, plan)
+    except sqlite3.Error as error:
+        remedy = 'wait for the campaign that uses it, or ' if 'locked' in str(error) else ''
+        raise ConfigurationError(f'{path}: {error}; {remedy}choose another --out') from error

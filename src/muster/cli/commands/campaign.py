@@ -1,0 +1,149 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster campaign`: what-if studies, on one machine or a cluster."""
+
+from __future__ import annotations
+
+import os
+import sys
+import tempfile
+from dataclasses import asdict
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from muster.cli.arguments.workers import scheduler_option
+from muster.cli.terminal.exits import ExitCode
+from muster.cli.terminal.output import echo, json_option, print_json
+from muster.cli.terminal.run_progress import RunProgress
+
+if TYPE_CHECKING:
+    from muster.cli.campaigns.running import Job
+
+SHOWN = 10
+"""Of failed runs, and of smallest teams."""
+
+
+@click.command()
+@click.argument('file')
+@click.option(
+    '--out',
+    type=click.Path(file_okay=False, path_type=Path),
+    help='Folder for the results and the report.  [default: runs/campaigns/NAME]',
+)
+@click.option(
+    '--jobs',
+    type=click.IntRange(1),
+    default=None,
+    help='Processes.  [default: one per core; 1 for PyBullet]',
+)
+@scheduler_option
+@click.option('--retry', is_flag=True, help='Make the runs that crashed or hung again.')
+@click.option('--report-only', is_flag=True, help='Report the results so far; make no run.')
+@click.option(
+    '--seed', type=click.IntRange(0), help='Make one run with this seed, and print its trace.'
+)
+@click.option(
+    '--only',
+    multiple=True,
+    metavar='AXIS=VALUE',
+    help='The configuration of that run.  [default: the first value of each axis]',
+)
+@json_option
+def campaign(
+    file: str,
+    out: Path | None,
+    jobs: int | None,
+    scheduler: str,
+    retry: bool,
+    report_only: bool,
+    seed: int | None,
+    only: tuple[str, ...],
+    as_json: bool,
+) -> None:
+    """Find how many robots and docks a site needs, and how the team copes with failures.
+
+    FILE is a campaign file, or the name of one in config/campaigns. Every combination of its axes
+    is run once per seed. Results are stored as they come, so the same command resumes an
+    interrupted campaign. The folder gets report.html, results.csv and results.sqlite.
+
+    The exit status is 1 if a run crashed, hung, broke an invariant or could not be set up.
+
+    \b
+    Examples:
+      muster campaign warehouse
+      muster campaign study.yaml --scheduler tcp://127.0.0.1:8786
+      muster campaign warehouse --seed 3 --only robots=4 --only loss=0.2
+    """
+    if only and seed is None:
+        raise click.UsageError('--only chooses the run of --seed: give a seed too')
+    from muster.cli.campaigns.analysis import rows, smallest_teams
+    from muster.cli.campaigns.campaign_file import read_campaign
+    from muster.cli.campaigns.report import verdict, write_report
+    from muster.cli.campaigns.running import OK, Job
+    from muster.cli.campaigns.staging import check_plan
+    from muster.cli.campaigns.store import open_store
+    from muster.cli.campaigns.study import chosen, complete
+    from muster.cli.play.rehearsal_fields import ignored_in
+    from muster.runtime.files.share import find_config
+    from muster.simulation.workers.executors import open_workers
+
+    path = find_config(file, 'campaigns')
+    plan = read_campaign(path)
+    if seed is not None:
+        sys.exit(_one_run(Job(plan, chosen(plan, only), seed), as_json))
+    stage = check_plan(plan)
+    is_virtual = plan.campaign.engine == 'virtual'
+    folder = out or Path('runs', 'campaigns', path.stem)
+    with open_store(folder, plan) as store:
+        if retry and not report_only:
+            store.forget_unfinished()
+        before = sum(store.counts().values())
+        if before < plan.size and not report_only:
+            echo(f'{plan.size - before} of {plan.size} runs to make, into {folder}', err=True)
+            processes = jobs or (len(os.sched_getaffinity(0)) if is_virtual else 1)
+            shown = RunProgress(plan.size - before)
+            with open_workers(processes, scheduler) as workers:
+                complete(path, plan, store, workers, shown.after)
+            shown.close()
+        write_report(plan, store, folder, ignored_in(stage) if is_virtual else ())
+        counts, problems = store.counts(), store.problems(SHOWN)
+        teams = smallest_teams(rows(plan, store))
+    if as_json:
+        fields = ('status', 'detail', 'command')
+        print_json(
+            {
+                'runs': plan.size,
+                'resumed': before,
+                'statuses': counts,
+                'smallest_teams': [{'given': given, 'team': team} for given, team in teams],
+                'problems': [dict(zip(fields, one, strict=True)) for one in problems],
+                'report': folder / 'report.html',
+                'table': folder / 'results.csv',
+            }
+        )
+    else:
+        told = ', '.join(f'{count} {status}' for status, count in counts.items())
+        echo(f'{plan.size} runs: {told or "none made"}')
+        if teams:
+            echo('\n  '.join(('Smallest team:', *(verdict(*one) for one in teams[:SHOWN]))))
+        for status, detail, command in problems:
+            echo(f'{status}: {detail}\n  {command}', err=True)
+        echo(f'The report is in {folder / "report.html"}')
+    sys.exit(ExitCode.OK if counts.keys() <= {OK} else ExitCode.FAILED)
+
+
+def _one_run(job: Job, as_json: bool) -> ExitCode:
+    from muster.cli.campaigns.running import OK, play
+
+    folder = Path(tempfile.mkdtemp(prefix='muster_campaign_'))
+    echo(f'The files of this run are in {folder}', err=True)
+    outcome, trace = play(job, folder)
+    if as_json:
+        print_json(asdict(outcome))
+    else:
+        figures = (f'{name}: {value:.6g}' for name, value in outcome.metrics.items())
+        echo('\n'.join((*trace, *figures, f'{outcome.status} {outcome.detail}'.strip())))
+    return ExitCode.OK if outcome.status == OK else ExitCode.FAILED
