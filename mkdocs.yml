@@ -64,6 +64,7 @@ nav:
       - api.md
       - extending.md
       - simulation.md
+      - campaigns.md
       - inference.md
       - ladders.md
       - rollouts.md

@@ -52,6 +52,12 @@ SHORT_RUNS = (
         REAL_TIME,
     ),
     short_run(
+        'campaign',
+        '--quick',
+        'bench.QUICK_SEEDS, bench.QUICK_WORK_S = 2, 5.0',
+        ('dask_vs_pool', 'runs_lost', 'runs_that_differ', 'virtual_s_per_cpu_s'),
+    ),
+    short_run(
         'consensus',
         f'{CONSENSUS} commit_p50_vs_limit throughput_vs_etcd_3 failover_median_s',
         f'{NO_PEERS}; bench.QUICK = bench.replace(bench.QUICK, kills=1, throughput_s=0.5)',

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from pydantic import BaseModel
 
+from muster.cli.campaigns import campaign_file
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files import health_file, scenario_file, site_entries, team_file, world_file
 from muster.runtime.files.share import find_config
@@ -46,6 +47,10 @@ MODELS: dict[str, type[BaseModel]] = {
     'tasks': scenario_file.Arrival,
     'roles': scenario_file.RoleEntry,
     'faults': scenario_file.Fault,
+    'Campaign files': campaign_file.Campaign,
+    'workload': campaign_file.Workload,
+    'rates': campaign_file.Rate,
+    'goal': campaign_file.Goal,
     'Ladder files': ladder_file.LadderFile,
     'rungs': ladder_file.RungEntry,
     'Health files': health_file.HealthFile,

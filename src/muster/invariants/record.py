@@ -11,7 +11,7 @@ tables, charts) is computed from this list alone, so it can be said again from t
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, TypeAlias
 
@@ -119,21 +119,27 @@ def read_history(path: Path) -> list[Record]:
     ConfigurationError
         if the file cannot be read, or a line other than the last is not a record.
     """
+    return list(stream_history(path))
+
+
+def stream_history(path: Path) -> Iterator[Record]:
+    """As `read_history`, one record at a time."""
     try:
-        lines = path.read_bytes().splitlines(keepends=True)
+        with path.open('rb') as file:
+            lines = (line for chunk in file for line in chunk.splitlines(keepends=True))
+            for number, line in enumerate(lines, start=1):
+                if not line.endswith(_LINE_END):
+                    formats.EVENT_LOG.check(formats.version_of(line), f'{path}: line {number}')
+                try:
+                    yield _decoder.decode(line)
+                except UNREADABLE as error:
+                    if not line.endswith(b'\n') and next(lines, None) is None:
+                        return
+                    raise ConfigurationError(
+                        f'{path}: line {number} is not a record: {error}'
+                    ) from error
     except OSError as error:
         raise ConfigurationError(f'{path}: cannot be read ({error.strerror})') from error
-    history = []
-    for number, line in enumerate(lines, start=1):
-        if not line.endswith(_LINE_END):
-            formats.EVENT_LOG.check(formats.version_of(line), f'{path}: line {number}')
-        try:
-            history.append(_decoder.decode(line))
-        except UNREADABLE as error:
-            if number == len(lines) and not line.endswith(b'\n'):
-                break
-            raise ConfigurationError(f'{path}: line {number} is not a record: {error}') from error
-    return history
 
 
 def ledger_of(history: Iterable[Record]) -> dict[TaskId, LedgerTask]:

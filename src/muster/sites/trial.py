@@ -99,7 +99,7 @@ def standing_places(
     world: World, count: int, taken: Sequence[Pose2D], purpose: str
 ) -> tuple[World, list[str]]:
     """Places with room for a robot, apart from each other and from `taken`, in a world that has
-    gained some if it had too few. ConfigurationError, naming the `purpose`, if there is no room."""
+    gained some if it had too few. Without room, ConfigurationError names the `purpose`."""
     for missing in (0, count):
         world = _with_more_places(world, missing) if missing else world
         found: list[str] = []
@@ -113,8 +113,8 @@ def standing_places(
             if len(found) == count:
                 return world, found
     raise ConfigurationError(
-        f'{world.name} has room for {len(found)} {purpose}, not for {count}: ask for fewer, or add '
-        'places to the site'
+        f'{world.name} has room for {len(found)} {purpose}, not for {count}: ask for fewer, or '
+        'add places to the site'
     )
 
 

@@ -43,7 +43,7 @@ class Row:
 
 def estimates(samples: Iterable[Values]) -> tuple[int, dict[str, Estimate]]:
     """The number of samples, and an estimate of each metric that has any; in constant memory."""
-    sums = {name: (0, 0.0, 0.0) for name in METRICS}
+    sums = dict.fromkeys(METRICS, (0, 0.0, 0.0))
     count = 0
     for sample in samples:
         count += 1
@@ -82,9 +82,9 @@ def _meets(goal: Goal, found: dict[str, Estimate]) -> bool:
     at_most = {'broken_invariants': 0.0} | goal.at_most
     lows = {name: one.mean if one.low is None else one.low for name, one in found.items()}
     highs = {name: one.mean if one.high is None else one.high for name, one in found.items()}
-    return all(lows.get(name, -math.inf) >= least for name, least in goal.at_least.items()) and all(
-        highs.get(name, math.inf) <= most for name, most in at_most.items()
-    )
+    return all(
+        lows.get(name, -math.inf) >= least for name, least in goal.at_least.items()
+    ) and all(highs.get(name, math.inf) <= most for name, most in at_most.items())
 
 
 def smallest_teams(table: Iterable[Row]) -> list[tuple[Configuration, Configuration | None]]:

@@ -243,7 +243,9 @@ def _arrivals(path: Path) -> tuple[dict[str, Any], ...]:
                 mistakes.append((order.line, 'deadline: is a date; give not_before as one too'))
         at, due = max(times['earliest_start_s'], 0.0), times['deadline_s']
         if spec.steps or spec.predecessors or spec.starts_with or spec.robot:
-            mistakes.append((order.line, 'a campaign takes single tasks: no steps, after or robot'))
+            mistakes.append(
+                (order.line, 'a campaign takes single tasks: no steps, after or robot')
+            )
         if due and due <= at:
             mistakes.append((order.line, 'deadline: is not after not_before; postpone it'))
         times = {'at': at, 'deadline_s': due - at if due else 0.0}

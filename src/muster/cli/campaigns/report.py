@@ -59,7 +59,12 @@ def _csv(plan: Plan, store: Store) -> Iterator[list[object]]:
             for one in map(row.estimates.get, METRICS)
             for value in ((one.mean, one.low, one.high) if one else (None,) * 3)
         ]
-        yield [*map(label, row.configuration.values()), row.runs, *numbers, VERDICTS[row.meets_goal]]
+        yield [
+            *map(label, row.configuration.values()),
+            row.runs,
+            *numbers,
+            VERDICTS[row.meets_goal],
+        ]
 
 
 def _page(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:

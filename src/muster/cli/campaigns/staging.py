@@ -39,7 +39,7 @@ PLACEMENT = ('name', 'start', 'level', 'home')
 
 
 def stage_run(plan: Plan, configuration: Configuration, seed: int, folder: Path) -> Stage:
-    """Write the files of a run into a folder, and read them; ConfigurationError if they are bad."""
+    """Write the files of a run into a folder, and read them; raises ConfigurationError."""
     with warnings.catch_warnings():
         warnings.simplefilter('ignore', InputWarning)  # shown when the campaign was read
         conditions = _conditions(plan, configuration, folder)

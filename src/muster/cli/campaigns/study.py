@@ -53,6 +53,8 @@ def chosen(plan: Plan, only: Sequence[str]) -> Configuration:
     configuration = {axis: values[0] for axis, values in axes.items()}
     for text in only:
         if text not in known:
-            raise ConfigurationError(f'--only {text}: the campaign has {", ".join(known) or "no axes"}')
+            raise ConfigurationError(
+                f'--only {text}: the campaign has {", ".join(known) or "no axes"}'
+            )
         configuration |= known[text]
     return configuration

@@ -35,7 +35,9 @@ from muster.cli.terminal.simulation_report import failure_text, team_summary
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
 @json_option
 @site_options('scenario')
-def rehearse(scenario: str, seeds: range, jobs: int | None, scheduler: str, trace: bool, as_json: bool) -> None:
+def rehearse(
+    scenario: str, seeds: range, jobs: int | None, scheduler: str, trace: bool, as_json: bool
+) -> None:
     """Play a scenario in virtual time, once per seed, and check muster's invariants after every
     event.
 

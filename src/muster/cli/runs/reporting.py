@@ -17,11 +17,12 @@ from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import kept_plan
 from muster.dashboard.recording.folder import files_in, said_in
 from muster.dashboard.recording.history import Historian
+from muster.dashboard.recording.spool import SpooledHistory
 from muster.dashboard.report.figures import reigns, robot_figures
 from muster.dashboard.report.page import page, robots_in
 from muster.dashboard.report.traffic import traffic_of
-from muster.invariants import History, read_history
-from muster.invariants.record import RUN_STARTED
+from muster.invariants import History
+from muster.invariants.record import RUN_STARTED, stream_history
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
@@ -60,14 +61,14 @@ def read_story(run: Path, team_file: str) -> Story:
     """
     plan = find_config(team_file, 'teams') if team_file else None
     if run.is_dir() and not files_in(run):
-        history = read_history(run / EVENTS)
+        history = SpooledHistory(stream_history(run / EVENTS))
         if any(record.kind == RUN_STARTED for record in history):
             facts = facts_of(history)
             return Story(facts.title, history, _world(plan or Path(facts.team_file)), is_demo=True)
         title = f'Run {run.resolve().name}'
     else:
         historian = Historian()
-        history = historian.read(said_in(run))
+        history = SpooledHistory(historian.stream(said_in(run)))
         title = f'Team {historian.team or "without a leader"}'
         plan = plan or kept_plan(run)
     if not history:

@@ -6,7 +6,7 @@ tells of them itself. Tables and charts are made of those."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 import msgspec
@@ -48,6 +48,10 @@ class Historian:
 
     def read(self, said: Iterable[Said]) -> list[Record]:
         """The history of all that was said."""
+        return list(self.stream(said))
+
+    def stream(self, said: Iterable[Said]) -> Iterator[Record]:
+        """The same, one record at a time."""
         at = steady = 0.0
         for one in said:
             kind = one.channel.kind
@@ -63,10 +67,15 @@ class Historian:
             else:
                 self._read_one(message, steady)
             at = self._records[-1].at if self._records else at
+            yield from self._taken()
         for task in self._tasks.by_id.values():
             entry = msgspec.to_builtins(ledger_entry(task))
             self._add(at, steady, LEDGER_TASK, task_id=task.id, data=entry)
-        return self._records
+        yield from self._taken()
+
+    def _taken(self) -> list[Record]:
+        records, self._records = self._records, []
+        return records
 
     def _read_one(self, message: Any, steady: float) -> None:
         match message:

@@ -17,6 +17,9 @@ from muster.dashboard.recorder import ROBOT_POSE, battery_of
 from muster.invariants import History
 from muster.runtime.charts import plain_text
 
+POINTS = 2000
+"""Of a line, however long the history."""
+
 
 @plain_text()
 def draw_energy(
@@ -26,11 +29,16 @@ def draw_energy(
     figure = Figure(figsize=(13, 3), layout='constrained')
     FigureCanvasAgg(figure)
     axes = figure.add_subplot()
+    step_s = max(end - start, 1.0) / POINTS
+    lines: dict[RobotId, dict[float, tuple[float, float]]] = {robot: {} for robot in robots}
+    for one in history:
+        if one.kind == ROBOT_POSE and one.subject in lines:
+            point = one.at - start, 100 * battery_of(one.data)
+            lines[one.subject][point[0] // step_s] = point
     for index, robot in enumerate(robots):
-        told = [one for one in history if one.kind == ROBOT_POSE and one.subject == robot]
         axes.plot(
-            [one.at - start for one in told],
-            [100 * battery_of(one.data) for one in told],
+            [at for at, _ in lines[robot].values()],
+            [percent for _, percent in lines[robot].values()],
             color=ROBOT_COLOURS[index % len(ROBOT_COLOURS)],
             linestyle=('-', '--', ':')[index // len(ROBOT_COLOURS) % 3],
             label=robot,

@@ -5,16 +5,16 @@
 
 from __future__ import annotations
 
-import itertools
 import math
 from collections.abc import Iterable
+from dataclasses import dataclass
 
 import msgspec
 
 from muster.core.types import RobotId
 from muster.dashboard.paths import LEAP_M
 from muster.dashboard.recorder import ROBOT_POSE, battery_of
-from muster.invariants import History
+from muster.invariants import History, Record
 from muster.invariants.record import PROCESS_EXITED, RUN_READY
 
 
@@ -86,31 +86,53 @@ def reigns(history: History) -> tuple[Reign, ...]:
 
 def robot_figures(history: History, robots: Iterable[RobotId]) -> tuple[RobotFigures, ...]:
     """Robots of which nothing is on record are left out."""
-    found = []
-    for robot in robots:
-        told = [one for one in history if one.kind == ROBOT_POSE and one.subject == robot]
-        if not told:
-            continue
-        batteries = [x for one in told if not math.isnan(x := battery_of(one.data))]
-        changes = [after - before for before, after in itertools.pairwise(batteries)]
-        steps = [
-            math.hypot(after.data['x'] - before.data['x'], after.data['y'] - before.data['y'])
-            for before, after in itertools.pairwise(told)
-        ]
-        at_work = sum(
-            after.at - before.at
-            for before, after in itertools.pairwise(told)
-            if before.data['task_id']
+    sums = {robot: _Sums() for robot in robots}
+    for record in history:
+        if record.kind == ROBOT_POSE and record.subject in sums:
+            sums[record.subject].add(record)
+        elif record.kind == 'task_done' and record.subject in sums:
+            sums[record.subject].done += 1
+    return tuple(
+        RobotFigures(
+            robot=robot,
+            done=one.done,
+            busy=one.at_work_s / max(one.last.at - one.first_at, 1e-9),
+            walked_m=one.walked_m,
+            battery=(one.first_battery, one.battery),
+            spent=one.spent,
+            charged=one.charged,
         )
-        found.append(
-            RobotFigures(
-                robot=robot,
-                done=sum(one.kind == 'task_done' and one.subject == robot for one in history),
-                busy=at_work / max(told[-1].at - told[0].at, 1e-9),
-                walked_m=sum(step for step in steps if step <= LEAP_M),
-                battery=(batteries[0], batteries[-1]) if batteries else (math.nan, math.nan),
-                spent=-sum(change for change in changes if change < 0),
-                charged=sum(change for change in changes if change > 0),
-            )
-        )
-    return tuple(found)
+        for robot, one in sums.items()
+        if one.last is not None
+    )
+
+
+@dataclass
+class _Sums:
+    """Of one robot's poses so far."""
+
+    last: Record | None = None
+    first_at: float = 0.0
+    done: int = 0
+    at_work_s: float = 0.0
+    walked_m: float = 0.0
+    first_battery: float = math.nan
+    battery: float = math.nan
+    spent: float = 0.0
+    charged: float = 0.0
+
+    def add(self, pose: Record) -> None:
+        before, self.last = self.last, pose
+        if before is None:
+            self.first_at = pose.at
+        else:
+            step = math.hypot(pose.data['x'] - before.data['x'], pose.data['y'] - before.data['y'])
+            self.walked_m += step if step <= LEAP_M else 0.0
+            self.at_work_s += pose.at - before.at if before.data['task_id'] else 0.0
+        if math.isnan(battery := battery_of(pose.data)):
+            return
+        if math.isnan(self.battery):
+            self.first_battery = self.battery = battery
+        self.spent += max(self.battery - battery, 0.0)
+        self.charged += max(battery - self.battery, 0.0)
+        self.battery = battery

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 from typing import BinaryIO
 
 from matplotlib.backends.backend_agg import FigureCanvasAgg
@@ -30,7 +31,7 @@ def traffic_of(history: History, world: World | None) -> Traffic:
     """From when the team was ready to the end."""
     meter = TrafficMeter(world, ledger_of(history).get, is_rolling=False)
     ready = next((index for index, one in enumerate(history) if one.kind == RUN_READY), 0)
-    for record in history[ready:]:
+    for record in itertools.islice(history, ready, None):
         if record.kind == ROBOT_POSE:
             meter.add_status(record.subject, record.data, record.at, record.steady)
         elif record.kind == 'task_done':

@@ -1,0 +1,129 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Campaigns on Dask beside local processes, and the speed of runs in virtual time.
+
+One campaign is run on two local processes, on two Dask workers, and on those workers again while
+one is killed. The scheduler and the workers are separate processes on loopback.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from harness import Peer, Report, exit_status, parser, publish
+
+from muster.cli.campaigns.campaign_file import Plan, read_campaign
+from muster.cli.campaigns.running import Job, Outcome, run_job
+from muster.cli.campaigns.staging import stage_run
+from muster.cli.play.rehearsal import Rehearsal
+from muster.simulation.workers.executors import Workers, open_workers
+
+WORKERS = 2
+SEEDS, QUICK_SEEDS = 20, 4
+WORK_S, QUICK_WORK_S = 120.0, 20.0
+DASK = (sys.executable, '-m', 'dask')
+LOOPBACK = ('--host', '127.0.0.1', '--no-dashboard', '--dashboard-address', '127.0.0.1:0')
+Results = dict[tuple[str, int], Outcome | Exception]
+
+
+def plan_of(folder: Path, per_hour: float, duration_s: float, **fields: object) -> Plan:
+    rates = [{'kind': 'inspect', 'per_hour': per_hour, 'places': ['shelf', 'station']}]
+    fields |= {'site': 'warehouse', 'workload': {'rates': rates}, 'duration_s': duration_s}
+    (folder / 'campaign.yaml').write_text(json.dumps(fields))
+    return read_campaign(folder / 'campaign.yaml')
+
+
+@contextmanager
+def cluster(folder: Path) -> Iterator[tuple[str, list[subprocess.Popen[bytes]]]]:
+    """The scheduler's address, and the workers."""
+    from distributed import Client
+
+    with socket.create_server(('127.0.0.1', 0)) as probe:
+        port = probe.getsockname()[1]
+    address = f'tcp://127.0.0.1:{port}'
+    worker = ('worker', address, '--nthreads', '1', '--no-nanny')
+    environment = {**os.environ, 'DASK_TEMPORARY_DIRECTORY': str(folder)}
+    processes = [
+        subprocess.Popen([*DASK, *one, *LOOPBACK], env=environment, stderr=subprocess.DEVNULL)
+        for one in (('scheduler', '--port', str(port)), *[worker] * WORKERS)
+    ]
+    try:
+        with Client(address, timeout=60) as client:
+            client.wait_for_workers(WORKERS, timeout=60)
+        yield address, processes[1:]
+    finally:
+        for process in processes:
+            process.kill()
+            process.wait()
+
+
+def timed(
+    workers: Workers, plan: Plan, after_first: Callable[[], None] = lambda: None
+) -> tuple[Results, float]:
+    """All results, and runs a second, with the start of the processes that make them."""
+    seeds = range(plan.campaign.seeds)
+    jobs = (Job(plan, one, seed) for seed in seeds for one in plan.configurations())
+    results: Results = {}
+    began = time.monotonic()
+    for job, outcome in workers.as_completed(run_job, jobs):
+        if not results:
+            after_first()
+        results[plan.key(job.configuration), job.seed] = outcome
+    return results, len(results) / (time.monotonic() - began)
+
+
+def virtual_speed(folder: Path, work_s: float) -> float:
+    """Virtual seconds per processor second, for ten robots with more work than they can do."""
+    plan = plan_of(folder, 3000, work_s, robots=10, drain_s=1)
+    stage = stage_run(plan, {}, 0, folder)
+    speed = 0.0
+    for _ in range(2):  # the first run loads the compiled kernels
+        rehearsal, began = Rehearsal(stage, 0), time.process_time()
+        rehearsal.play()
+        speed = rehearsal.team_run.agenda.now / (time.process_time() - began)
+    return speed
+
+
+def main() -> int:
+    options = parser(__doc__).parse_args()
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        work_s, seeds = (QUICK_WORK_S, QUICK_SEEDS) if options.quick else (WORK_S, SEEDS)
+        speed = virtual_speed(folder, work_s)
+        plan = plan_of(folder, 200, work_s, axes={'robots': [2, 3]}, seeds=seeds)
+        with open_workers(WORKERS) as workers:
+            local, pool_rate = timed(workers, plan)
+        with cluster(folder) as (address, processes), open_workers(0, address) as workers:
+            _, dask_rate = timed(workers, plan)
+            remote, _ = timed(workers, plan, processes[0].kill)
+            was_killed = processes[0].poll() is not None
+    lost = plan.size - sum(isinstance(one, Outcome) for one in remote.values())
+    differ = sum(remote.get(key) != one for key, one in local.items())
+    report = Report('campaign', 'Campaigns', ('figure', 'value'), Peer.package('distributed'))
+    report.figures |= {
+        'pool_runs_per_s': pool_rate,
+        'dask_runs_per_s': dask_rate,
+        'dask_vs_pool': dask_rate / pool_rate,
+        'runs_lost': lost,
+        'runs_that_differ': differ,
+        'virtual_s_per_cpu_s': speed,
+    }
+    for figure, value in report.figures.items():
+        report.row(figure, f'{value:.3g}')
+    publish(report, options.json)
+    checks = {'runs were lost': lost, 'runs differ': differ, 'no worker died': not was_killed}
+    return exit_status([text for text, is_so in checks.items() if is_so])
+
+
+if __name__ == '__main__':
+    sys.exit(main())

@@ -1,0 +1,213 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster campaign`, on local processes and on a real Dask cluster."""
+
+import csv
+import json
+import os
+import shlex
+import socket
+import sqlite3
+import subprocess
+import sys
+import time
+from contextlib import closing
+
+import pytest
+from click.testing import CliRunner
+
+from muster.cli.campaigns.analysis import estimates, rows, smallest_teams
+from muster.cli.campaigns.campaign_file import METRICS, read_campaign
+from muster.cli.campaigns.running import OK, Job, Outcome, play
+from muster.cli.campaigns.staging import check_plan, stage_run
+from muster.cli.campaigns.store import open_store
+from muster.cli.main import main
+from muster.core.raft.timing import LAN
+from muster.core.types import ConfigurationError
+from muster.runtime.files.share import find_config
+
+from .conftest import MUSTER
+
+RATES = {'rates': [{'kind': 'inspect', 'per_hour': 400, 'places': ['shelf'], 'deadline_s': 90}]}
+LOOPBACK = ('--host', '127.0.0.1', '--no-dashboard', '--dashboard-address', '127.0.0.1:0')
+
+
+def written(folder, **fields):
+    path = folder / 'study.yaml'
+    usual = {'team': 'warehouse', 'workload': RATES, 'duration_s': 20, 'seeds': 2}
+    path.write_text(json.dumps(usual | fields))
+    return path
+
+
+def muster(*arguments):
+    return CliRunner().invoke(main, list(map(str, arguments)))
+
+
+def stored(folder):
+    with closing(sqlite3.connect(folder / 'results.sqlite')) as database:
+        return database.execute('SELECT * FROM runs ORDER BY key, seed').fetchall()
+
+
+def test_the_shipped_campaign_can_be_set_up():
+    assert check_plan(read_campaign(find_config('warehouse', 'campaigns'))).scenario.tasks
+
+
+def test_axes_reach_the_team_the_world_and_the_scenario(tmp_path):
+    plan = read_campaign(written(tmp_path))
+    axes = {'robots': 6, 'squads': 2, 'docks': 3, 'timing': 'lan', 'loss': 0.19}
+    axes |= {'failures.process_kill': 900, 'motion.speed': 0.7, 'robots.*.battery': 0.5}
+    stage = stage_run(plan, axes, 0, tmp_path)
+    assert [one.squad for one in stage.team.robots] == ['squad_1'] * 3 + ['squad_2'] * 3
+    assert len({one.start for one in stage.team.robots}) == 6
+    assert {one.battery for one in stage.team.robots} == {0.5}
+    assert (len(stage.world.docks()), stage.team.motion.speed) == (3, 0.7)
+    assert stage.team.coordination.heartbeat_s == LAN.heartbeat_s
+    faults = {(one.failure, one.severity) for one in stage.scenario.faults}
+    assert faults == {('message_loss', 0.1), ('process_kill', 0.0)}
+    other = stage_run(plan, {'robots': 1, 'docks': 0}, 0, tmp_path)
+    assert (other.scenario.tasks, other.world.docks()) == (stage.scenario.tasks, ())
+
+
+@pytest.mark.parametrize(
+    ('fields', 'named'),
+    [
+        ({'axes': {'motion.sped': [1]}}, 'sped'),
+        ({'axes': {'robots': [2, 0]}}, 'robots=0'),
+        ({'axes': {'robots': [2, 2]}}, 'twice'),
+        ({'axes': {'squads': [9]}}, '9 squads'),
+        ({'failures': {'gremlins': 1}}, 'gremlins'),
+        ({'goal': {'at_most': {'cost': 1}}}, 'wait_p95_s'),
+        ({'workload': {'rates': [{'kind': 'fly', 'per_hour': 1}]}}, 'fly'),
+        ({'workload': {'rates': [{'kind': 'hold', 'per_hour': 1, 'places': ['moon']}]}}, 'moon'),
+        ({'workload': {'orders': 'missing.csv'}}, 'missing.csv'),
+    ],
+)
+def test_a_mistake_is_named_before_any_run(tmp_path, fields, named):
+    with pytest.raises(ConfigurationError, match=named):
+        check_plan(read_campaign(written(tmp_path, **fields)))
+
+
+def test_an_order_list_is_played_at_its_times_and_measured(tmp_path):
+    (tmp_path / 'orders.csv').write_text(
+        'kind,stops,not_before,soft_deadline\n'
+        'inspect,shelf_a_north,2020-01-01T08:00:00,2020-01-01T08:05:00\n'
+        'inspect,pick_south,2020-01-01T08:00:10,2020-01-01T08:00:12\n'
+    )
+    plan = read_campaign(written(tmp_path, workload={'orders': 'orders.csv'}, robots=1))
+    assert [(one['at'], one['deadline_s']) for one in plan.orders] == [(0, 300), (10, 2)]
+    outcome, _ = play(Job(plan, {}, 0), tmp_path)
+    found = outcome.metrics
+    assert (outcome.status, found['undone'], found['missed_deadlines']) == (OK, 0, 0.5)
+    watts = found['energy_per_task_j'] * found['tasks_per_hour'] / 3600
+    assert 145 < watts < 300  # between standing and walking
+
+
+def test_intervals_are_those_of_students_t():
+    _, found = estimates([value] * len(METRICS) for value in (9.0, 10.0, 11.0))
+    one = found['tasks_per_hour']
+    assert (one.low, one.mean, one.high) == pytest.approx((7.516, 10.0, 12.484), abs=1e-3)
+
+
+def test_the_smallest_team_meets_the_goal_with_its_whole_interval(tmp_path):
+    axes, goal = {'robots': [4, 3, 2], 'loss': [0, 0.5]}, {'at_most': {'wait_p95_s': 30}}
+    plan = read_campaign(written(tmp_path, axes=axes, goal=goal))
+    waits = {4: (5, 5), 3: (20, 20.1), 2: (20, 29)}
+    with open_store(tmp_path, plan) as store:
+        for one in plan.configurations():
+            for seed, wait_s in enumerate(waits[one['robots']]):
+                metrics = {'wait_p95_s': wait_s, 'broken_invariants': float(one['loss'] > 0)}
+                store.add(Job(plan, one, seed), Outcome(OK, '', metrics), '')
+        found = smallest_teams(rows(plan, store))
+    assert found == [({'loss': 0}, {'robots': 3}), ({'loss': 0.5}, None)]
+
+
+@pytest.mark.slow
+def test_hung_runs_are_recorded_repeated_retried_and_the_rest_resumed(tmp_path):
+    axes = {'robots': [1], 'loss': [0.1]}
+    file = written(tmp_path, axes=axes, timeout_s=0.001, seeds=1, title='<b>')
+    command = ('campaign', file, '--out', tmp_path, '--jobs', 1, '--json')
+    first = muster(*command)
+    told = json.loads(first.stdout)
+    assert (first.exit_code, told['statuses']) == (1, {'hung': 1})
+    alone = json.loads(muster(*shlex.split(told['problems'][0]['command'])[1:], '--json').stdout)
+    written(tmp_path, axes=axes, seeds=1)
+    assert json.loads(muster(*command, '--retry').stdout)['statuses'] == {'ok': 1}
+    (row,) = csv.DictReader((tmp_path / 'results.csv').read_text().splitlines())
+    assert float(row['wait_p95_s']) == pytest.approx(alone['metrics']['wait_p95_s'], rel=1e-5)
+    written(tmp_path, axes=axes, seeds=2, title='<b>')
+    told = json.loads(muster(*command).stdout)
+    assert (told['resumed'], told['statuses']) == (1, {'ok': 2})
+    page = (tmp_path / 'report.html').read_text()
+    assert page.count('src="') == page.count('src="data:image/png') == len(axes)
+    assert '<b>' not in page
+
+
+@pytest.fixture
+def start(tmp_path):
+    """Starts a process, in a folder that holds none of the campaign's files."""
+    processes = []
+    (folder := tmp_path / 'elsewhere').mkdir()
+    environment = {**os.environ, 'DASK_TEMPORARY_DIRECTORY': str(folder), 'TMPDIR': str(folder)}
+
+    def begin(*command):
+        processes.append(subprocess.Popen(list(map(str, command)), cwd=folder, env=environment))
+        return processes[-1]
+
+    yield begin
+    for process in processes:
+        process.kill()
+        process.wait()
+
+
+def until(condition):
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+@pytest.mark.slow
+def test_on_dask_a_killed_worker_and_client_lose_nothing(tmp_path, start):
+    from distributed import Client
+
+    with socket.create_server(('127.0.0.1', 0)) as probe:
+        port = probe.getsockname()[1]
+    address, dask = f'tcp://127.0.0.1:{port}', (sys.executable, '-m', 'dask')
+    worker = ('worker', address, '--nthreads', 1, '--no-nanny', *LOOPBACK)
+    start(*dask, 'scheduler', '--port', port, *LOOPBACK)
+    victim, _ = start(*dask, *worker), start(*dask, *worker)
+    file, out = written(tmp_path, axes={'robots': [1, 2]}, seeds=8), tmp_path / 'dask'
+    command = ('campaign', file, '--out', out, '--scheduler', address, '--json')
+    log = out / 'results.sqlite-wal'
+
+    def one_more_result():
+        size = log.stat().st_size
+        until(lambda: log.stat().st_size > size)
+
+    with Client(address, timeout=60) as cluster:
+        cluster.wait_for_workers(2, timeout=60)
+        client = start(*MUSTER, *command)
+        until(lambda: all(cluster.processing().values()))
+        victim.kill()
+        until(lambda: len(cluster.nthreads()) == 1)
+        one_more_result()
+        one_more_result()
+        client.kill()
+        assert client.wait() < 0
+        told = json.loads(muster(*command).stdout)
+        assert 0 < told['resumed'] < 16
+        assert told['statuses'] == {'ok': 16}
+        assert muster('campaign', file, '--out', tmp_path, '--jobs', 1).exit_code == 0
+        assert stored(out) == stored(tmp_path)
+
+        simulate = ('simulate', '--seeds', 0, '--robots', 2, '--seconds', 10)
+        for other in (simulate, ('rehearse', '--seeds', 0)):
+            assert muster(*other, '--scheduler', address).exit_code == 0
+
+        older = "import muster, dask.__main__ as dask; muster.__version__ = '0.0.1'; dask.main()"
+        start(sys.executable, '-c', older, *worker)
+        cluster.wait_for_workers(2, timeout=60)
+        refused = muster(*simulate, '--scheduler', address)
+        assert refused.exit_code == 2
+        assert '0.0.1' in refused.output
