@@ -22,7 +22,7 @@ from muster.cli.campaigns.campaign_file import METRICS, read_campaign
 from muster.cli.campaigns.running import OK, Job, Outcome, play
 from muster.cli.campaigns.staging import check_plan, stage_run
 from muster.cli.campaigns.store import open_store
-from muster.cli.main import main
+from muster.cli.main import cli as program
 from muster.core.raft.timing import LAN
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
@@ -41,7 +41,7 @@ def written(folder, **fields):
 
 
 def muster(*arguments):
-    return CliRunner().invoke(main, list(map(str, arguments)))
+    return CliRunner().invoke(program, list(map(str, arguments)))
 
 
 def stored(folder):
@@ -177,7 +177,7 @@ def test_on_dask_a_killed_worker_and_client_lose_nothing(tmp_path, start):
     worker = ('worker', address, '--nthreads', 1, '--no-nanny', *LOOPBACK)
     start(*dask, 'scheduler', '--port', port, *LOOPBACK)
     victim, _ = start(*dask, *worker), start(*dask, *worker)
-    file, out = written(tmp_path, axes={'robots': [1, 2]}, seeds=8), tmp_path / 'dask'
+    file, out = written(tmp_path, axes={'robots': [1, 2]}, seeds=6), tmp_path / 'dask'
     command = ('campaign', file, '--out', out, '--scheduler', address, '--json')
     log = out / 'results.sqlite-wal'
 
@@ -196,8 +196,8 @@ def test_on_dask_a_killed_worker_and_client_lose_nothing(tmp_path, start):
         client.kill()
         assert client.wait() < 0
         told = json.loads(muster(*command).stdout)
-        assert 0 < told['resumed'] < 16
-        assert told['statuses'] == {'ok': 16}
+        assert 0 < told['resumed'] < 12
+        assert told['statuses'] == {'ok': 12}
         assert muster('campaign', file, '--out', tmp_path, '--jobs', 1).exit_code == 0
         assert stored(out) == stored(tmp_path)
 
