@@ -29,8 +29,8 @@ from muster.cli.play.rehearsal import Rehearsal
 from muster.simulation.workers.executors import Workers, open_workers
 
 WORKERS = 2
-SEEDS, QUICK_SEEDS = 20, 4
-WORK_S, QUICK_WORK_S = 120.0, 20.0
+SEEDS, QUICK_SEEDS = 10, 4
+WORK_S, QUICK_WORK_S = 40.0, 20.0
 DASK = (sys.executable, '-m', 'dask')
 LOOPBACK = ('--host', '127.0.0.1', '--no-dashboard', '--dashboard-address', '127.0.0.1:0')
 Results = dict[tuple[str, int], Outcome | Exception]

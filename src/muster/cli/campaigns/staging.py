@@ -161,8 +161,8 @@ def _robots(plan: Plan, conditions: Conditions, world: World) -> tuple[list[Any]
         inherited = {field: one for field, one in model.items() if field not in PLACEMENT}
         robots.append({'name': next(names), **copy.deepcopy(inherited)})
     if unplaced := [one for one in robots if 'start' not in one]:
-        placed = (one for one in robots if 'start' in one)
-        taken = [Pose2D(*one['start'], world.level_of(one.get('level') or '')) for one in placed]
+        placed = ((one['start'], one.get('level') or '') for one in robots if 'start' in one)
+        taken = [Pose2D(x, y, yaw, world.level_of(level)) for (x, y, yaw), level in placed]
         world, places = standing_places(world, len(unplaced), taken, 'more robots')
         for robot, at in zip(unplaced, map(world.pose_of, places), strict=True):
             robot.update(start=[at.x, at.y, at.yaw], level=at.level, home='')

@@ -32,6 +32,7 @@ Result = TypeVar('Result')
 AHEAD = 4
 """Runs that are submitted and not yet collected, per process."""
 CONNECT_S = 10.0
+GONE = 'the Dask scheduler is gone; start it, and run this again'
 RECOUNT_S = 2.0
 """[s] between two counts of a cluster's workers."""
 
@@ -84,7 +85,7 @@ def _reply(future: Future[bytes | str]) -> bytes:
     try:
         reply = future.result()
     except CancelledError:
-        raise ClusterError('the Dask scheduler is gone; start it, and run this again') from None
+        raise ClusterError(GONE) from None
     except Exception as error:
         if type(error).__name__ == 'KilledWorker':
             raise CrashError('several Dask workers died during this run') from error
@@ -157,9 +158,10 @@ def _cluster(address: str) -> Iterator[Workers]:
     def processes() -> int:
         nonlocal counted_at, threads
         if time.monotonic() - counted_at >= RECOUNT_S:
-            if client.status != 'running':
-                raise ClusterError('the Dask scheduler is gone; start it, and run this again')
-            before, threads = threads, sum(client.nthreads().values())
+            try:
+                before, threads = threads, sum(client.nthreads().values())
+            except OSError as error:
+                raise ClusterError(GONE) from error
             counted_at = time.monotonic()
             if before and not threads:
                 logging.getLogger(__name__).warning('Waiting for `dask worker %s`', address)
@@ -169,4 +171,12 @@ def _cluster(address: str) -> Iterator[Workers]:
         answers: dict[str, Any] = client.run(refusal, on_error='ignore')
         if refused := next(filter(None, answers.values()), ''):
             raise ConfigurationError(refused)
-        yield Workers(client.get_executor(pure=False), call, processes)
+        try:
+            yield Workers(client.get_executor(pure=False), call, processes)
+        except Exception as error:
+            if client.status == 'running':
+                raise
+            # Dask would log tracebacks of its attempts to reconnect.
+            logging.getLogger('distributed').setLevel(logging.CRITICAL)
+            logging.getLogger('distributed.client').setLevel(logging.CRITICAL)
+            raise ClusterError(GONE) from error
