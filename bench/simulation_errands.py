@@ -35,6 +35,16 @@ PATIENCE_S = 120.0
 
 
 @dataclass
+class Trip:
+    """One that reached its goal."""
+
+    robot: int
+    start: Pose2D
+    goal: Pose2D
+    seconds: float
+
+
+@dataclass
 class Errands:
     """What came of them."""
 
@@ -46,6 +56,7 @@ class Errands:
     """[m] from each goal, once the robot stands."""
     seconds: float = 0.0
     """Simulated."""
+    trips: list[Trip] = field(default_factory=list)
 
 
 @dataclass
@@ -54,6 +65,7 @@ class _Errand:
     navigator: Navigator
     arrival: Arrival
     since_s: float
+    start: Pose2D
     is_near: bool = False
 
 
@@ -92,7 +104,7 @@ def run_errands(goals: int, floor: Floor = OPEN, robots: int = 8, seed: int = 0)
                 targets[robot] = random_goals.near(pose, others)
                 goal = targets[robot]
                 errands[robot] = errand = _Errand(
-                    goal, Navigator(router, goal), Arrival(goal), world.time_s
+                    goal, Navigator(router, goal), Arrival(goal), world.time_s, pose
                 )
             neighbours = tuple(other for at, other in enumerate(poses) if at != robot)
             command = _decide(errand, _body(world, robot, pose, neighbours))
@@ -101,6 +113,9 @@ def run_errands(goals: int, floor: Floor = OPEN, robots: int = 8, seed: int = 0)
                 turn = abs(math.remainder(errand.goal.yaw - pose.yaw, math.tau))
                 result.misses_m.append(miss_m)
                 result.goals += 1
+                if command is None:
+                    seconds = world.time_s - errand.since_s
+                    result.trips.append(Trip(robot, errand.start, errand.goal, seconds))
                 result.reached += miss_m <= GOOD_M and turn <= GOOD_RAD
                 errands[robot] = None
             else:

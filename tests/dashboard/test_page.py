@@ -15,6 +15,8 @@ from typing import Any
 import msgspec
 import pytest
 
+from muster.core.learning.model import ErrorSample
+from muster.core.learning.status import Comparison, Learning
 from muster.core.ledger.task import Task
 from muster.core.model_versions import Stage
 from muster.core.rollout.agent import LadderStatus
@@ -558,6 +560,11 @@ def test_models_are_shown_and_a_rollout_is_steered(page: Any, stage: PageStage) 
     show.go_on()
     expect(page.locator('.rollout')).to_contain_text('r1: falls: 1')
     expect(buttons).to_have_count(0)
+    values, errors = (Comparison('r1', 'speed', 'm/s', 1, 0.5),), (ErrorSample(0, 3, 0.05, 0.5),)
+    learning = Learning(number=6, version=3, is_frozen=False, values=values, errors=errors)
+    show.document.hear_models(Models((), {}, learning))
+    show.go_on()
+    expect(page.locator('.learning td')).to_contain_text(['1 m/s', '0.5 m/s', '50.0 %', '5.0 %'])
 
 
 @pytest.mark.slow

@@ -40,7 +40,7 @@ GROUPS = {
     'Control the team': ('pause', 'resume', 'estop', 'home', 'lane', 'squads', 'leave'),
     'Watch the team': ('status', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
     'Record and report': ('record', 'replay', 'report'),
-    'Models': ('model', 'split', 'statistics'),
+    'Models': ('model', 'learning', 'split', 'statistics'),
     'Maintain': (
         'doctor',
         'prepare',

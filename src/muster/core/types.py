@@ -12,7 +12,7 @@ from __future__ import annotations
 import enum
 import functools
 import math
-from typing import Annotated, TypeAlias
+from typing import Annotated, Literal, TypeAlias
 
 import msgspec
 from msgspec.structs import force_setattr
@@ -430,6 +430,16 @@ class SteerRollout(msgspec.Struct, frozen=True, tag='steer_rollout'):
     action: RolloutAction
 
 
+LearningAction: TypeAlias = Literal['freeze', 'thaw', 'reset']
+
+
+class SteerLearning(msgspec.Struct, frozen=True, tag='steer_learning'):
+    """Freeze, thaw or reset what the team has learned."""
+
+    request_id: RequestId
+    action: LearningAction
+
+
 Request: TypeAlias = (
     Submit
     | Cancel
@@ -447,6 +457,7 @@ Request: TypeAlias = (
     | RemoveSchedule
     | StartRollout
     | SteerRollout
+    | SteerLearning
 )
 
 
@@ -542,6 +553,16 @@ class RobotProfile(_Sparse, frozen=True, kw_only=True):
     """That it goes by; None until the robot itself has told."""
 
 
+_Factor: TypeAlias = Annotated[float, msgspec.Meta(ge=1e-4, le=1e4)]
+
+
+class Pace(msgspec.Struct, frozen=True, array_like=True):
+    """What a robot has learned of its walking, as factors on the stated values."""
+
+    time: _Factor
+    power: _Factor
+
+
 class RobotReport(_Sparse, frozen=True, kw_only=True):
     """What a robot's body knows of itself, as its sensors last told."""
 
@@ -566,6 +587,8 @@ class RobotReport(_Sparse, frozen=True, kw_only=True):
     """If not, `battery` is the last known charge, or 1, and is used for planning only."""
     models: tuple[ModelReport, ...] = ()
     """Added by the coordinator while a roll-out is under way."""
+    pace: Pace | None = None
+    """Added by the coordinator, so that its leader plans with the same values as the robot."""
 
     @property
     def mode(self) -> tuple[object, ...]:

@@ -81,6 +81,8 @@ def coordinator_config(
         obstacle_at=partial(_obstacle_at, world),
         request_memory_s=team.retention.request_days * DAY_S,
         archive_s=team.retention.archive_days * DAY_S,
+        learning=team.learning,
+        robot_kind=team.robots[names.index(robot)].model,
         aisles=aisles,
         spots=spots,
         parking=tuple(sorted(n for n, place in world.places.items() if place.kind == PARKING)),

@@ -17,6 +17,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import (
     AdmitRobot,
     AdvanceRollout,
@@ -67,10 +68,12 @@ from muster.core.ledger.commands import (
     SetBlockers,
     SetHome,
     SetLane,
+    SetModel,
     SetPause,
     SetSchedule,
     SplitUnit,
     StartRollout,
+    SteerLearning,
     SteerRollout,
     SubmitTask,
     TakeBackTask,
@@ -162,6 +165,8 @@ class Dice:
                 one(DOCKS), number(1, 2), number(0, 1), one(tuple(Stage)), (robot,), why, at
             ),
             FollowRollouts: lambda: FollowRollouts(Rollouts(number(0, 3)), at),
+            SetModel: lambda: SetModel(TeamModel(number=number(0, 3), version=number(0, 2)), at),
+            SteerLearning: lambda: SteerLearning(request, one(('freeze', 'thaw', 'reset')), at),
             RefuseRequest: lambda: RefuseRequest(request, why, at),
             TakeOrders: lambda: TakeOrders(self.orders(one(TASKS), number(1, 3)), at),
             ReturnTask: lambda: ReturnTask(task, number(0, 3), why, at),
@@ -299,6 +304,7 @@ def answers_of(ledger: Ledger) -> dict[str, Any]:
         'reservations': dict(ledger.reservations),
         'schedules': dict(ledger.schedules),
         'rollouts': ledger.rollouts,
+        'learned': ledger.learned,
         'lanes': ledger.closed_lanes,
         'open': ledger.open_tasks(),
         'counts of tasks': ledger.count_tasks(),

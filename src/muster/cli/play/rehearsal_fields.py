@@ -17,7 +17,7 @@ from muster.runtime.files.scenario_file import Stage
 
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
-    'retention',
+    'retention learning',
     'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery',
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',

@@ -9,7 +9,7 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
-from muster.core.types import ConfigurationError
+from muster.core.types import ConfigurationError, Pace
 
 
 @dataclass(frozen=True)
@@ -58,6 +58,12 @@ class MotionProfile:
     def usable_j(self) -> float:
         """[J] of a full battery that work may take."""
         return self.battery_j * (1.0 - self.battery_reserve)
+
+    def at(self, pace: Pace | None) -> MotionProfile:
+        """With what a robot has learned. Reserves and thresholds are never learned."""
+        if pace is None:
+            return self
+        return replace(self, speed=self.speed / pace.time, walking_w=self.walking_w * pace.power)
 
     def of(self, own: Mapping[str, float]) -> MotionProfile:
         """That of a robot with some numbers of its own. Robots of other versions may tell of some

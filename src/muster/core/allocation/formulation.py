@@ -26,6 +26,7 @@ from muster.core.allocation.outline import Outlines
 from muster.core.allocation.problem import Ints, Problem, make_problem
 from muster.core.allocation.search import Plan, plan_of
 from muster.core.allocation.tables import Tables, tables
+from muster.core.learning.corrections import STATED, Corrections
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, RobotId, RobotProfile, TaskId, TaskSpec
 
@@ -52,6 +53,8 @@ class TeamProfile:
     docks: tuple[str, ...] = ()
     can_wait_at: Callable[[Pose2D], bool] = lambda pose: False
     """Whether robots walk there before it is time to begin, and wait."""
+    learned: Callable[[], Corrections] = lambda: STATED
+    """Gives what the team has learned by now."""
 
     def motion_of(self, robot: RobotId) -> MotionProfile:
         """How one robot moves, and what it costs it."""
@@ -62,7 +65,12 @@ class TeamProfile:
     def outlines(self) -> Outlines:
         """Of tasks, as far as they have been worked out."""
         return Outlines(
-            self.roadmap, self.skills, self.auction.duration_quantile, self.can_wait_at
+            self.roadmap,
+            self.skills,
+            self.auction.duration_quantile,
+            self.can_wait_at,
+            self.learned,
+            self.motion.idle_w,
         )
 
 
@@ -231,7 +239,7 @@ def formulate(
     fields['private'], fields['eligible'] = private, eligible
     auction = team.auction
     problem = make_problem(
-        places.matrix(),
+        places.matrix(team.learned()),
         fields.pop('start'),  # type: ignore[arg-type]
         fields.pop('entry'),  # type: ignore[arg-type]
         w_sum=auction.weight_sum,
@@ -267,14 +275,19 @@ class _Places:
             self._poses.append(pose)
         return self._numbers[key]
 
-    def matrix(self) -> np.ndarray:
-        return self._roadmap.matrix(self._poses)
+    def matrix(self, learned: Corrections) -> np.ndarray:
+        """[m] between them; more where walking has been found to be slow."""
+        metres = self._roadmap.matrix(self._poses)
+        if learned is STATED:
+            return metres
+        areas = np.array([learned.area(pose) for pose in self._poses])
+        return np.asarray(metres * (areas[:, None] + areas) / 2)
 
 
 def _of_robots(
     team: TeamProfile, robots: Sequence[RobotModel], places: _Places, now: Circumstances
 ) -> dict[str, object]:
-    motions = [team.motion_of(one.robot) for one in robots]
+    motions = [team.motion_of(one.robot).at(one.report.pace) for one in robots]
     numbers = [[getattr(motion, name) for name in _OF_MOTION] for motion in motions]
     speed, walking_w, idle_w, battery_j, battery_reserve, charge_w = (
         np.array(numbers, dtype=np.float64).reshape(len(robots), len(_OF_MOTION)).T

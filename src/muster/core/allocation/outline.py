@@ -16,6 +16,8 @@ import scipy
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.allocation.mission_profile import kinds_of, missing_skill, skill_of
+from muster.core.learning.corrections import STATED, Corrections
+from muster.core.learning.records import load_of
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, TaskSpec
 
@@ -47,6 +49,8 @@ class Outlines:
     ----------
     quantile : share of attempts that end within the time they are planned with.
     can_wait_at : whether a robot may stand somewhere until it is time.
+    learned : gives what the team has learned by now.
+    idle_w : [W] that a robot of the team draws when it stands.
     """
 
     def __init__(
@@ -55,7 +59,12 @@ class Outlines:
         skills: Mapping[str, SkillProfile],
         quantile: float,
         can_wait_at: Callable[[Pose2D], bool],
+        learned: Callable[[], Corrections] = lambda: STATED,
+        idle_w: float = 0.0,
     ) -> None:
+        self._learned = learned
+        self._corrections = STATED
+        self._idle_w = idle_w
         self._can_wait_at = can_wait_at
         self._roadmap = roadmap
         self._skills = skills
@@ -68,8 +77,12 @@ class Outlines:
         if self._version != self._roadmap.version or len(self._known) >= REMEMBERED:
             self._version = self._roadmap.version
             self._known.clear()
+        if (learned := self._learned()) is not self._corrections:
+            self._corrections = learned
+            self._known.clear()
         work = (spec.steps, spec.first_step, kinds_of(spec)) if spec.steps else spec.kind
-        key = (work, spec.stops, spec.duration_s, spec.duration_spread_s, spec.energy_j)
+        load = 0.0 if learned is STATED else load_of(spec)
+        key = (work, spec.stops, spec.duration_s, spec.duration_spread_s, spec.energy_j, load)
         known = self._known.get(key)
         if known is None:
             known = self._known[key] = self._work_out(spec)
@@ -79,15 +92,31 @@ class Outlines:
         skill = skill_of(spec, self._skills) or UNKNOWN_SKILL
         poses = [pose for pose in map(self._roadmap.pose_of, spec.stops) if pose is not None]
         work_s = planned_s(spec, skill, self._spread)
+        legs = list(map(self._roadmap.distance, poses, poses[1:]))
+        power_w = skill.power_w
+        if (learned := self._corrections) is not STATED:
+            areas = [learned.load(spec) * learned.area(pose) for pose in poses]
+            legs = [m * (a + b) / 2 for m, a, b in zip(legs, areas, areas[1:], strict=False)]
+            work_s = max(0.0, work_s + self._more_s(spec))
+            power_w = max(0.0, (self._idle_w + power_w) * learned.power(spec.kind) - self._idle_w)
         return Outline(
             poses[0] if poses else None,
             poses[-1] if poses else None,
-            float(sum(map(self._roadmap.distance, poses, poses[1:]))),
+            float(sum(legs)),
             work_s,
-            work_s * skill.power_w + spec.energy_j,
+            work_s * power_w + spec.energy_j,
             bool(poses) and self._can_wait_at(poses[0]),
             not unknown_in(spec, self._skills, self._roadmap),
         )
+
+    def _more_s(self, spec: TaskSpec) -> float:
+        """[s] by which the work, or the steps that are left, take longer than stated."""
+        more_s = 0.0
+        for part in spec.steps[spec.first_step :] or (spec,):
+            stated_s = part.duration_s or self._skills.get(part.kind, UNKNOWN_SKILL).duration_s
+            more_s += self._corrections.work_s(part.kind, stated_s, bool(part.duration_s))
+            more_s -= stated_s
+        return more_s
 
 
 def unknown_in(spec: TaskSpec, skills: Mapping[str, SkillProfile], roadmap: Roadmap) -> str:

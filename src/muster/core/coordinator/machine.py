@@ -54,6 +54,7 @@ from muster.core.coordinator.base.wire import (
     decode_message,
     unpack,
 )
+from muster.core.coordinator.execution.learning import OwnLearning
 from muster.core.coordinator.execution.performer import Performer
 from muster.core.coordinator.execution.position_alert import PositionAlert
 from muster.core.coordinator.leader.leader_role import LeaderRole
@@ -67,7 +68,10 @@ from muster.core.coordinator.peers.terms import terms_of
 from muster.core.coordinator.planning.file_check import FileCheck
 from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.status.explanation import Explanation, explain
+from muster.core.coordinator.status.learned import with_learned
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
+from muster.core.learning.model import Update
+from muster.core.learning.status import Learning
 from muster.core.ledger.features import shortfall
 from muster.core.ledger.history import HistoryRecorder
 from muster.core.ledger.ledger import Applied, Ledger
@@ -171,6 +175,9 @@ class Coordinator:
         self._lookout = Lookout(*parts, lambda: self.peers, rng, now.steady)
         self.release_alert = ReleaseAlert(self._outbox)
         self._models = RolloutAgent(config.me, config.profile.squad)
+        self._learning = (
+            OwnLearning(config, self.ledger, self._outbox) if config.learning else None
+        )
         self._position_alert = PositionAlert(roadmap, self._outbox)
         self._leader_in_way: dict[RobotId, Pose2D] = {}
         """Where the newest leader stood by its last grant, if that blocks a lane."""
@@ -240,6 +247,14 @@ class Coordinator:
         """Which versions of its ladders the robot is to run, as far as its ledger knows."""
         return self._models.orders(self.ledger.rollouts)
 
+    def learning_status(self) -> Learning | None:
+        """Stated against learned values; None if the robot does not learn."""
+        return self._learning.status if self._learning is not None else None
+
+    def mean_update(self, now: Instant) -> Update | None:
+        """The average of what the squad's robots have learned; None unless this robot leads."""
+        return self._leadership.mean_update(now) if self._leadership is not None else None
+
     def has_lease(self, now: float) -> bool:
         """Whether the robot may do exclusive work."""
         return self._performer.lease.remaining(now) > 0
@@ -275,6 +290,9 @@ class Coordinator:
                 if (rollouts := self.ledger.rollouts).number:
                     self._models.body_sensed(report.has_fallen, rollouts)
                     report = msgspec.structs.replace(report, models=self._models.reports(rollouts))
+                if self._learning is not None:
+                    self._learning.sensed(report)
+                    report = msgspec.structs.replace(report, pace=self._learning.pace)
                 self._performer.sensed(report, whereabouts)
                 if cargo is not None:
                     self._performer.carried(*cargo)
@@ -287,6 +305,8 @@ class Coordinator:
                 has_failed = event.outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
                 if has_failed and not event.is_impossible:
                     self._models.task_failed(self.ledger.rollouts)
+                if self._learning is not None:
+                    self._learning.ended(event, now)
                 self._performer.ended(event, now.steady)
             case RequestReceived(request=request):
                 self._role.requested(request, self._replica, now)
@@ -379,7 +399,10 @@ class Coordinator:
         if task is not None:
             missing = self.file_check.unknown.of(task)
             missing = missing or missing_capability(task.spec, self.config, self.ledger)
-        return explain(self.ledger, task_id, self.time.now.node, unplaced, missing)
+        found = explain(self.ledger, task_id, self.time.now.node, unplaced, missing)
+        if found is None or task is None or not self.config.learning:
+            return found
+        return with_learned(found, task.spec, self.config.skills, self.ledger.learned)
 
     # Events
 
@@ -475,6 +498,9 @@ class Coordinator:
             case TradeReply():
                 if leadership is not None:
                     leadership.trade_replied(sender, message, now)
+            case Update():
+                if leadership is not None:
+                    leadership.heard_update(sender, message, now, most_robots=1)
             case Standings():
                 self._performer.alone.heard(sender, message, now.steady)
             case ClaimMade(claim=claim):
@@ -565,6 +591,9 @@ class Coordinator:
             if concerns_work:
                 concerns_work = False
                 self._performer.tick(now)
+                if self._learning is not None:
+                    state = self._performer.state
+                    self._learning.tick(state.running, state.report, self._leader, now)
             for message in self._outbox.take_own():
                 is_busy = concerns_work = True
                 self._deliver(self.config.me, self.incarnation, message, now)

@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 import msgspec
 
+from muster.core.learning.model import TeamModel
 from muster.core.model_versions import RolloutAction, RolloutPlan, Rollouts, Stage
 from muster.core.types import (
     UNREADABLE,
@@ -17,6 +18,7 @@ from muster.core.types import (
     Cargo,
     Duty,
     GroupId,
+    LearningAction,
     Outcome,
     Pause,
     Progress,
@@ -469,6 +471,22 @@ class FollowRollouts(msgspec.Struct, frozen=True, tag='follow_rollouts'):
     at: float
 
 
+class SetModel(msgspec.Struct, frozen=True, tag='set_model'):
+    """The team's learned model after a round, or as the group above has it."""
+
+    model: TeamModel
+    at: float
+    is_from_above: bool = False
+
+
+class SteerLearning(msgspec.Struct, frozen=True, tag='steer_learning'):
+    """An operator's request of that name."""
+
+    request_id: RequestId
+    action: LearningAction
+    at: float
+
+
 class ForgetTasks(msgspec.Struct, frozen=True, tag='forget_tasks'):
     """What has been over for long is in the ledger no more."""
 
@@ -624,6 +642,8 @@ Command: TypeAlias = (
     | SteerRollout
     | AdvanceRollout
     | FollowRollouts
+    | SetModel
+    | SteerLearning
     | FireSchedule
     | ClearStep
     | RefuseRequest

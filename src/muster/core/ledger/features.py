@@ -33,16 +33,19 @@ class Feature(enum.IntFlag):
     """Tasks with steps, labels or a named robot; interruptions; schedules."""
     ROLLOUTS = enum.auto()
     """Roll-outs of models."""
+    LEARNING = enum.auto()
+    """The team's learned model. Only robots whose team file asks for learning offer it."""
 
 
-SUPPORTED = sum(Feature)
-"""The features of this release."""
+SUPPORTED = sum(Feature) - Feature.LEARNING
+"""The features that every robot of this release offers."""
 
 
 def common(features: Iterable[int]) -> int:
     """The features of this release that are in every one of the sets."""
-    shared = SUPPORTED
-    for one in features:
+    sets = list(features) or [SUPPORTED]
+    shared = sum(Feature)
+    for one in sets:
         shared &= one
     return shared
 
@@ -54,7 +57,8 @@ def names(features: int) -> str:
 
 def shortfall(enabled: int, offered: int) -> str:
     """Why a robot that offers these features cannot be in the team; empty if it can."""
-    lacking = enabled & ~offered
+    # A release that has roll-outs can read the learned model too, so learning can be turned off.
+    lacking = enabled & ~offered & ~int(Feature.LEARNING if offered & Feature.ROLLOUTS else 0)
     if not lacking:
         return ''
     return (

@@ -18,6 +18,7 @@ from typing import Any
 import msgspec
 
 from muster.core.formats import SNAPSHOT
+from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import Command, RecoverTeam
 from muster.core.ledger.features import Feature
 from muster.core.ledger.receipts import Receipts, task_name, task_number
@@ -219,6 +220,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     format_version: int = SNAPSHOT.version
     schedules: tuple[ScheduleEntry, ...] | msgspec.UnsetType = msgspec.UNSET
     rollouts: Rollouts | msgspec.UnsetType = msgspec.UNSET
+    learned: TeamModel | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -277,6 +279,7 @@ class LedgerState:
         """[robots/m] in the aisles."""
         self.schedules: dict[str, ScheduleEntry] = {}
         self.rollouts = Rollouts()
+        self.learned = TeamModel()
         self.duty = Duty()
         """Who is to work at present."""
         self.awards_made = 0
@@ -326,6 +329,7 @@ class LedgerState:
             crowding=self.crowding or msgspec.UNSET,
             schedules=tuple(self.schedules.values()) or msgspec.UNSET,
             rollouts=self.rollouts if self.rollouts.number else msgspec.UNSET,
+            learned=self.learned if self.learned.number else msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -347,6 +351,7 @@ class LedgerState:
         self.crowding = contents.crowding or 0.0
         self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
         self.rollouts = contents.rollouts or Rollouts()
+        self.learned = contents.learned or TeamModel()
         self.awards_made = contents.awards_made
         self.turns_taken = contents.turns_taken
         self.members = dict(contents.members)

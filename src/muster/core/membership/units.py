@@ -16,6 +16,7 @@ from collections.abc import Collection, Mapping
 
 import msgspec
 
+from muster.core.learning.model import TeamModel, Update
 from muster.core.membership.admission import Admission
 from muster.core.model_versions import ModelReport, Rollouts
 from muster.core.types import (
@@ -241,6 +242,21 @@ class UnitGrant(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """Orders that another squad can do sooner: the unit returns those that have not begun."""
     rollouts: Rollouts | None = None
     """None when the unit knows them."""
+
+
+class LearningReport(UnitReport, frozen=True, kw_only=True, array_like=True):
+    """A report of a unit in a team that learns."""
+
+    learned: int = 0
+    """`TeamModel.number`, as far as it knows."""
+    update: Update | None = None
+    """The average of its members' updates, once in a round."""
+
+
+class LearningGrant(UnitGrant, frozen=True, kw_only=True, array_like=True):
+    """A grant for a unit that lacks the team's newest model."""
+
+    learned: TeamModel = TeamModel()
 
 
 class AskThere(msgspec.Struct, frozen=True, array_like=True):

@@ -9,6 +9,7 @@ from collections.abc import Collection
 
 import msgspec
 
+from muster.core.learning.status import Learning, of_team
 from muster.core.model_versions import Rollouts, Stage
 from muster.core.rollout.agent import LadderStatus
 
@@ -34,7 +35,7 @@ class RolloutSummary(msgspec.Struct, frozen=True, kw_only=True):
     """Why it was rolled back."""
 
 
-class RobotModels(msgspec.Struct, frozen=True):
+class RobotModels(msgspec.Struct, frozen=True, omit_defaults=True):
     """What one robot publishes: its ladders, and the roll-outs as its ledger has them."""
 
     robot: str
@@ -42,13 +43,16 @@ class RobotModels(msgspec.Struct, frozen=True):
     number: int
     """`Rollouts.number`."""
     rollouts: tuple[RolloutSummary, ...]
+    learning: Learning | None = None
 
 
-class Models(msgspec.Struct, frozen=True):
+class Models(msgspec.Struct, frozen=True, omit_defaults=True):
     """The roll-outs of a team, and the ladders of each robot that is heard."""
 
     rollouts: tuple[RolloutSummary, ...]
     robots: dict[str, tuple[LadderStatus, ...]]
+    learning: Learning | None = None
+    """What the team has learned from its work; None if it does not learn."""
 
     def rollout(self, ladder: str) -> RolloutSummary | None:
         return next((one for one in self.rollouts if one.ladder == ladder), None)
@@ -76,4 +80,7 @@ def merged(told: Collection[RobotModels]) -> Models:
     """The newest ledger counts."""
     newest = max(told, key=lambda one: one.number, default=None)
     robots = {one.robot: one.ladders for one in sorted(told, key=lambda one: one.robot)}
-    return Models(newest.rollouts if newest else (), {k: v for k, v in robots.items() if v})
+    learning = of_team([one.learning for one in told if one.learning is not None])
+    return Models(
+        newest.rollouts if newest else (), {k: v for k, v in robots.items() if v}, learning
+    )

@@ -177,6 +177,8 @@ class TeamDocument:
             for one in own
         ]
         self._models = {'rollouts': msgspec.to_builtins(list(models.rollouts)), 'ladders': ladders}
+        if models.learning is not None:
+            self._models['learning'] = msgspec.json.decode(msgspec.json.encode(models.learning))
 
     def hear_objects(self, robot: RobotId, sightings: Iterable[tuple[str, float, float]]) -> None:
         """Take in what a robot's perception sees: names, perhaps with a level, and positions."""

@@ -37,6 +37,7 @@ from muster.core.types import (
     Check,
     Confirm,
     Interrupt,
+    LearningAction,
     Leave,
     Pause,
     Pin,
@@ -52,6 +53,7 @@ from muster.core.types import (
     SetPause,
     SetSchedule,
     StartRollout,
+    SteerLearning,
     SteerRollout,
     Stop,
     Submit,
@@ -109,6 +111,11 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
             return RemoveSchedule(request_id, message.task_id)
         case ros.TaskRequest.ROLLOUT:
             return _rollout_from_msg(message)
+        case ros.TaskRequest.LEARNING:
+            try:
+                return SteerLearning(request_id, msgspec.convert(message.task_id, LearningAction))
+            except UNREADABLE:
+                return f'task_id: {message.task_id[:64]!r}, but must be freeze, thaw or reset'
         case ros.TaskRequest.SUBMIT:
             return Submit(request_id, spec_from_msg(message.spec))
         case ros.TaskRequest.CANCEL:
@@ -133,7 +140,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 20'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 21'
 
 
 def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
@@ -201,6 +208,8 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
             message.operation, message.task_id = ros.TaskRequest.ROLLOUT, text_to_msg(plan.ladder)
             message.spec.kind = 'start'
             message.spec.parameters = msgspec.json.encode(plan).decode()
+        case SteerLearning(action=steering):
+            message.operation, message.task_id = ros.TaskRequest.LEARNING, steering
         case SteerRollout(ladder=ladder, action=action):
             message.operation, message.task_id = ros.TaskRequest.ROLLOUT, text_to_msg(ladder)
             message.spec.kind = action

@@ -18,6 +18,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed, ModelsSensed
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
+from muster.core.learning.status import Learning
 from muster.core.ledger.history import Archive
 from muster.core.model_versions import Rollouts
 from muster.core.rollout.agent import LadderStatus, ModelOrder
@@ -79,6 +80,8 @@ class CoordinatorNode(BaseLifecycleNode):
         """The members that this robot knows; empty while it cannot tell. Any thread."""
         self.model_state: tuple[Rollouts, tuple[ModelOrder, ...], float] = (Rollouts(), (), 0.0)
         """The roll-outs, the robot's orders, and the steady end of its lease. Any thread."""
+        self.learning: Learning | None = None
+        """Stated against learned values. Any thread."""
         self._ladders: tuple[LadderStatus, ...] = ()
         super().__init__(names.COORDINATOR_NODE, namespace=f'/{config.me}')
         declare(self, *PARAMETERS)
@@ -174,6 +177,7 @@ class CoordinatorNode(BaseLifecycleNode):
         if is_sensing:
             own = machine.coordinator
             self.model_state = own.ledger.rollouts, own.model_orders, now.steady + lease_s
+            self.learning = own.learning_status()
             # Only a chain of leaders, which a lease proves, links a squad to the other squads.
             is_linked = not self._groups or lease_s > 0
             self.roster = machine.peers | {self._config.me} if is_linked else frozenset()

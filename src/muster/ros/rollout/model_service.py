@@ -20,6 +20,7 @@ from rclpy.node import Node
 from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.learning.status import Learning
 from muster.core.model_versions import Phase, Rollouts
 from muster.core.rollout.agent import LadderStatus, ModelOrder
 from muster.core.rollout.status import RobotModels, summaries_of
@@ -42,6 +43,7 @@ class Coordination(Protocol):
 
     model_state: tuple[Rollouts, tuple[ModelOrder, ...], float]
     """Its ledger's roll-outs, its orders, and the steady time until which it has a lease."""
+    learning: Learning | None
 
     def models_sensed(self, statuses: tuple[LadderStatus, ...]) -> None: ...
 
@@ -94,7 +96,8 @@ class ModelService:
     def _follow(self, now: float) -> None:
         rollouts, orders, lease_until = self._coordination.model_state
         statuses = self._supplier.follow(orders, now < lease_until, now)
-        if not (statuses or rollouts.number or self._executor):
+        learning = self._coordination.learning
+        if not (statuses or rollouts.number or learning or self._executor):
             return
         if self._executor is None:
             self._open()
@@ -105,7 +108,9 @@ class ModelService:
         news = rollouts.number, [(one.version, one.rung, one.phase) for one in statuses]
         if news != self._told or now >= self._publish_at:
             self._told, self._publish_at = news, now + PUBLISH_S
-            told = RobotModels(self._robot, statuses, rollouts.number, summaries_of(rollouts))
+            told = RobotModels(
+                self._robot, statuses, rollouts.number, summaries_of(rollouts), learning
+            )
             qos.try_publish(self._status, String(data=msgspec.json.encode(told).decode()))
             self._raise_alert(rollouts, statuses)
 

@@ -32,6 +32,7 @@ from muster.core.types import (
     SetLane,
     SetPause,
     SetSchedule,
+    SteerLearning,
     SteerRollout,
     Submit,
     TakeBack,
@@ -59,7 +60,7 @@ _RANK = {role: rank for rank, role in enumerate(Role)}
 _ROLES: dict[type, Role] = {
     **dict.fromkeys((Submit, Check, Amend, TakeBack, Cancel), Role.DISPATCHER),
     **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
-    **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout), Role.OPERATOR),
+    **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout, SteerLearning), Role.OPERATOR),
 }
 """Any other request needs an admin."""
 

@@ -245,6 +245,8 @@ class Team(Strict):
     between_squads: BetweenSquads = BetweenSquads()
     allocation: Allocation = Allocation()
     retention: Retention = Retention()
+    learning: bool = False
+    """Whether robots learn durations and energy from their work, and plan with them."""
     health: str = 'humanoid'
     """A health file: a name in config/health, or a path relative to the team file."""
     keys: str = ''

@@ -253,5 +253,6 @@ def ledger_digest(ledger: Ledger) -> bytes:
         list(ledger.overtaken.items()),
         list(ledger.schedules.items()),
         ledger.rollouts,
+        ledger.learned,
     )
     return hashlib.sha256(msgspec.msgpack.encode(state)).digest()

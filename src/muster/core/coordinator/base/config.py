@@ -13,7 +13,7 @@ from functools import cached_property
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
 from muster.core.allocation.custom import Cost
-from muster.core.ledger.features import SUPPORTED
+from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
@@ -95,8 +95,14 @@ class CoordinatorConfig:
     """Places of the roadmap for idle robots."""
     next_cron: Callable[[str, str, float], float] = _no_cron
     """See `muster.runtime.cron.next_cron`."""
+    learning: bool = False
+    """Whether the robot learns durations and energy from its work, and plans with them."""
+    robot_kind: str = ''
+    """Robots of one kind share what they learn."""
 
     def __post_init__(self) -> None:
+        if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:
+            object.__setattr__(self, 'features', SUPPORTED + Feature.LEARNING * self.learning)
         if self.home is not None and (zone := self.zones.at(self.home)):
             raise ConfigurationError(
                 f'home of {self.me}: it is in {zone}, where whoever waits keeps everybody out; '

@@ -37,7 +37,7 @@ from muster.core.ledger.commands import (
     decode_command,
     encode_command,
 )
-from muster.core.ledger.features import SUPPORTED, Feature
+from muster.core.ledger.features import SUPPORTED, Feature, shortfall
 from muster.core.ledger.ledger import Applied, Ledger, RosterEntry
 from muster.core.ledger.robots import LIVES_APART
 from muster.core.membership.admission import Admission
@@ -489,7 +489,7 @@ class Replica:
         if ready.snapshot is not None:
             self._restore(ready.snapshot)
         self._apply(ready.committed)
-        if self.ledger.enabled & ~self._features:
+        if shortfall(self.ledger.enabled, self._features):
             self._cannot_read('a feature', ProtocolError('the team has enabled it'))
         if ready.committed and self._under_way:
             self._under_way = {

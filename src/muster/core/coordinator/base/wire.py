@@ -21,6 +21,7 @@ import msgspec
 
 from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
+from muster.core.learning.model import Update
 from muster.core.ledger.commands import Claim
 from muster.core.membership.admission import Farewell, JoinAnswered, JoinAsked, RollCall
 from muster.core.membership.messages import Grant, Heartbeat, Namesake
@@ -29,6 +30,8 @@ from muster.core.membership.units import (
     AskThere,
     HomeAsked,
     HomeGiven,
+    LearningGrant,
+    LearningReport,
     SeatGiven,
     UnitGrant,
     UnitReport,
@@ -87,6 +90,7 @@ PeerMessage: TypeAlias = (
     | RollCall
     | Farewell
     | Namesake
+    | Update
 )
 
 OLDEST_VERSION, VERSION = 1, 2
@@ -119,6 +123,9 @@ KINDS: dict[str, type[PeerMessage]] = {
     'request.forward': RequestForwarded,
     'unit.report': UnitReport,
     'unit.grant': UnitGrant,
+    'unit.learning_report': LearningReport,
+    'unit.learning_grant': LearningGrant,
+    'learning.update': Update,
     'unit.ask_there': AskThere,
     'unit.seat': SeatGiven,
     'unit.ask_home': HomeAsked,

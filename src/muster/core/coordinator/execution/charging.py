@@ -160,7 +160,7 @@ class Charging:
         called away from then on."""
         stay = self._stay
         assert stay is not None, 'the robot is not charging'
-        motion, roadmap = self._motion, self._team.roadmap
+        motion, roadmap = self._motion.at(report.pace), self._team.roadmap
         pose = roadmap.places[stay.dock]
         metres = roadmap.distance(report.pose, pose)
         way_s = 0.0 if math.isinf(metres) else metres / max(motion.speed, 1e-3)
@@ -336,7 +336,7 @@ class Charging:
 
     def _nearest(self, report: RobotReport) -> str:
         """The dock at which the robot would be charging first; empty when it can reach none."""
-        motion, roadmap = self._motion, self._team.roadmap
+        motion, roadmap = self._motion.at(report.pace), self._team.roadmap
         queues = self._ledger.queues()
         delays = {}
         for dock in self._open:

@@ -104,4 +104,6 @@ class Heartbeats:
         has_all_docks = self._state.planner.docks == self._state.planner.team.docks
         has_reasons = self._state.unwilling(now) or self._state.returns.is_waiting(now.steady)
         has_own_view = self._config.costs or self._state.planner.has_declined()
+        if self._replica.ledger.learned.parameters and not self._config.learning:
+            return False
         return not has_own_view and has_all_docks and not has_reasons

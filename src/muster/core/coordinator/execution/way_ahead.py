@@ -62,7 +62,7 @@ class WayAhead:
         if separation(entry, report.pose) <= THERE_M:
             return None
         metres = self._config.roadmap.distance(report.pose, entry)
-        speed = max(self._config.own_motion.speed * report.speed_factor, 1e-3)
+        speed = max(self._config.own_motion.at(report.pace).speed * report.speed_factor, 1e-3)
         leaves_at = task.spec.earliest_start_s - SLOWNESS * metres / speed - SPARE_S
         if math.isinf(metres) or node_now < leaves_at:
             return None

@@ -26,7 +26,9 @@ from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
 from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.status.occurrences import due_occurrences
-from muster.core.ledger.commands import AdvanceRollout, EnableFeatures, SetBlockers
+from muster.core.learning.model import MAX_ROBOTS, Update
+from muster.core.learning.rounds import ROUND_S, Aggregator
+from muster.core.ledger.commands import AdvanceRollout, EnableFeatures, SetBlockers, SetModel
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.model_versions import ModelReport
@@ -90,11 +92,33 @@ class LeaderTerm(abc.ABC):
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
         self._house_kept_at = -math.inf
         self._stages = StagePlanner()
+        self._aggregator = Aggregator()
+        self._round: int | None = None
+        self._dropped: set[str] = set()
+        """Members whose newest update was dropped."""
         self._crowding = CrowdingMeter(config.aisles, replica.ledger)
 
     def requested(self, request: Request, now: Instant) -> None:
         """Answer an operator."""
         self._reception.requested(request, now)
+
+    def heard_update(
+        self, member: str, update: Update, now: Instant, most_robots: int = MAX_ROBOTS
+    ) -> None:
+        """Take what a member has learned. Of a series of bad updates the first is reported."""
+        flaw = self._aggregator.heard(member, update, now.steady, most_robots)
+        if not flaw:
+            self._dropped.discard(member)
+        elif member not in self._dropped:
+            self._dropped.add(member)
+            detail = f'the model update of {member} is dropped: {flaw}'
+            self._outbox.report(
+                'update_dropped', severity=Severity.WARNING, subject=member, detail=detail
+            )
+
+    def mean_update(self, now: Instant) -> Update | None:
+        """The average of what the members have learned."""
+        return self._aggregator.average(self._ledger.learned, now.steady)
 
     def applied(self, result: Applied) -> None:
         """A command took effect: publish its changes, and answer the operator."""
@@ -142,8 +166,17 @@ class LeaderTerm(abc.ABC):
             if step := self._stages.next(rollout, self.model_reports(now), now.steady):
                 advance = AdvanceRollout(ladder, rollout.run, rollout.step, *step, now.node)
                 self._replica.propose(f'rollout {ladder}', advance)
+        if self._config.learning and self._ledger.all_have(Feature.LEARNING):
+            self._close_round(now)
         if old := self._oblivion.due(now):
             self._replica.propose('forget tasks', old)
+
+    def _close_round(self, now: Instant) -> None:
+        before, self._round = self._round, int(now.node // ROUND_S)
+        if before not in (None, self._round) and (
+            model := self._aggregator.close_round(self._ledger.learned, now.steady, now.node)
+        ):
+            self._replica.propose('learned', SetModel(model, now.node))
 
     @abc.abstractmethod
     def common_features(self) -> int:

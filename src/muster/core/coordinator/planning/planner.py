@@ -9,6 +9,8 @@ import dataclasses
 import math
 from collections.abc import Iterable, Mapping, Sequence
 
+import scipy
+
 from muster.core.allocation import bidder
 from muster.core.allocation.formulation import (
     Circumstances,
@@ -27,6 +29,7 @@ from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
+from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import (
@@ -59,7 +62,9 @@ class Planner:
             robots=Roster(config, ledger),
             docks=config.docks if CHARGE in config.skills else (),
             can_wait_at=config.can_wait_at,
+            learned=self._learned if config.learning else lambda: STATED,
         )
+        self._corrections = STATED
         self.team_alone = dataclasses.replace(self.team, can_wait_at=lambda pose: False)
         """Where nobody leads: then no robot goes anywhere before it is time."""
         self.docks = self.team.docks
@@ -75,6 +80,16 @@ class Planner:
         self._declined: set[TaskId] = set()
         self._checked: set[tuple[TaskId, int]] = set()
         """Attempts for which the robot has all that its own files ask."""
+
+    def _learned(self) -> Corrections:
+        """The ledger's model; the same object until that changes."""
+        parameters = self._ledger.learned.parameters
+        if not parameters:
+            return STATED
+        if parameters is not self._corrections.parameters:
+            deviations = float(scipy.special.ndtri(self.team.auction.duration_quantile))
+            self._corrections = Corrections(parameters, deviations)
+        return self._corrections
 
     # One robot
 
@@ -211,17 +226,24 @@ class Planner:
 
     def _remaining(self, running: Running, report: RobotReport) -> tuple[float, float, Pose2D]:
         """[s], [J] and final pose of what is under way, from its progress."""
-        spec, motion = running.spec, self._motion
+        spec, motion = running.spec, self._motion.at(report.pace)
         skill = skill_of(spec, self.team.skills) or UNKNOWN_SKILL
         roadmap = self.team.roadmap
         poses = [pose for pose in map(roadmap.pose_of, spec.stops) if pose is not None]
         way = sum(map(roadmap.distance, [report.pose, *poses], poses))
+        work_s = spec.duration_s or skill.duration_s
+        work_j, watts = spec.energy_j, motion.idle_w + skill.power_w
+        if (learned := self.team.learned()) is not STATED:
+            outline = self.team.outlines.of(spec)
+            work_s, work_j, watts = outline.work_s, outline.work_j, motion.idle_w
+            if poses:
+                slowness = (learned.area(report.pose) + learned.area(poses[0])) / 2
+                way = slowness * roadmap.distance(report.pose, poses[0]) + outline.inner_m
         if math.isinf(way):
             way = 0.0
         speed = max(motion.speed * report.speed_factor, 1e-3)
-        work_s = spec.duration_s or skill.duration_s
-        joules = way / speed * motion.walking_w + spec.energy_j
-        joules += work_s * (motion.idle_w + skill.power_w)
+        joules = way / speed * motion.walking_w + work_j
+        joules += work_s * watts
         left = 1.0 - min(max(running.progress, 0.0), 1.0)
         return (way / speed + work_s) * left, joules * left, poses[-1] if poses else report.pose
 

@@ -29,6 +29,7 @@ from muster.core.ledger.commands import (
     SetPause,
     SetSchedule,
     StartRollout,
+    SteerLearning,
     SteerRollout,
     SubmitTask,
     TakeBackTask,
@@ -66,6 +67,7 @@ NO_ROLLOUTS = (
     'roll-outs need every robot of the team to have run a release that knows them: upgrade or '
     'start the others, or have them leave'
 )
+NO_LEARNING = 'the team does not learn: set `learning: true` in the team file of every robot'
 
 
 class Reception:
@@ -174,6 +176,8 @@ class Reception:
         has = self._replica.ledger.all_have
         if isinstance(request, types.StartRollout | types.SteerRollout):
             return '' if has(Feature.ROLLOUTS) else NO_ROLLOUTS
+        if isinstance(request, types.SteerLearning):
+            return '' if has(Feature.LEARNING) else NO_LEARNING
         return NOT_UPGRADED if needs_missions(request) and not has(Feature.MISSIONS) else ''
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
@@ -231,6 +235,8 @@ def _command_for(request: Request, now: Instant) -> Command:
             return SetSchedule(request_id, schedule, now.node)
         case types.RemoveSchedule(request_id=request_id, name=name):
             return RemoveSchedule(request_id, name, now.node)
+        case types.SteerLearning(request_id=request_id, action=steering):
+            return SteerLearning(request_id, steering, now.node)
         case types.StartRollout(request_id=request_id, plan=plan):
             return StartRollout(request_id, plan, now.node)
         case types.SteerRollout(request_id=request_id, ladder=ladder, action=action):

@@ -10,6 +10,7 @@ from typing import Protocol
 
 from muster.core.allocation.messages import Lot
 from muster.core.coordinator.base.replica import Replica
+from muster.core.learning.model import Update
 from muster.core.membership.units import Headcount, Summary
 from muster.core.model_versions import ModelReport
 from muster.core.types import Blocker, GroupId, Instant, Pose2D, RobotId, RobotProfile
@@ -45,6 +46,9 @@ class Unit(Protocol):
 
     def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
         """What the robots beneath that are heard say of roll-outs."""
+
+    def mean_update(self, now: Instant) -> Update | None:
+        """The average of what the robots beneath have learned."""
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Robots beneath that are not heard."""

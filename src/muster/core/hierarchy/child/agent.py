@@ -18,12 +18,15 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+import msgspec
+
 from muster.core.allocation.messages import Offer, Prices
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.unit import Unit
 from muster.core.hierarchy.child.wishes import Wishes
+from muster.core.learning.rounds import ROUND_S
 from muster.core.ledger.cargo import recent_notes
 from muster.core.ledger.commands import (
     ClearStep,
@@ -37,6 +40,7 @@ from muster.core.ledger.commands import (
     Order,
     ReturnTask,
     SetBlockers,
+    SetModel,
     TakeOrders,
 )
 from muster.core.ledger.features import Feature
@@ -44,6 +48,8 @@ from muster.core.ledger.state import Parting
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task, first_attempt
 from muster.core.membership.units import (
     AskThere,
+    LearningGrant,
+    LearningReport,
     News,
     OrderGiven,
     Stage,
@@ -71,6 +77,7 @@ class Agent:
         self.unit = unit
         self._above = above
         self._outbox = outbox
+        self._round = -1
         self._term_above = 0
         self._seen = 0
         """Steps of that term's orders that were received."""
@@ -167,6 +174,9 @@ class Agent:
         if grant.rollouts is not None and ledger.all_have(Feature.ROLLOUTS):
             rollouts = FollowRollouts(grant.rollouts, now.node)
             self.unit.replica.propose(f'rollouts {grant.rollouts.number}', rollouts)
+        if isinstance(grant, LearningGrant) and ledger.all_have(Feature.LEARNING):
+            learned = SetModel(grant.learned, now.node, is_from_above=True)
+            self.unit.replica.propose(f'learned {grant.learned.number}', learned)
         if grant.seats:
             seats = FollowSeats(grant.seats, now.node)
             self.unit.replica.propose(f'seats {fingerprint(grant.seats)}', seats)
@@ -313,7 +323,18 @@ class Agent:
             rollouts=ledger.rollouts.number,
             models=self.unit.model_reports(now),
         )
+        if ledger.all_have(Feature.LEARNING):
+            report = self._with_learning(report, now)
         self._outbox.send(self.contact, report)
+
+    def _with_learning(self, report: UnitReport, now: Instant) -> LearningReport:
+        """The unit's average goes up once in a round, after its robots' updates have come."""
+        before, self._round = self._round, int(now.node / ROUND_S + 0.25)
+        return LearningReport(
+            **msgspec.structs.asdict(report),
+            learned=self.unit.replica.ledger.learned.number,
+            update=self.unit.mean_update(now) if before != self._round else None,
+        )
 
     def _give_back(self, now: Instant) -> None:
         """Have members let go of what is not this group's any more, or not to be done here; then

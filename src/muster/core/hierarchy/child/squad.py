@@ -22,6 +22,7 @@ from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.planner import Planner, work_of
 from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.base.summary import merge
+from muster.core.learning.model import Update
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
 from muster.core.membership.units import Headcount, RobotSchedule, Summary
@@ -120,6 +121,10 @@ class Squad:
     def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
         """What the robots beneath that are heard say of roll-outs."""
         return self._watch.model_reports(now.steady)
+
+    def mean_update(self, now: Instant) -> Update | None:
+        """The average of what the robots beneath have learned."""
+        return self._coordinator.mean_update(now)
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Who of it is not heard."""

@@ -14,6 +14,8 @@ import math
 from collections.abc import Callable, Sequence
 from typing import Any
 
+import msgspec
+
 from muster.core.allocation.messages import Lot, Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import SearchEnded
@@ -42,6 +44,8 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.ledger.state import Homes
 from muster.core.membership.units import (
+    LearningGrant,
+    LearningReport,
     News,
     Stage,
     Summary,
@@ -86,6 +90,7 @@ TOLD_AT_THE_TOP = frozenset(
         *('step_started', 'confirmation_needed', 'task_confirmed', 'task_interrupted'),
         *('task_resumed', 'schedule_set', 'schedule_removed', 'schedule_missed'),
         *('rollout_started', 'rollout_steered', 'rollout_advanced', 'rollout_rolled_back'),
+        *('model_learned', 'learning_steered'),
     }
 )
 """What concerns operators. That a task is done, its squad has told."""
@@ -254,6 +259,8 @@ class Directorate(LeaderTerm):
         for news in report.news:
             self._note(unit, news, now)
         self._reports[unit] = report
+        if isinstance(report, LearningReport) and report.update is not None:
+            self.heard_update(unit, report.update, now)
         if report.crews is not None:
             self._crews[unit] = report.crews
             self._crews_heard += 1
@@ -383,6 +390,8 @@ class Directorate(LeaderTerm):
             asked_back=self._plan.asked_back(unit, now),
             rollouts=rollouts if report.rollouts < rollouts.number else None,
         )
+        if isinstance(report, LearningReport) and report.learned < self._ledger.learned.number:
+            grant = LearningGrant(**msgspec.structs.asdict(grant), learned=self._ledger.learned)
         self._outbox.send(self.attendance.contacts[unit], grant)
 
     def _cleared(self, report: UnitReport) -> tuple[tuple[TaskId, Progress], ...]:

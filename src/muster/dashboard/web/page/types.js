@@ -164,6 +164,12 @@
  * @property {boolean} is_paused
  * @property {string} reason why it was rolled back
  *
+ * @typedef {object} Learning
+ * @property {number} version
+ * @property {boolean} is_frozen
+ * @property {{robot: string, quantity: string, unit: string, stated: number, learned: number}[]} values
+ * @property {{at: number, version: number, stated: number, learned: number}[]} errors
+ *
  * @typedef {object} LadderStatus
  * @property {string} robot
  * @property {string} ladder
@@ -186,7 +192,7 @@
  * @property {Record<string, Member>} members
  * @property {Record<string, Task>} tasks
  * @property {Record<string, Schedule>} schedules by # and name
- * @property {{rollouts?: Rollout[], ladders?: LadderStatus[]}} models
+ * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Event>} alerts
  * @property {Record<string, Event>} events

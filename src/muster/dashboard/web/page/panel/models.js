@@ -6,6 +6,7 @@
 import { element, say } from '../parts/elements.js';
 import { duration } from '../parts/words.js';
 import { confirm } from '../steer/confirm.js';
+import { learningPart } from './learning.js';
 
 /** @typedef {import('../types.js').Rollout} Rollout */
 /** @typedef {import('../types.js').LadderStatus} LadderStatus */
@@ -25,6 +26,7 @@ const COLUMNS = ['robot', 'ladder', 'rung', 'latency', 'energy'];
 export function modelsView(team, steering) {
   const nothing = element('p.nothing', {}, 'No robot runs a ladder.');
   const list = element('ul');
+  const learning = learningPart();
   const body = element('tbody');
   const heads = element('tr', {}, ...COLUMNS.map((text) => element('th', { scope: 'col' }, text)));
   const table = element('table.ladders', {}, element('thead', {}, heads), body);
@@ -49,7 +51,7 @@ export function modelsView(team, steering) {
   return {
     name: 'models',
     title: 'Models',
-    node: element('section.view', {}, element('div', { hidden: true }), element('div.models', {}, nothing, list, table)),
+    node: element('section.view', {}, element('div', { hidden: true }), element('div.models', {}, nothing, list, table, learning.node)),
     update() {
       const { rollouts = [], ladders = [] } = team.now.models;
       for (const [ladder, { node }] of rows) {
@@ -69,6 +71,7 @@ export function modelsView(team, steering) {
         const line = body.rows[index] ?? body.insertRow();
         cells(status).forEach((text, column) => say(line.cells[column] ?? line.insertCell(), text));
       });
+      learning.update(team.now.models.learning, team.now.now);
       table.hidden = !ladders.length;
       nothing.hidden = ladders.length + rollouts.length > 0;
     },

@@ -1,0 +1,194 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Federated learning of durations, on tasks walked in PyBullet by G1s and T1s.
+
+Five robots learn from their first tasks and are judged on their later ones; a sixth is the
+newcomer. The stated speed is twice the true one. The peers are one fit on all records, a robot
+that learns alone, the same team without a faulty robot, and Flower's FedAvg if it is installed.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import importlib.util
+import random
+import statistics
+import sys
+import tempfile
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).parents[1]))  # the teams are those of the tests
+
+import numpy as np
+from harness import Peer, Report, parser, publish
+from simulation_errands import run_errands
+from tests.core.learning.federation import Federation
+from tests.simulation.learning_team import LearningTeam
+
+from muster.core.learning.averaging import average
+from muster.core.learning.learner import Learner
+from muster.core.learning.model import Parameter, TeamModel, Update, key, values_of
+from muster.core.learning.records import Job, Record
+from muster.core.learning.regression import fit
+from muster.core.types import TaskState, separation
+
+KINDS = ('g1', 't1') * 3
+"""As `run_errands` makes them."""
+TEAM, FIRST = 5, 5
+FULL = {'learned': 20, 'goals': 200, 'minutes': 10}
+QUICK = {'learned': 3, 'goals': 36, 'minutes': 1}
+AIMS = {
+    'duration_error': 'at most 0.10',
+    'federated_vs_central': 'at most 1.1',
+    'federated_vs_local': 'at most 0.7',
+    'poisoned_vs_clean': 'at most 1.2',
+    'difference_from_flower': 'rounding to six decimals',
+}
+NONSENSE: dict[str, Callable[[random.Random], float]] = {
+    'random': lambda rng: 10 ** rng.uniform(-1, 1),
+    'five times as long': lambda rng: 5.0,
+}
+"""Factors on the durations that a faulty robot measures."""
+Records = Sequence[Sequence[Record]]
+
+
+def walked(goals: int) -> list[list[Record]]:
+    """Each robot's finished tasks."""
+    trips = run_errands(goals, robots=len(KINDS)).trips
+    records: list[list[Record]] = [[] for _ in KINDS]
+    for kind in set(KINDS):
+        own = [one for one in trips if KINDS[one.robot] == kind]
+        metres = [separation(one.start, one.goal) for one in own]
+        stated = 2 * sum(metres) / sum(one.seconds for one in own)
+        for one, way_m in zip(own, metres, strict=True):
+            job = Job('go_to', (one.start, one.goal), (way_m / stated,))
+            records[one.robot].append(Record(job, one.seconds))
+    return records
+
+
+def trained(records: Records) -> Federation:
+    """One version is tried after each task."""
+    team = Federation(KINDS[:TEAM])
+    for tasks in zip(*records, strict=False):
+        for learner, one in zip(team.learners, tasks, strict=True):
+            learner.add(one)
+        team.rounds()
+    return team
+
+
+def error(values: Sequence[dict[str, float]], tests: Records, without: int = -1) -> float:
+    return statistics.median(
+        one.error(KINDS[robot], values[robot])
+        for robot, own in enumerate(tests)
+        for one in own
+        if robot != without
+    )
+
+
+def first_error(learner: Learner, records: Sequence[Record]) -> float:
+    """Mean over its first tasks, each predicted before it is learned from."""
+    errors = []
+    for one in records[:FIRST]:
+        errors.append(one.error(learner.kind, learner.values))
+        learner.add(one)
+    return statistics.fmean(errors)
+
+
+def accuracy(records: Records, learned: int) -> dict[str, float]:
+    lessons = [own[:learned] for own in records[:TEAM]]
+    tests = [own[learned:] for own in records[:TEAM]]
+    team = trained(lessons)
+    values = [one.values for one in team.learners]
+    samples = [one.time_sample(KINDS[robot]) for robot, own in enumerate(lessons) for one in own]
+    central = values_of(fit(samples, {}, forgetting=1.0)[0])
+    kind, new = KINDS[TEAM], records[TEAM]
+    ratios = []
+    for faulty in range(TEAM):
+        for factor in NONSENSE.values():
+            rng, told = random.Random(faulty), list(lessons)
+            told[faulty] = [
+                dataclasses.replace(one, seconds=one.seconds * factor(rng)) for one in told[faulty]
+            ]
+            poisoned = [one.values for one in trained(told).learners]
+            ratios.append(error(poisoned, tests, faulty) / error(values, tests, faulty))
+    return {
+        'tasks_judged': sum(map(len, tests)),
+        'stated_error': error([{}] * TEAM, tests),
+        'duration_error': error(values, tests),
+        'central_error': error([central] * TEAM, tests),
+        'federated_vs_central': error(values, tests) / error([central] * TEAM, tests),
+        'federated_vs_local': first_error(team.newcomer(kind), new)
+        / first_error(Learner(kind), new),
+        'poisoned_vs_clean': statistics.fmean(ratios),
+        'poisoned_vs_clean_worst': max(ratios),
+    }
+
+
+def deadlines(learning: bool, minutes: int) -> dict[str, float]:
+    """Three real coordinators in virtual time; a task every 2 s, with a hard deadline."""
+    with tempfile.TemporaryDirectory() as folder:
+        team = LearningTeam(Path(folder), learning=learning)
+    tasks = {}
+    for step in range(30 * minutes + 10):
+        if step < 30 * minutes:
+            team.submit(deadline_s=team.run.node_time + team.rng.uniform(4.0, 14.0))
+        team.wait(2.0)
+        tasks |= team.run.ledger.tasks
+    begun = [one for one in tasks.values() if one.state is TaskState.DONE]
+    late = sum(one.ended_at > one.spec.deadline_s for one in begun)
+    suffix = 'with_learning' if learning else 'without'
+    return {
+        f'done_late_{suffix}': late,
+        f'not_done_{suffix}': team.asked - len(begun),
+        f'tasks_per_hour_{suffix}': len(begun) * 60 / minutes,
+    }
+
+
+def difference_from_flower() -> float:
+    """The largest, over two levels of averaging of updates that need no clipping."""
+    from flwr.common import Code, FitRes, Status, ndarrays_to_parameters, parameters_to_ndarrays
+    from flwr.server.strategy import FedAvg
+
+    rng = np.random.default_rng(0)
+    names = [key('g1', 'skill', f'{number:02}') for number in range(20)]
+    clients = [(rng.uniform(0.6, 0.7, len(names)), int(rng.integers(1, 11))) for _ in range(12)]
+    results = [
+        (None, FitRes(Status(Code.OK, ''), ndarrays_to_parameters([row]), count, {}))
+        for row, count in clients
+    ]
+    (theirs,) = parameters_to_ndarrays(FedAvg().aggregate_fit(1, results, [])[0])
+    updates = [
+        Update(
+            number=0,
+            version=0,
+            resets=0,
+            parameters={k: Parameter(float(x), count) for k, x in zip(names, row, strict=True)},
+        )
+        for row, count in clients
+    ]
+    squads = [average(part, TeamModel()) for part in (updates[:5], updates[5:])]
+    ours = values_of(average(squads, TeamModel()).parameters)
+    return float(abs(theirs - [ours[name] for name in names]).max())
+
+
+def main() -> None:
+    chosen = parser(__doc__).parse_args()
+    size = QUICK if chosen.quick else FULL
+    peer = Peer('one fit on all records, and learning alone', 'in this run')
+    report = Report('learning', 'Federated learning', ('figure', 'measured', 'aim'), peer)
+    report.figures.update(accuracy(walked(size['goals']), size['learned']))
+    for learning in (True, False):
+        report.figures.update(deadlines(learning, size['minutes']))
+    if importlib.util.find_spec('flwr'):
+        report.figures['difference_from_flower'] = difference_from_flower()
+    else:
+        report.notes.append("To compare with Flower's FedAvg, install flwr.")
+    for name, value in report.figures.items():
+        report.row(name, f'{value:.4g}', AIMS.get(name, ''))
+    publish(report, chosen.json)
+
+
+if __name__ == '__main__':
+    main()

@@ -1,0 +1,73 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster learning`: show and steer what the team learns from its work."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from muster.cli.client.order import order, order_options
+from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+
+if TYPE_CHECKING:
+    from muster.core.learning.status import Learning
+    from muster.core.types import LearningAction
+
+SHOWN_ERRORS = 10
+
+
+@click.group()
+def learning() -> None:
+    """Show, freeze or reset the durations and energy that the team has learned."""
+
+
+@learning.command()
+@json_option
+def status(as_json: bool) -> None:
+    """Show stated against learned values, and the error over time."""
+    import msgspec
+
+    from muster.client import Client
+
+    with Client() as team:
+        learned = team.models().learning
+    if as_json:
+        print_json({'learning': msgspec.to_builtins(learned)})
+    elif learned is None:
+        echo('no robot learns; set `learning: true` in the team file')
+    else:
+        _show(learned)
+
+
+def _show(learned: Learning) -> None:
+    from rich.table import Table
+    from rich.text import Text
+
+    echo(f'version {learned.version}{", frozen" if learned.is_frozen else ""}')
+    values = Table('robot', 'quantity', 'stated', 'learned', box=None)
+    for one in learned.values:
+        amounts = (f'{amount:.4g} {one.unit}' for amount in (one.stated, one.learned))
+        values.add_row(*map(Text, (one.robot or 'all', one.quantity, *amounts)))
+    errors = Table('version', 'error of stated durations', 'of learned ones', box=None)
+    for sample in learned.errors[-SHOWN_ERRORS:]:
+        errors.add_row(str(sample.version), f'{sample.stated:.1%}', f'{sample.learned:.1%}')
+    print_rich(values, *([errors] if learned.errors else []))
+
+
+def _add_steering(action: LearningAction, said: str, text: str) -> None:
+    @learning.command(action, help=text)
+    @order_options
+    def command(**how: Any) -> None:
+        from muster.core.types import SteerLearning
+
+        order(lambda request_id: SteerLearning(request_id, action), said, **how)
+
+
+_add_steering('freeze', 'learning is frozen', 'Keep planning with what is learned; learn no more.')
+_add_steering('thaw', 'the team learns', 'Let a frozen team learn again.')
+_add_steering(
+    'reset', 'the stated values hold', "Forget what is learned, and the robots' records."
+)

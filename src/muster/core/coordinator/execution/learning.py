@@ -1,0 +1,188 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Measures a robot's own tasks for its learner, and sends its updates to the leader."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+
+import scipy
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.events import SkillEnded
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.base.running import Running
+from muster.core.learning import model
+from muster.core.learning.averaging import sampled
+from muster.core.learning.corrections import Corrections
+from muster.core.learning.learner import Learner
+from muster.core.learning.model import key, parts
+from muster.core.learning.records import LOAD_KG, Job, Record, load_of
+from muster.core.learning.rounds import ROUND_S
+from muster.core.learning.status import Comparison, Learning
+from muster.core.ledger.features import Feature
+from muster.core.ledger.ledger import Ledger
+from muster.core.types import TEAM, Instant, Outcome, Pace, RobotId, RobotReport
+
+REPEATS = 3
+"""Rounds in which the same update is sent, in case it is lost."""
+HALF_LIFE_S = 600.0
+"""[s] without work after which a robot's update counts half."""
+GAUGE_STEPS = 4
+"""Times that the battery's reading must change during a task for its energy to count."""
+
+
+@dataclass
+class _Measurement:
+    running: Running
+    job: Job | None
+    """None if the task says nothing about ordinary work."""
+    began_at: float
+    first: RobotReport
+    battery: float
+    gauge_steps: int = 0
+
+
+class OwnLearning:
+    """For the life of a robot's process."""
+
+    def __init__(self, config: CoordinatorConfig, ledger: Ledger, outbox: Outbox) -> None:
+        self.pace: Pace | None = None
+        self._config = config
+        self._ledger = ledger
+        self._outbox = outbox
+        self._roster = Roster(config, ledger)
+        # Factors are relative to the stated values, so only robots that state the same share them.
+        motion = config.own_motion
+        kind = config.robot_kind.replace('|', ' ')[:64]
+        self._learner = Learner(f'{kind} {motion.speed:g} m/s {motion.walking_w:g} W'.strip())
+        self._deviations = float(scipy.special.ndtri(config.auction.duration_quantile))
+        self._measurement: _Measurement | None = None
+        self._learned_at = 0.0
+        self._round = -1
+        self._told: object = None
+        self._repeats = 0
+        self.status = self._compare()
+        """Stated against learned values."""
+
+    def sensed(self, report: RobotReport) -> None:
+        """A fall, or any change of the robot's health, spoils the measurement."""
+        if (now := self._measurement) is not None:
+            if report.has_fallen or report.mode != now.first.mode:
+                now.job = None
+            now.gauge_steps += report.is_battery_known and report.battery != now.battery
+            now.battery = report.battery
+
+    def ended(self, event: SkillEnded, now: Instant) -> None:
+        """Learn from an attempt that succeeded and that nobody tried to stop."""
+        done = self._measurement
+        if done is None or done.job is None:
+            return
+        running, job = done.running, done.job
+        if (running.task_id, running.attempt) != (event.task_id, event.attempt):
+            return
+        done.job = None
+        if event.outcome is not Outcome.SUCCEEDED or running.stopping_because:
+            return
+        joules = (done.first.battery - done.battery) * self._config.own_motion.battery_j
+        is_read = done.first.is_battery_known and done.gauge_steps >= GAUGE_STEPS
+        joules = joules - running.spec.energy_j if is_read else math.nan
+        self._learner.add(Record(job, now.node - done.began_at, joules))
+        self._learned_at = now.steady
+        self._refresh()
+
+    def tick(
+        self, running: Running | None, report: RobotReport, leader: RobotId, now: Instant
+    ) -> None:
+        """Follow the ledger and the body, and take part in a round if sampled."""
+        if self._ledger.learned is not self._learner.team:
+            self._learner.follow(self._ledger.learned)
+            self._refresh()
+        if running is None:
+            self._measurement = None
+        elif self._measurement is None or self._measurement.running is not running:
+            job = self._job(running, report)
+            self._measurement = _Measurement(running, job, now.node, report, report.battery)
+        # Updates leave in the middle of a round, when the leader's last decision has arrived.
+        if leader and (number := round(now.node / ROUND_S)) != self._round:
+            self._round = number
+            self._take_part(leader, now)
+
+    def _refresh(self) -> None:
+        self.pace = self._learner.pace(self._deviations)
+        self.status = self._compare()
+
+    def _compare(self) -> Learning:
+        config, learner, team = self._config, self._learner, self._learner.team
+        motion = config.own_motion
+        time, power, spread = (
+            math.exp(learner.values.get(key(learner.kind, one), 0.0))
+            for one in (model.WALK, model.WALK_POWER, model.SPREAD)
+        )
+        rows = [
+            (config.me, 'speed', 'm/s', motion.speed, motion.speed / time),
+            (config.me, 'walking power', 'W', motion.walking_w, motion.walking_w * power),
+            (config.me, 'spread of durations', '%', 0.0, 100 * (spread - 1)),
+        ]
+        learned = Corrections(team.parameters)
+        for found, value in sorted(learned.pooled.items()):
+            _, quantity, name = parts(found)
+            skill, factor = config.skills.get(name), math.exp(value)
+            if quantity == model.SKILL and skill is not None:
+                stated_s = skill.duration_s
+                rows.append(('', f'{name} time', 's', stated_s, learned.work_s(name, stated_s)))
+            elif quantity == model.SKILL_POWER and skill is not None:
+                watts = config.motion.idle_w + skill.power_w
+                rows.append(('', f'{name} power', 'W', watts, watts * factor))
+            elif quantity == model.GIVEN:
+                rows.append(('', f'{name} time, where a task states it', '%', 100, 100 * factor))
+            elif quantity in (model.AREA, model.LOAD):
+                where = f'in the area at {name}' if name else f'with {LOAD_KG:g} kg'
+                rows.append(('', f'walking time {where}', '%', 100, 100 * factor))
+        return Learning(
+            number=team.number,
+            version=team.version,
+            is_frozen=team.is_frozen,
+            values=tuple(Comparison(*row[:4], round(row[4], 3)) for row in rows),
+            errors=team.errors,
+        )
+
+    def _take_part(self, leader: RobotId, now: Instant) -> None:
+        team = self._learner.team
+        if team.is_frozen or not self._ledger.all_have(Feature.LEARNING):
+            return
+        if (news := (leader, team.number, self._learner.tasks)) != self._told:
+            self._told, self._repeats = news, REPEATS
+        if self._repeats and self._config.me in sampled(self._roster, self._round):
+            self._repeats -= 1
+            freshness = 0.5 ** (max(now.steady - self._learned_at, 0.0) / HALF_LIFE_S)
+            if (update := self._learner.update(freshness)) is not None:
+                self._outbox.send(leader, update)
+
+    def _job(self, running: Running, report: RobotReport) -> Job | None:
+        """None for errands, rescues, missions and work with others, which all include waiting."""
+        config, spec = self._config, running.spec
+        skill = config.skills.get(spec.kind)
+        is_special = running.errand or spec.steps or spec.requester == TEAM
+        if skill is None or is_special or spec.robots_needed > 1:
+            return None
+        roadmap, motion = config.roadmap, config.own_motion
+        stops = [pose for pose in map(roadmap.pose_of, spec.stops) if pose is not None]
+        poses = [report.pose, *stops]
+        speed = max(motion.speed * report.speed_factor, 1e-3)
+        legs_s = [metres / speed for metres in map(roadmap.distance, poses, stops)]
+        if not math.isfinite(sum(legs_s)):
+            return None
+        return Job(
+            spec.kind,
+            poses,
+            legs_s,
+            spec.duration_s or skill.duration_s,
+            bool(spec.duration_s),
+            load_of(spec),
+            motion.walking_w,
+            motion.idle_w + skill.power_w,
+        )

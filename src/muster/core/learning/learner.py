@@ -1,0 +1,142 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""One robot's part: it keeps its newest records, fits them, and tests the team's candidate."""
+
+from __future__ import annotations
+
+import math
+import statistics
+from collections import deque
+from collections.abc import Collection
+
+from muster.core.learning import model
+from muster.core.learning.corrections import Corrections
+from muster.core.learning.model import Parameter, TeamModel, Update, Values, key, parts, values_of
+from muster.core.learning.records import Job, Record
+from muster.core.learning.regression import fit
+from muster.core.types import Pace
+
+REMEMBERED, RECENT = 32, 8
+"""Records that are fitted, and records that models are judged by."""
+MIN_S = 0.5
+"""[s] below which a duration is mostly the delay of messages."""
+MAX_RATIO = 50.0
+"""A duration further than this from the stated one is a fault of the clock."""
+MIN_GAIN = 0.002
+"""In mean relative error; for less a robot does not vote."""
+_OWN = (model.WALK, model.WALK_POWER, model.SPREAD, model.POWER_SPREAD)
+
+
+class Learner:
+    """For the life of a robot's process. Robots of one `kind` share what they learn."""
+
+    def __init__(self, kind: str) -> None:
+        self.kind = kind
+        self.team = TeamModel()
+        self.tasks = 0
+        self.values: dict[str, float] = {}
+        """What is planned with for this robot: the team's model, and its own correction."""
+        self._records: deque[Record] = deque(maxlen=REMEMBERED)
+        self._errors: deque[tuple[float, float]] = deque(maxlen=RECENT)
+
+    def follow(self, team: TeamModel) -> None:
+        """Take the model that the ledger has."""
+        before, self.team = self.team, team
+        if team.resets != before.resets:
+            self._records.clear()
+            self._errors.clear()
+        if team.version != before.version:
+            self._correct()
+
+    def add(self, record: Record) -> None:
+        """Learn from a task that succeeded undisturbed."""
+        stated_s = record.job.seconds(self.kind, {}) + 1.0
+        is_sane = max(MIN_S, stated_s / MAX_RATIO) <= record.seconds <= stated_s * MAX_RATIO
+        if self.team.is_frozen or not (is_sane and math.isfinite(record.seconds)):
+            return
+        self._errors.append((record.error(self.kind, self.values), record.error(self.kind, {})))
+        self._records.append(record)
+        self.tasks += 1
+        self._correct()
+
+    def seconds(self, job: Job) -> float:
+        """[s] median duration of a job for this robot."""
+        return job.seconds(self.kind, self.values)
+
+    def pace(self, deviations: float) -> Pace | None:
+        """Its walking, so many standard deviations above the median; None if nothing is known."""
+        if not self.values:
+            return None
+        time, power, spread, power_spread = (self.values.get(key(self.kind, x), 0.0) for x in _OWN)
+        return Pace(
+            round(math.exp(time + deviations * min(spread, model.MAX_SPREAD)), 3),
+            round(math.exp(power + deviations * min(power_spread, model.MAX_SPREAD)), 3),
+        )
+
+    def update(self, freshness: float = 1.0) -> Update | None:
+        """What to tell the leader; `freshness` (0 to 1) scales its weights."""
+        if not self._records:
+            return None
+        team = self.team
+        fitted = self._fit(values_of(team.parameters))
+        heaviest = sorted(fitted.items(), key=lambda one: -one[1].weight)[: model.MAX_KEYS]
+        learned, stated = (statistics.median(one) for one in zip(*self._errors, strict=True))
+        return Update(
+            number=team.number,
+            version=team.version,
+            resets=team.resets,
+            parameters={
+                name: Parameter(one.value, max(round(one.weight * freshness, 2), 0.01))
+                for name, one in heaviest
+            },
+            tasks=self.tasks,
+            votes={self.kind: self._vote()} if team.candidate else {},
+            error=round(learned, 4),
+            stated_error=round(stated, 4),
+        )
+
+    def _vote(self) -> int:
+        """By the errors of duration and of energy on its newest tasks."""
+        gain = self._loss(values_of(self.team.parameters))
+        gain -= self._loss(values_of(self.team.candidate))
+        return (gain > MIN_GAIN) - (gain < -MIN_GAIN)
+
+    def _loss(self, values: Values) -> float:
+        recent = list(self._records)[-RECENT:]
+        samples = [one.time_sample(self.kind) for one in recent]
+        samples += filter(None, (one.energy_sample(self.kind, values) for one in recent))
+        return statistics.fmean(
+            abs(math.log(sum(term.value(values) for term in one.terms) / one.measured))
+            for one in samples
+        )
+
+    def _correct(self) -> None:
+        """Fit its own walking, given what planners assume of skills, loads and areas."""
+        values, shared = {}, set()
+        for name, value in Corrections(self.team.parameters).pooled.items():
+            _, quantity, rest = parts(name)
+            own = name if quantity == model.AREA else key(self.kind, quantity, rest)
+            if quantity not in _OWN:
+                values[own] = value
+                shared.add(own)
+            elif own in self.team.parameters:
+                values[own] = self.team.parameters[own].value
+        for name, one in self._fit(values, shared).items():
+            if parts(name)[1] in _OWN:
+                values[name] = one.value
+        self.values = values
+
+    def _fit(self, team: Values, fixed: Collection[str] = ()) -> dict[str, Parameter]:
+        kind, records = self.kind, self._records
+        found, spread = fit([one.time_sample(kind) for one in records], team, fixed)
+        times = values_of(found)
+        samples = [*filter(None, (one.energy_sample(kind, times) for one in records))]
+        powers, power_spread = fit(samples, team, fixed)
+        for quantity, value, count in (
+            (model.SPREAD, spread, len(records)),
+            (model.POWER_SPREAD, min(power_spread, model.MAX_SPREAD), len(samples)),
+        ):
+            if count > 2:
+                found[key(kind, quantity)] = Parameter(value, min(count, model.MAX_WEIGHT))
+        return found | powers

@@ -1,0 +1,95 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""One task as the model sees it: its legs, its load and its work, at the stated values."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from muster.core.learning import model
+from muster.core.learning.model import Values, key
+from muster.core.learning.regression import Sample, Term
+from muster.core.types import Pose2D, TaskSpec
+
+AREA_M = 10.0
+"""[m] side of the squares into which a site is divided."""
+LOAD_KG, MAX_LOAD = 10.0, 3.0
+"""The unit of load, and the most units that are told apart."""
+BASE_S = 1.0
+"""[s] added to work before its factor applies, so that work stated as 0 can be learned."""
+
+
+def area_of(pose: Pose2D) -> str:
+    """The key of the square that a pose is in, named by its corner."""
+    x, y = (AREA_M * (value // AREA_M) for value in (pose.x, pose.y))
+    return key('', model.AREA, f'{x + 0.0:g},{y + 0.0:g}@{pose.level}'.removesuffix('@'))
+
+
+def load_of(spec: TaskSpec) -> float:
+    """What a task carries between its stops, in units of load."""
+    return min(spec.quantities.get('payload_kg', 0.0) / LOAD_KG, MAX_LOAD)
+
+
+@dataclass(frozen=True)
+class Job:
+    """What is known of a task before it begins."""
+
+    skill: str
+    poses: Sequence[Pose2D]
+    """The start, then the stops."""
+    legs_s: Sequence[float]
+    """[s] stated for the walk between each two of them."""
+    work_s: float = 0.0
+    is_given: bool = False
+    """The task itself states `work_s`."""
+    load: float = 0.0
+    walking_w: float = 0.0
+    working_w: float = 0.0
+
+    def terms(self, kind: str) -> list[Term]:
+        """[s] of walking, each leg half in the area of either end, and last of work."""
+        terms = []
+        for leg, seconds in enumerate(self.legs_s):
+            walking = {key(kind, model.WALK): 1.0, key(kind, model.LOAD): self.load * (leg > 0)}
+            for pose in self.poses[leg : leg + 2]:
+                terms.append(Term(seconds / 2, {**walking, area_of(pose): 1.0}))
+        work = key(kind, model.GIVEN if self.is_given else model.SKILL, self.skill)
+        return [*terms, Term(self.work_s + BASE_S, {work: 1.0})]
+
+    def seconds(self, kind: str, values: Values) -> float:
+        """[s] that a robot of a kind takes by a model."""
+        return max(sum(term.value(values) for term in self.terms(kind)) - BASE_S, 0.0)
+
+
+@dataclass(frozen=True)
+class Record:
+    """A finished task. It never leaves its robot."""
+
+    job: Job
+    seconds: float
+    joules: float = math.nan
+    """NaN if the battery's gauge could not tell."""
+
+    def error(self, kind: str, values: Values) -> float:
+        """Relative error of a model's duration."""
+        return abs(self.job.seconds(kind, values) - self.seconds) / self.seconds
+
+    def time_sample(self, kind: str) -> Sample:
+        return Sample(self.job.terms(kind), self.seconds + BASE_S)
+
+    def energy_sample(self, kind: str, values: Values) -> Sample | None:
+        """The measured time is divided between walking and work as the model has it."""
+        *walking, working = (term.value(values) for term in self.job.terms(kind))
+        walk_s, work_s = sum(walking), max(working - BASE_S, 0.0)
+        walk_j, work_j = walk_s * self.job.walking_w, work_s * self.job.working_w
+        if not (self.joules > 0 and walk_j + work_j > 0):
+            return None
+        scale = self.seconds / (walk_s + work_s)
+        terms = (
+            Term(scale * walk_j, {key(kind, model.WALK_POWER): 1.0}),
+            Term(scale * work_j, {key(kind, model.SKILL_POWER, self.job.skill): 1.0}),
+        )
+        return Sample(terms, self.joules)

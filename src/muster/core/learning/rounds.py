@@ -1,0 +1,81 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A leader's part: it collects updates, and at the top it proposes and judges new versions.
+
+A round ends by the clock, whoever has answered. A version takes two: in one the average becomes
+the candidate, and in the next the robots say whether it predicts their recent work better.
+"""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from muster.core.learning.averaging import average, heaviest
+from muster.core.learning.model import (
+    MAX_ROBOTS,
+    ErrorSample,
+    TeamModel,
+    Update,
+    flaw_of,
+    parts,
+)
+
+ROUND_S = 10.0
+KEPT_S = 600.0
+"""[s] for which a member's newest update counts."""
+HISTORY = 32
+"""Errors that the model keeps."""
+
+
+class Aggregator:
+    """Kept by a leader from its election to its end. Members send again to the next one."""
+
+    def __init__(self) -> None:
+        self._updates: dict[str, tuple[Update, float]] = {}
+        self._tried: tuple[int, int] | None = None
+
+    def heard(self, member: str, update: Update, now: float, most_robots: int = MAX_ROBOTS) -> str:
+        """Take a member's update; returns why it was dropped, or nothing."""
+        flaw = flaw_of(update, most_robots)
+        self._updates.pop(member, None)
+        if not flaw:
+            self._updates[member] = update, now
+        return flaw
+
+    def average(self, team: TeamModel, now: float) -> Update | None:
+        self._updates = {k: one for k, one in self._updates.items() if now - one[1] <= KEPT_S}
+        return average([update for update, _ in self._updates.values()], team)
+
+    def close_round(self, team: TeamModel, now: float, at: float) -> TeamModel | None:
+        """The model that is to follow `team`, if any. `now` is steady time, `at` team time."""
+        mean = None if team.is_frozen else self.average(team, now)
+        if mean is None:
+            return None
+        if team.candidate:
+            return _judged(team, mean, at) if mean.votes or self._is_news(mean) else None
+        if not (mean.parameters and self._is_news(mean)):
+            return None
+        candidate = heaviest(team.parameters | mean.parameters)
+        return replace(team, number=team.number + 1, candidate=candidate)
+
+    def _is_news(self, mean: Update) -> bool:
+        tried, self._tried = self._tried, (mean.resets, mean.tasks)
+        return tried != self._tried
+
+
+def _judged(team: TeamModel, mean: Update, at: float) -> TeamModel:
+    """Each kind of robot takes its part of the candidate if most of its voters gain by it; the
+    areas need most of all voters."""
+    votes = {**mean.votes, '': sum(mean.votes.values())}
+    taken = {name: one for name, one in team.candidate.items() if votes.get(parts(name)[0], 0) > 0}
+    version = team.version + bool(taken)
+    sample = ErrorSample(round(at, 1), version, mean.error, mean.stated_error)
+    return replace(
+        team,
+        number=team.number + 1,
+        version=version,
+        parameters=heaviest(team.parameters | taken),
+        candidate={},
+        errors=(*team.errors, sample)[-HISTORY:],
+    )

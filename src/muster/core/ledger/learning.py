@@ -1,0 +1,41 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The team's learned model in the ledger, and the operators' requests that steer it."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from muster.core.learning.model import TeamModel
+from muster.core.ledger.commands import SetModel, SteerLearning
+from muster.core.ledger.requests import accept
+from muster.core.ledger.state import Applied, Change, LedgerState
+
+
+def set_model(state: LedgerState, command: SetModel) -> Applied:
+    """Take a newer model. One that a leader made before an operator's request is not newer."""
+    before, model = state.learned, command.model
+    if model.number <= before.number:
+        return Applied()
+    state.learned = model
+    if command.is_from_above or model.version == before.version:
+        return Applied()
+    detail = f'version {model.version} predicts recent work better'
+    return Applied((Change('model_learned', detail=detail, data={'version': model.version}),))
+
+
+def steer(state: LedgerState, command: SteerLearning) -> Applied:
+    """Freeze, thaw or reset. A frozen model stays frozen when it is reset."""
+    if (known := state.answer_to(command.request_id)) is not None:
+        return Applied(response=known)
+    model, action = state.learned, command.action
+    if action == 'reset':
+        model = TeamModel(
+            version=model.version + 1, resets=model.resets + 1, is_frozen=model.is_frozen
+        )
+    else:
+        model = replace(model, is_frozen=action == 'freeze', candidate={})
+    state.learned = replace(model, number=state.learned.number + 1)
+    change = Change('learning_steered', detail=action, data={'action': action})
+    return accept(state, command.request_id, '', change)

@@ -1,0 +1,83 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Real coordinators in virtual time, whose team file states twice the speed that bodies have."""
+
+from __future__ import annotations
+
+import random
+from dataclasses import replace
+from pathlib import Path
+
+import yaml
+from tests.traffic.floors import hall
+
+from muster.core.types import Response, SteerLearning, Stop, Submit, TaskSpec
+from muster.runtime.configure import coordinator_config, upper_groups
+from muster.runtime.files.team_file import read_team
+from muster.simulation.given_team import GivenTeam, GivenTeamRun
+
+SPEED = 1.0
+"""[m/s] of the bodies."""
+
+
+class LearningTeam:
+    def __init__(
+        self, folder: Path, robots: int = 3, squads: int = 1, learning: bool = True, seed: int = 0
+    ) -> None:
+        world = hall(5, 3)
+        entries = [
+            {'name': f'r{n}', 'start': [2 * (n % 5), 2 * (n // 5), 0], 'squad': f's{n % squads}'}
+            for n in range(robots)
+        ]
+        contents = {'team': 't', 'world': 'w.yaml', 'robots': entries, 'learning': learning}
+        contents |= {'skills': {'go_to': {}}, 'motion': {'speed': SPEED}}
+        (folder / 'w.yaml').write_text(yaml.safe_dump(world))
+        (folder / 't.yaml').write_text(yaml.safe_dump(contents))
+        team, site = read_team(folder / 't.yaml')
+        configs = {one.name: coordinator_config(team, site, one.name) for one in team.robots}
+        poses = {name: team.start_pose(name) for name in configs}
+        self.run = run = GivenTeamRun(GivenTeam(configs, upper_groups(team), poses), seed, 1e9)
+        self.places, self.rng, self.asked = sorted(world['places']), random.Random(seed), 0
+        for robot in run.robots.values():
+            stated = replace(robot.config.motion, speed=2 * SPEED)
+            robot.config = replace(robot.config, motion=stated)
+            run.agenda.at(0.0, robot.boot)
+            run.agenda.at(0.1, robot.body.sense)
+        self.wait(5.0)
+
+    def wait(self, seconds: float) -> None:
+        self.run.agenda.run(self.run.agenda.now + seconds)
+
+    def submit(self, place: str = '', **more: object) -> str:
+        """Returns the id of the request."""
+        self.asked += 1
+        stops = (Stop(place=place or self.rng.choice(self.places)),)
+        self.run.operators.ask(
+            Submit(f'q{self.asked}', TaskSpec(kind='go_to', stops=stops, **more))
+        )
+        return f'q{self.asked}'
+
+    def work(self, seconds: float) -> None:
+        """Every robot is sent somewhere every ten seconds."""
+        for _ in range(round(seconds / 10)):
+            for name in self.run.robots:
+                self.submit(robot=name)
+            self.wait(10.0)
+
+    def answer(self, request_id: str) -> Response:
+        deadline = self.run.agenda.now + 20.0
+        while request_id not in self.run.operators.answers:
+            assert self.run.agenda.now < deadline
+            self.wait(0.25)
+        return self.run.operators.answers[request_id]
+
+    def steer(self, action: str) -> Response:
+        self.asked += 1
+        self.run.operators.ask(SteerLearning(f'q{self.asked}', action))
+        return self.answer(f'q{self.asked}')
+
+    def speeds(self) -> list[float]:
+        """[m/s] that each running robot plans with."""
+        up = (one.coordinator for one in self.run.robots.values() if one.coordinator)
+        return [one.config.own_motion.at(one.report.pace).speed for one in up]

@@ -1,0 +1,113 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A team that learns, in virtual time: failovers, a power cut, squads and operators."""
+
+import math
+from dataclasses import replace
+
+import pytest
+from tests.simulation.learning_team import SPEED, LearningTeam
+
+from muster.core.coordinator.base.effects import Report
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.wire import encode_message
+from muster.core.learning.model import Parameter, Update
+from muster.core.types import Cancel, TaskState
+
+TRUE = pytest.approx(SPEED, rel=0.2)
+
+
+@pytest.mark.parametrize(
+    ('robots', 'squads'), [(3, 1), pytest.param(6, 2, marks=pytest.mark.slow)]
+)
+def test_the_model_outlives_a_failover_and_a_power_cut(tmp_path, robots, squads):
+    team = LearningTeam(tmp_path, robots, squads)
+    run = team.run
+    assert team.speeds() == [2 * SPEED] * robots
+    team.work(40)
+    leader, before = run.leader, run.ledger.learned.number
+    run.robots[leader].crash()
+    team.work(40)
+    assert run.leader not in ('', leader)
+    assert run.ledger.learned.number > before
+    assert run.ledger.learned.version > 0
+    for robot in run.robots.values():
+        robot.crash()
+    assert team.speeds() == []
+    for name in run.robots:
+        run.robots[name].boot()
+    team.wait(4)
+    assert team.speeds() == [TRUE] * robots
+
+
+def test_operators_freeze_reset_and_thaw(tmp_path):
+    team = LearningTeam(tmp_path)
+    team.work(40)
+    assert team.steer('freeze').accepted
+    team.wait(1)
+    frozen, speeds = team.run.ledger.learned, team.speeds()
+    team.work(20)
+    assert (team.run.ledger.learned, team.speeds()) == (frozen, speeds)
+    status = team.run.robots['r0'].coordinator.learning_status()
+    assert status.is_frozen
+    assert (status.values[0].stated, status.values[0].learned) == (2 * SPEED, TRUE)
+    assert status.errors[-1].learned <= status.errors[-1].stated
+    assert team.steer('reset').accepted
+    team.work(10)
+    assert team.speeds() == [2 * SPEED] * 3
+    assert team.steer('thaw').accepted
+    team.work(40)
+    assert team.speeds() == [TRUE] * 3
+
+
+@pytest.mark.parametrize('learning', [True, False])
+def test_a_deadline_that_only_the_stated_speed_meets_is_not_promised(tmp_path, learning):
+    team = LearningTeam(tmp_path, learning=learning)
+    team.work(40)
+    team.submit('p0_0', robot='r0')
+    team.wait(20)
+    asked = team.submit('p4_2', robot='r0', deadline_s=team.run.node_time + 8.5)
+    task_id = team.answer(asked).task_id
+    team.wait(2)
+    state = team.run.ledger.tasks[task_id].state
+    assert (state is TaskState.EXECUTING) == (not learning)
+    summary = team.run.robots['r0'].coordinator.explain(task_id).summary
+    assert ('muster learning status' in summary) == learning
+    assert team.steer('freeze').accepted == learning
+
+
+def test_cancelled_work_teaches_nothing(tmp_path):
+    team = LearningTeam(tmp_path)
+    task_id = team.answer(team.submit('p4_2', robot='r0')).task_id
+    team.wait(2)
+    assert team.run.ledger.tasks[task_id].state is TaskState.EXECUTING
+    team.run.operators.ask(Cancel('cancel', task_id))
+    team.wait(15)
+    assert team.run.ledger.tasks[task_id].state is TaskState.CANCELLED
+    assert team.speeds() == [2 * SPEED] * 3
+
+
+def test_an_update_with_nan_is_dropped_and_reported(tmp_path):
+    team = LearningTeam(tmp_path)
+    leader = team.run.robots[team.run.leader]
+    sender = next(name for name in team.run.robots if name != leader.name)
+    bad = Update(number=0, version=0, resets=0, parameters={'g1|walk|': Parameter(math.nan, 1.0)})
+    effects = leader.host.step(EnvelopeReceived(sender, 1, 0, *encode_message(bad)), leader.now())
+    told = [(one.kind, one.subject) for one in effects if isinstance(one, Report)]
+    assert told == [('update_dropped', sender)]
+    assert leader.coordinator.mean_update(leader.now()) is None
+
+
+def test_learning_can_be_turned_off_again(tmp_path):
+    team = LearningTeam(tmp_path)
+    team.work(40)
+    for robot in team.run.robots.values():
+        robot.crash()
+        robot.config = replace(robot.config, learning=False)
+        robot.boot()
+    task_id = team.answer(team.submit()).task_id
+    team.wait(20)
+    assert team.run.ledger.learned.parameters
+    assert team.run.ledger.tasks[task_id].state is TaskState.DONE
+    assert team.speeds() == [2 * SPEED] * 3
