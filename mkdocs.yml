@@ -67,6 +67,7 @@ nav:
       - inference.md
       - ladders.md
       - rollouts.md
+      - learning.md
   - Design:
       - architecture.md
       - leases.md

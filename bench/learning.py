@@ -19,13 +19,13 @@ import tempfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).parents[1]))  # the teams are those of the tests
+sys.path.insert(0, str(Path(__file__).parents[1] / 'tests'))  # the teams are those of the tests
 
 import numpy as np
+from core.learning.federation import Federation
 from harness import Peer, Report, parser, publish
+from simulation.learning_team import LearningTeam
 from simulation_errands import run_errands
-from tests.core.learning.federation import Federation
-from tests.simulation.learning_team import LearningTeam
 
 from muster.core.learning.averaging import average
 from muster.core.learning.learner import Learner

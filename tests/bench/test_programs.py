@@ -60,6 +60,9 @@ SHORT_RUNS = (
     ),
     short_run('inference', '--quick --only neighbours switching sharing', '', ()),
     short_run(
+        'learning', '--quick', '', ('duration_error', 'federated_vs_local'), (pytest.mark.physics,)
+    ),
+    short_run(
         'operators',
         '--quick',
         'bench.QUICK_S = 1.0; bench.ESTOP_ROUNDS = 0; whole = bench.bytes_per_second\n'

@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import yaml
-from tests.traffic.floors import hall
+from traffic.floors import hall
 
 from muster.core.types import Response, SteerLearning, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config, upper_groups
@@ -23,7 +23,13 @@ SPEED = 1.0
 
 class LearningTeam:
     def __init__(
-        self, folder: Path, robots: int = 3, squads: int = 1, learning: bool = True, seed: int = 0
+        self,
+        folder: Path,
+        robots: int = 3,
+        squads: int = 1,
+        learning: bool = True,
+        seed: int = 0,
+        **more: object,
     ) -> None:
         world = hall(5, 3)
         entries = [
@@ -31,7 +37,7 @@ class LearningTeam:
             for n in range(robots)
         ]
         contents = {'team': 't', 'world': 'w.yaml', 'robots': entries, 'learning': learning}
-        contents |= {'skills': {'go_to': {}}, 'motion': {'speed': SPEED}}
+        contents |= {'skills': {'go_to': {}}, 'motion': {'speed': SPEED}, **more}
         (folder / 'w.yaml').write_text(yaml.safe_dump(world))
         (folder / 't.yaml').write_text(yaml.safe_dump(contents))
         team, site = read_team(folder / 't.yaml')

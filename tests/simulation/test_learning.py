@@ -7,13 +7,13 @@ import math
 from dataclasses import replace
 
 import pytest
-from tests.simulation.learning_team import SPEED, LearningTeam
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.wire import encode_message
 from muster.core.learning.model import Parameter, Update
 from muster.core.types import Cancel, TaskState
+from simulation.learning_team import SPEED, LearningTeam
 
 TRUE = pytest.approx(SPEED, rel=0.2)
 

@@ -37,6 +37,7 @@ from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
 from muster.runtime.rollout.folder import ModelFolder
+from muster.runtime.rollout.trainer import require_installed
 from muster.runtime.skills import installed_skills
 
 SWITCH_S = 0.0005
@@ -107,6 +108,7 @@ class Robot:
             log.warning(f'{health_file.name}: {warning}')
         if unheard_of := team_model.unheard_of():
             log.warning(f'{team_file.name}: {unheard_of}')
+        require_installed(config.trains)
         self._stopping = threading.Event()
         authority = Authority()
         self._coordinator = CoordinatorNode(

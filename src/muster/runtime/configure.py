@@ -82,6 +82,7 @@ def coordinator_config(
         request_memory_s=team.retention.request_days * DAY_S,
         archive_s=team.retention.archive_days * DAY_S,
         learning=team.learning,
+        trains=team.trains,
         robot_kind=team.robots[names.index(robot)].model,
         aisles=aisles,
         spots=spots,

@@ -8,8 +8,8 @@ import random
 
 import pytest
 from msgspec.structs import replace
-from tests.core.learning.federation import Federation
 
+from core.learning.federation import Federation
 from muster.core.learning.averaging import PARTICIPANTS, average, sampled
 from muster.core.learning.corrections import Corrections
 from muster.core.learning.learner import Learner

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from muster.cli.client.order import order, order_options
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.runtime.preparation import prepare_at_first_use
 
 if TYPE_CHECKING:
     from muster.core.learning.status import Learning
@@ -20,8 +22,11 @@ SHOWN_ERRORS = 10
 
 
 @click.group()
-def learning() -> None:
+@click.pass_context
+def learning(context: click.Context) -> None:
     """Show, freeze or reset the durations and energy that the team has learned."""
+    if context.invoked_subcommand != export.name:  # the others need ROS
+        prepare_at_first_use()
 
 
 @learning.command()
@@ -55,6 +60,32 @@ def _show(learned: Learning) -> None:
     for sample in learned.errors[-SHOWN_ERRORS:]:
         errors.add_row(str(sample.version), f'{sample.stated:.1%}', f'{sample.learned:.1%}')
     print_rich(values, *([errors] if learned.errors else []))
+
+
+_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+
+
+@learning.command()
+@click.argument('weights', type=_FILE)
+@click.argument('model', type=_FILE)
+@click.option(
+    '--out',
+    required=True,
+    type=click.Path(dir_okay=False, path_type=Path),
+    help='The new ONNX file.',
+)
+@click.option('--tensor', multiple=True, help='The tensor that each array replaces, in order.')
+def export(weights: Path, model: Path, out: Path, tensor: tuple[str, ...]) -> None:
+    """Put WEIGHTS that the team has trained into a copy of an ONNX MODEL, for a roll-out.
+
+    WEIGHTS is DATA/ROBOT/models/trained/NAME.npz of any robot. Without --tensor, each array
+    replaces the only tensor of its shape.
+    """
+    try:
+        from muster.runtime.ladder_builder.trained_weights import put_weights
+    except ModuleNotFoundError as error:
+        raise click.ClickException(f'{error.name} is missing: pip install onnx') from error
+    echo(f'{out} has new {", ".join(put_weights(weights, model, out, tensor))}')
 
 
 def _add_steering(action: LearningAction, said: str, text: str) -> None:

@@ -56,6 +56,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'network': 'the network is simulated',
         'health': 'bodies have no temperatures or computers',
         'ladders': _NO_MODELS,
+        'trains': 'no model is trained',
         'keys': 'messages are not signed',
         'operators': 'requests are not signed',
     },

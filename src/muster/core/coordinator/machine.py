@@ -28,6 +28,7 @@ from muster.core.coordinator.base.events import (
     EnvelopeReceived,
     Event,
     ModelsSensed,
+    ModelTrained,
     Persisted,
     RequestReceived,
     SearchEnded,
@@ -71,6 +72,7 @@ from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.learned import with_learned
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
 from muster.core.learning.model import Update
+from muster.core.learning.own_models import Training
 from muster.core.learning.status import Learning
 from muster.core.ledger.features import shortfall
 from muster.core.ledger.history import HistoryRecorder
@@ -251,6 +253,13 @@ class Coordinator:
         """Stated against learned values; None if the robot does not learn."""
         return self._learning.status if self._learning is not None else None
 
+    def training_due(self) -> Training | None:
+        """The step of training a user's model to do now: only while idle or charging."""
+        running = self._performer.state.running
+        if self._learning is None or not (running is None or running.is_charging):
+            return None
+        return self._learning.training.due(self.time.now.node)
+
     def mean_update(self, now: Instant) -> Update | None:
         """The average of what the squad's robots have learned; None unless this robot leads."""
         return self._leadership.mean_update(now) if self._leadership is not None else None
@@ -301,6 +310,9 @@ class Coordinator:
                 self._performer.progressed(event)
             case ModelsSensed(statuses=statuses):
                 self._models.sensed(statuses)
+            case ModelTrained():
+                if self._learning is not None:
+                    self._learning.training.ended(event, now.node)
             case SkillEnded():
                 has_failed = event.outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
                 if has_failed and not event.is_impossible:

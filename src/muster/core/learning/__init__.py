@@ -4,6 +4,7 @@
 """Federated learning of how long work takes and how much energy it needs.
 
 `model` has what is stored and sent, `regression` the fit, `learner` one robot's part, `averaging`
-and `rounds` the leaders' part, and `corrections` what planners read. It imports only
+and `rounds` the leaders' part, and `corrections` what planners read. `own_models` is for
+users' own models. It imports only
 `muster.core.types`.
 """

@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 
 from muster.core.learning.model import MAX_KEYS, Parameter, TeamModel, Update
+from muster.core.learning.own_models import OwnModel, combine
 
 PARTICIPANTS = 8
 """Robots of a squad that send an update in one round."""
@@ -44,6 +45,13 @@ def average(updates: Sequence[Update], team: TeamModel) -> Update | None:
             alike.setdefault(name, []).append(Parameter(one.value, one.weight * freshness))
         if update.number == team.number:
             votes.update(update.votes)
+    measured = [one for one in updates if one.parameters] or updates
+    own = {
+        name: combine(
+            [x.own[name] for x in updates if name in x.own], team.own.get(name, OwnModel())
+        )
+        for name in sorted({name for one in updates for name in one.own})
+    }
     return Update(
         number=team.number,
         version=team.version,
@@ -52,8 +60,9 @@ def average(updates: Sequence[Update], team: TeamModel) -> Update | None:
         robots=sum(one.robots for one in updates),
         tasks=sum(one.tasks for one in updates),
         votes=dict(sorted(votes.items())[:MAX_KEYS]),
-        error=statistics.median(one.error for one in updates),
-        stated_error=statistics.median(one.stated_error for one in updates),
+        error=statistics.median(one.error for one in measured),
+        stated_error=statistics.median(one.stated_error for one in measured),
+        own={name: one for name, one in own.items() if one is not None},
     )
 
 

@@ -14,7 +14,7 @@ from muster.core.learning import model
 from muster.core.learning.corrections import Corrections
 from muster.core.learning.model import Parameter, TeamModel, Update, Values, key, parts, values_of
 from muster.core.learning.records import Job, Record
-from muster.core.learning.regression import fit
+from muster.core.learning.regression import OWN_SD, UPDATE_SD, fit
 from muster.core.types import Pace
 
 REMEMBERED, RECENT = 32, 8
@@ -122,17 +122,21 @@ class Learner:
                 shared.add(own)
             elif own in self.team.parameters:
                 values[own] = self.team.parameters[own].value
-        for name, one in self._fit(values, shared).items():
+        for name, one in self._fit(values, shared, OWN_SD).items():
             if parts(name)[1] in _OWN:
                 values[name] = one.value
         self.values = values
 
-    def _fit(self, team: Values, fixed: Collection[str] = ()) -> dict[str, Parameter]:
+    def _fit(
+        self, team: Values, fixed: Collection[str] = (), team_sd: float = UPDATE_SD
+    ) -> dict[str, Parameter]:
         kind, records = self.kind, self._records
-        found, spread = fit([one.time_sample(kind) for one in records], team, fixed)
+        found, spread = fit(
+            [one.time_sample(kind) for one in records], team, fixed, team_sd=team_sd
+        )
         times = values_of(found)
         samples = [*filter(None, (one.energy_sample(kind, times) for one in records))]
-        powers, power_spread = fit(samples, team, fixed)
+        powers, power_spread = fit(samples, team, fixed, team_sd=team_sd)
         for quantity, value, count in (
             (model.SPREAD, spread, len(records)),
             (model.POWER_SPREAD, min(power_spread, model.MAX_SPREAD), len(samples)),

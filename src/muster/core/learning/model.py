@@ -15,6 +15,8 @@ from typing import TypeAlias
 
 import msgspec
 
+from muster.core.learning.own_models import MAX_MODELS, OwnModel, Trained
+
 Values: TypeAlias = Mapping[str, float]
 
 WALK, LOAD, AREA, SKILL, GIVEN = 'walk', 'load', 'area', 'skill', 'given'
@@ -72,6 +74,8 @@ class TeamModel(msgspec.Struct, frozen=True, kw_only=True):
     candidate: dict[str, Parameter] = {}
     """The next version, while robots compare it with this one."""
     errors: tuple[ErrorSample, ...] = ()
+    own: dict[str, OwnModel] = {}
+    """Users' own models, by name."""
 
 
 class Update(msgspec.Struct, frozen=True, kw_only=True):
@@ -90,6 +94,7 @@ class Update(msgspec.Struct, frozen=True, kw_only=True):
     worse."""
     error: float = 0.0
     stated_error: float = 0.0
+    own: dict[str, Trained] = {}
 
 
 def key(kind: str, quantity: str, name: str = '') -> str:
@@ -109,7 +114,11 @@ def flaw_of(update: Update, most_robots: int = MAX_ROBOTS) -> str:
     """Why an update must be dropped; empty if it is sound."""
     if max(len(update.parameters), len(update.votes)) > MAX_KEYS:
         return f'it is too large: the most is {MAX_KEYS} parameters'
-    if any(len(name) > MAX_KEY_LENGTH for name in (*update.parameters, *update.votes)):
+    if len(update.own) > MAX_MODELS:
+        return f'it is too large: the most is {MAX_MODELS} own models'
+    if any(
+        len(name) > MAX_KEY_LENGTH for name in (*update.parameters, *update.votes, *update.own)
+    ):
         return f'it is too large: the most for a name is {MAX_KEY_LENGTH} characters'
     if not sum(map(abs, update.votes.values())) <= update.robots <= most_robots:
         return 'it counts more robots than it can speak for'

@@ -22,8 +22,8 @@ NOISE = 0.1
 """Expected standard deviation of the logarithm of a measurement."""
 OUTLIER = 0.2
 """Residuals beyond this pull no harder (Huber's loss)."""
-OWN_SD = 0.1
-"""How far a robot is expected to be from a value that the team has learned."""
+OWN_SD, UPDATE_SD = 0.15, 0.3
+"""How far a robot's correction, and its update, are expected to be from the team's values."""
 STEPS, MAX_STEP, CONVERGED = 20, 0.5, 1e-3
 
 
@@ -48,6 +48,7 @@ def fit(
     team: Values,
     fixed: Collection[str] = (),
     forgetting: float = FORGETTING,
+    team_sd: float = UPDATE_SD,
 ) -> tuple[dict[str, Parameter], float]:
     """The factors that the samples (oldest first) bear on, and the spread that is left.
 
@@ -65,7 +66,7 @@ def fit(
     measured = np.log([one.measured for one in samples])
     recency = forgetting ** np.arange(len(samples))[::-1]
     start = np.array([team.get(name, 0.0) for name in names])
-    to_team = np.array([OWN_SD**-2 * (name in team) for name in names])
+    to_team = np.array([team_sd**-2 * (name in team) for name in names])
     to_stated = np.array([PRIOR_SD[parts(name)[1]] ** -2 for name in names])
     is_free = np.array([name not in fixed for name in names])
     theta = start

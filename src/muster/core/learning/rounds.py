@@ -9,17 +9,19 @@ the candidate, and in the next the robots say whether it predicts their recent w
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from msgspec.structs import replace
 
 from muster.core.learning.averaging import average, heaviest
 from muster.core.learning.model import (
-    MAX_ROBOTS,
     ErrorSample,
     TeamModel,
     Update,
     flaw_of,
     parts,
 )
+from muster.core.learning.own_models import OwnModel, advanced, flaw_in
 
 ROUND_S = 10.0
 KEPT_S = 600.0
@@ -29,15 +31,25 @@ HISTORY = 32
 
 
 class Aggregator:
-    """Kept by a leader from its election to its end. Members send again to the next one."""
+    """Kept by a leader from its election to its end. Members send again to the next one.
 
-    def __init__(self) -> None:
+    `trains` names the users' own models that the leader's team file has.
+    """
+
+    def __init__(self, trains: Collection[str] = ()) -> None:
+        self._trains = trains
         self._updates: dict[str, tuple[Update, float]] = {}
         self._tried: tuple[int, int] | None = None
 
-    def heard(self, member: str, update: Update, now: float, most_robots: int = MAX_ROBOTS) -> str:
+    def heard(
+        self, member: str, update: Update, team: TeamModel, now: float, most_robots: int
+    ) -> str:
         """Take a member's update; returns why it was dropped, or nothing."""
         flaw = flaw_of(update, most_robots)
+        for name, result in update.own.items():
+            if name not in self._trains:
+                flaw = flaw or f"the leader's team file does not name {name[:64]!r} under `trains`"
+            flaw = flaw or flaw_in(result, team.own.get(name, OwnModel()), update.robots)
         self._updates.pop(member, None)
         if not flaw:
             self._updates[member] = update, now
@@ -52,12 +64,22 @@ class Aggregator:
         mean = None if team.is_frozen else self.average(team, now)
         if mean is None:
             return None
+        own = {name: one for name, one in team.own.items() if name in self._trains}
+        for name, result in mean.own.items():
+            own[name] = advanced(own.get(name, OwnModel()), result, at)
+        model = self._next(team, mean, at)
+        if model is None and own == team.own:
+            return None
+        return replace(model or team, number=team.number + 1, own=own)
+
+    def _next(self, team: TeamModel, mean: Update, at: float) -> TeamModel | None:
+        """Of durations and energy."""
         if team.candidate:
             return _judged(team, mean, at) if mean.votes or self._is_news(mean) else None
         if not (mean.parameters and self._is_news(mean)):
             return None
         candidate = heaviest(team.parameters | mean.parameters)
-        return replace(team, number=team.number + 1, candidate=candidate)
+        return replace(team, candidate=candidate)
 
     def _is_news(self, mean: Update) -> bool:
         tried, self._tried = self._tried, (mean.resets, mean.tasks)
@@ -73,7 +95,6 @@ def _judged(team: TeamModel, mean: Update, at: float) -> TeamModel:
     sample = ErrorSample(round(at, 1), version, mean.error, mean.stated_error)
     return replace(
         team,
-        number=team.number + 1,
         version=version,
         parameters=heaviest(team.parameters | taken),
         candidate={},

@@ -9,15 +9,17 @@ All decisions are made by `muster.core.coordinator`, which the driver steps.
 from __future__ import annotations
 
 import math
+from collections import deque
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.events import BodySensed, ModelsSensed
+from muster.core.coordinator.base.events import BodySensed, ModelsSensed, ModelTrained
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
+from muster.core.learning.own_models import OwnModel, Training
 from muster.core.learning.status import Learning
 from muster.core.ledger.history import Archive
 from muster.core.model_versions import Rollouts
@@ -82,6 +84,10 @@ class CoordinatorNode(BaseLifecycleNode):
         """The roll-outs, the robot's orders, and the steady end of its lease. Any thread."""
         self.learning: Learning | None = None
         """Stated against learned values. Any thread."""
+        self.training: tuple[Training | None, dict[str, OwnModel]] = (None, {})
+        """The step of training that is due, and users' models in the ledger. Any thread."""
+        self.trained: deque[ModelTrained] = deque()
+        """Steps that have ended, for the next tick. Any thread."""
         self._ladders: tuple[LadderStatus, ...] = ()
         super().__init__(names.COORDINATOR_NODE, namespace=f'/{config.me}')
         declare(self, *PARAMETERS)
@@ -169,6 +175,8 @@ class CoordinatorNode(BaseLifecycleNode):
             self._sense_due = now.steady + 1.0 / number(self, SENSE_RATE)
             if machine.coordinator.ledger.rollouts.number:
                 self._driver.step(ModelsSensed(self._ladders))
+            while self.trained:
+                self._driver.step(self.trained.popleft())
             self._driver.step(self._sense())
             now = self._driver.now()  # the machine has seen a later time than the one above
         self._driver.tick(machine, now)
@@ -178,6 +186,9 @@ class CoordinatorNode(BaseLifecycleNode):
             own = machine.coordinator
             self.model_state = own.ledger.rollouts, own.model_orders, now.steady + lease_s
             self.learning = own.learning_status()
+            learned = own.ledger.learned.own
+            trained = {name: learned[name] for name in self._config.trains if name in learned}
+            self.training = own.training_due(), trained
             # Only a chain of leaders, which a lease proves, links a squad to the other squads.
             is_linked = not self._groups or lease_s > 0
             self.roster = machine.peers | {self._config.me} if is_linked else frozenset()

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import math
 import threading
+from collections import deque
 from collections.abc import Callable
 from contextlib import ExitStack
 from typing import Protocol
@@ -20,6 +21,8 @@ from rclpy.node import Node
 from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.base.events import ModelTrained
+from muster.core.learning.own_models import OwnModel, Training
 from muster.core.learning.status import Learning
 from muster.core.model_versions import Phase, Rollouts
 from muster.core.rollout.agent import LadderStatus, ModelOrder
@@ -33,6 +36,7 @@ from muster.ros.faults.simulated_radio import SimulatedRadio
 from muster.ros.rollout.file_link import FileLink
 from muster.runtime.rollout.folder import ModelFolder
 from muster.runtime.rollout.supplier import ModelSupplier
+from muster.runtime.rollout.trainer import Trainer
 
 PERIOD_S = 0.2
 PUBLISH_S = 1.0
@@ -44,6 +48,8 @@ class Coordination(Protocol):
     model_state: tuple[Rollouts, tuple[ModelOrder, ...], float]
     """Its ledger's roll-outs, its orders, and the steady time until which it has a lease."""
     learning: Learning | None
+    training: tuple[Training | None, dict[str, OwnModel]]
+    trained: deque[ModelTrained]
 
     def models_sensed(self, statuses: tuple[LadderStatus, ...]) -> None: ...
 
@@ -70,6 +76,7 @@ class ModelService:
         self._coordination = coordination
         self._warn = warn
         self._supplier = ModelSupplier(folder)
+        self._trainer = Trainer(robot, folder.path / 'trained')
         self._executor: Executor | None = None
         self._link: FileLink | None = None
         self._told: object = None
@@ -79,12 +86,14 @@ class ModelService:
     def run(self, stopping: threading.Event) -> None:
         """Until the event is set."""
         with ExitStack() as self._cleanup:
+            self._cleanup.callback(self._trainer.close)
             due = -math.inf
             while not stopping.is_set():
                 now = steady_now()
                 if now >= due:
                     due = now + PERIOD_S
                     self._follow(now)
+                    self._train(now)
                 if self._link is not None:
                     self._link.send(self._supplier.tick(now))
                 wait_s = max(min(due, self._supplier.next_tick(now)) - steady_now(), 0.0)
@@ -92,6 +101,12 @@ class ModelService:
                     stopping.wait(wait_s)
                 else:
                     self._executor.spin_once(timeout_sec=wait_s)
+
+    def _train(self, now: float) -> None:
+        due, models = self._coordination.training
+        self._trainer.save(models)
+        if ended := self._trainer.follow(due, now):
+            self._coordination.trained.append(ModelTrained(*ended))
 
     def _follow(self, now: float) -> None:
         rollouts, orders, lease_until = self._coordination.model_state

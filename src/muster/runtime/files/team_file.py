@@ -19,6 +19,7 @@ from typing import Annotated, Any, Literal
 from pydantic import ConfigDict, Field, model_validator
 
 from muster.core.hierarchy.base.plan import MOST_UNITS
+from muster.core.learning.own_models import MAX_MODELS
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
@@ -247,6 +248,8 @@ class Team(Strict):
     retention: Retention = Retention()
     learning: bool = False
     """Whether robots learn durations and energy from their work, and plan with them."""
+    trains: tuple[str, ...] = Field(default=(), max_length=MAX_MODELS)
+    """Users' own models to train: names of entry points in the group `muster.learners`."""
     health: str = 'humanoid'
     """A health file: a name in config/health, or a path relative to the team file."""
     keys: str = ''
@@ -274,6 +277,8 @@ class Team(Strict):
             yield f'robots: the names {", ".join(twice)} occur more than once'
         if self.motion.flaw:
             yield f'motion: {self.motion.flaw}'
+        if self.trains and not self.learning:
+            yield 'trains is set but learning is not: add `learning: true`'
         if self.operators and not self.keys:
             yield (
                 'operators is set but keys is not, so anybody could pose as a robot that forwards '

@@ -97,6 +97,8 @@ class CoordinatorConfig:
     """See `muster.runtime.cron.next_cron`."""
     learning: bool = False
     """Whether the robot learns durations and energy from its work, and plans with them."""
+    trains: tuple[str, ...] = ()
+    """Users' own models that the team trains, by name."""
     robot_kind: str = ''
     """Robots of one kind share what they learn."""
 

@@ -10,6 +10,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.allocation.search import Plan
+from muster.core.learning.own_models import Trained, Training
 from muster.core.rollout.agent import LadderStatus
 from muster.core.traffic.guide import Demand
 from muster.core.types import Cargo, GroupId, Outcome, Request, RobotId, RobotReport, TaskId
@@ -94,6 +95,13 @@ class ModelsSensed(msgspec.Struct, frozen=True):
     statuses: tuple[LadderStatus, ...]
 
 
+class ModelTrained(msgspec.Struct, frozen=True):
+    """A step of training a user's own model has ended: its result, or why it failed."""
+
+    training: Training
+    result: Trained | str
+
+
 class SearchEnded(msgspec.Struct, frozen=True):
     """The search for a better plan is over; `plan` is None if it could not be made."""
 
@@ -113,4 +121,5 @@ Event: TypeAlias = (
     | SkillEnded
     | SearchEnded
     | ModelsSensed
+    | ModelTrained
 )

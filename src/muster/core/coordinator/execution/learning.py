@@ -9,17 +9,19 @@ import math
 from dataclasses import dataclass
 
 import scipy
+from msgspec.structs import replace
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import SkillEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.execution.training import OwnTraining
 from muster.core.learning import model
 from muster.core.learning.averaging import sampled
 from muster.core.learning.corrections import Corrections
 from muster.core.learning.learner import Learner
-from muster.core.learning.model import key, parts
+from muster.core.learning.model import Update, key, parts
 from muster.core.learning.records import LOAD_KG, Job, Record, load_of
 from muster.core.learning.rounds import ROUND_S
 from muster.core.learning.status import Comparison, Learning
@@ -54,6 +56,7 @@ class OwnLearning:
         self._config = config
         self._ledger = ledger
         self._outbox = outbox
+        self.training = OwnTraining(config, ledger, outbox)
         self._roster = Roster(config, ledger)
         # Factors are relative to the stated values, so only robots that state the same share them.
         motion = config.own_motion
@@ -142,6 +145,7 @@ class OwnLearning:
             elif quantity in (model.AREA, model.LOAD):
                 where = f'in the area at {name}' if name else f'with {LOAD_KG:g} kg'
                 rows.append(('', f'walking time {where}', '%', 100, 100 * factor))
+        rows += [('', f'version of {name}', '', 0, one.version) for name, one in team.own.items()]
         return Learning(
             number=team.number,
             version=team.version,
@@ -154,12 +158,18 @@ class OwnLearning:
         team = self._learner.team
         if team.is_frozen or not self._ledger.all_have(Feature.LEARNING):
             return
-        if (news := (leader, team.number, self._learner.tasks)) != self._told:
+        if (news := (leader, team.number, self._learner.tasks, self.training.count)) != self._told:
             self._told, self._repeats = news, REPEATS
         if self._repeats and self._config.me in sampled(self._roster, self._round):
             self._repeats -= 1
             freshness = 0.5 ** (max(now.steady - self._learned_at, 0.0) / HALF_LIFE_S)
-            if (update := self._learner.update(freshness)) is not None:
+            update = self._learner.update(freshness)
+            if own := self.training.results():
+                empty = Update(
+                    number=team.number, version=team.version, resets=team.resets, parameters={}
+                )
+                update = replace(update or empty, own=own)
+            if update is not None:
                 self._outbox.send(leader, update)
 
     def _job(self, running: Running, report: RobotReport) -> Job | None:

@@ -92,7 +92,7 @@ class LeaderTerm(abc.ABC):
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
         self._house_kept_at = -math.inf
         self._stages = StagePlanner()
-        self._aggregator = Aggregator()
+        self._aggregator = Aggregator(config.trains)
         self._round: int | None = None
         self._dropped: set[str] = set()
         """Members whose newest update was dropped."""
@@ -106,7 +106,9 @@ class LeaderTerm(abc.ABC):
         self, member: str, update: Update, now: Instant, most_robots: int = MAX_ROBOTS
     ) -> None:
         """Take what a member has learned. Of a series of bad updates the first is reported."""
-        flaw = self._aggregator.heard(member, update, now.steady, most_robots)
+        flaw = self._aggregator.heard(
+            member, update, self._ledger.learned, now.steady, most_robots
+        )
         if not flaw:
             self._dropped.discard(member)
         elif member not in self._dropped:
