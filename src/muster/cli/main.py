@@ -59,7 +59,7 @@ ENTRY_POINT_GROUP = 'muster.commands'
 
 WITHOUT_ROS = {
     *('rehearse', 'simulate', 'import', 'check', 'split', 'statistics', 'doctor', 'prepare'),
-    *('operators', 'storage', 'completion', 'version', 'model'),
+    *('operators', 'storage', 'completion', 'version', 'model', 'learning'),
 }
 """Commands that do not wait for a new installation to be prepared."""
 SIMULATING = {'demo', 'up', 'sim'}
