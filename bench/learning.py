@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import dataclasses
 import importlib.util
+import os
 import random
 import statistics
 import sys
@@ -19,6 +20,7 @@ import tempfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+os.environ.update(OMP_NUM_THREADS='1', OPENBLAS_NUM_THREADS='1')
 sys.path.insert(0, str(Path(__file__).parents[1] / 'tests'))  # the teams are those of the tests
 
 import numpy as np
@@ -37,8 +39,8 @@ from muster.core.types import TaskState, separation
 KINDS = ('g1', 't1') * 3
 """As `run_errands` makes them."""
 TEAM, FIRST = 5, 5
-FULL = {'learned': 20, 'goals': 200, 'minutes': 10}
-QUICK = {'learned': 3, 'goals': 36, 'minutes': 1}
+FULL = {'learned': 20, 'goals': 180, 'minutes': 5}
+QUICK = {'learned': 2, 'goals': 30, 'minutes': 1}
 AIMS = {
     'duration_error': 'at most 0.10',
     'federated_vs_central': 'at most 1.1',

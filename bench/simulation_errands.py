@@ -21,7 +21,10 @@ from muster.skills.routing import Router
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World
 
-OPEN = Floor(name='floor', bounds=(-7.0, -7.0, 7.0, 7.0), places={})
+OPEN = Floor(
+    name='floor', bounds=(-7.0, -7.0, 7.0, 7.0), places={'middle': {'x': 0, 'y': 0}}, access_m=20.0
+)
+"""Routes are straight lines: all of it is within `access_m` of its place."""
 ROOM_M = 0.6
 """[m] that a goal is from anything solid."""
 WAY_M = (3.5, 5.8)
