@@ -75,7 +75,8 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
     help='The new ONNX file.',
 )
 @click.option('--tensor', multiple=True, help='The tensor that each array replaces, in order.')
-def export(weights: Path, model: Path, out: Path, tensor: tuple[str, ...]) -> None:
+@json_option
+def export(weights: Path, model: Path, out: Path, tensor: tuple[str, ...], as_json: bool) -> None:
     """Put WEIGHTS that the team has trained into a copy of an ONNX MODEL, for a roll-out.
 
     WEIGHTS is DATA/ROBOT/models/trained/NAME.npz of any robot. Without --tensor, each array
@@ -85,7 +86,11 @@ def export(weights: Path, model: Path, out: Path, tensor: tuple[str, ...]) -> No
         from muster.runtime.ladder_builder.trained_weights import put_weights
     except ModuleNotFoundError as error:
         raise click.ClickException(f'{error.name} is missing: pip install onnx') from error
-    echo(f'{out} has new {", ".join(put_weights(weights, model, out, tensor))}')
+    replaced = put_weights(weights, model, out, tensor)
+    if as_json:
+        print_json({'out': str(out), 'tensors': replaced})
+    else:
+        echo(f'{out} has new {", ".join(replaced)}')
 
 
 def _add_steering(action: LearningAction, said: str, text: str) -> None:

@@ -79,6 +79,8 @@ PeerMessage: TypeAlias = (
     | RequestForwarded
     | UnitReport
     | UnitGrant
+    | LearningReport
+    | LearningGrant
     | AskThere
     | SeatGiven
     | HomeAsked
