@@ -68,6 +68,7 @@ nav:
       - inference.md
       - ladders.md
       - rollouts.md
+      - learning.md
   - Design:
       - architecture.md
       - leases.md

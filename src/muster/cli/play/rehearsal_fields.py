@@ -17,7 +17,7 @@ from muster.runtime.files.scenario_file import Stage
 
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
-    'retention',
+    'retention learning',
     'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery',
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
@@ -56,6 +56,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'network': 'the network is simulated',
         'health': 'bodies have no temperatures or computers',
         'ladders': _NO_MODELS,
+        'trains': 'no model is trained',
         'keys': 'messages are not signed',
         'operators': 'requests are not signed',
     },
