@@ -68,9 +68,15 @@ class Watched:
             flaws=(),
             ladder=SimpleNamespace(rungs=rungs),
         )
+        in_charge = None
+        if rung < len(rungs):
+            loaded = SimpleNamespace(provider='')
+            in_charge = SimpleNamespace(
+                measured_s=rungs[rung].typical_s, entry=rungs[rung], loaded=loaded
+            )
         memory = SimpleNamespace(hits=SimpleNamespace(wanted=0))
-        respondent: Any = SimpleNamespace(governor=governor, memory=memory)
-        message = DiagnosticArray(status=[_status('g1_1', 'sight', respondent)])
+        respondent: Any = SimpleNamespace(governor=governor, memory=memory, in_charge=in_charge)
+        message = DiagnosticArray(status=[_status('g1_1', 'sight', respondent, 1)])
         self.metrics.models.hear_diagnostics(message, self.team.now)
         self.update()
 

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+from muster.core.allocation import kernel
 from muster.core.coordinator.base.effects import Reply, Send, Warn
 from muster.runtime.storage.system_calls import SystemCalls
 
@@ -155,10 +156,11 @@ def test_a_leader_on_a_full_disk_leaves_and_returns_when_there_is_room(
     with filler.open('wb', buffering=0) as file, pytest.raises(OSError, match='No space left'):
         while True:
             file.write(bytes(4096))
-    asked = ask_until_it_fails(team, leader)
-    check_the_others_go_on(team, leader, asked)
-    filler.unlink()
-    check_it_comes_back(team, leader)
+    with kernel.quickened():  # hundreds of tasks are planned until the log's reserve is used up
+        asked = ask_until_it_fails(team, leader)
+        check_the_others_go_on(team, leader, asked)
+        filler.unlink()
+        check_it_comes_back(team, leader)
 
 
 @pytest.mark.parametrize('room', [0, 1, 40, 300, 3000])

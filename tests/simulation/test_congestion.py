@@ -14,7 +14,7 @@ BEGINS_S, LASTS_S = 5.0, 20.0
 
 def on_a_thin_network(bytes_per_s: float) -> RunResult:
     fault = ThinNetwork(BEGINS_S, LASTS_S, bytes_per_s)
-    return TeamRun(2, 5, 30.0, (fault,), timing=WIFI, has_zones=False).run()
+    return TeamRun(1, 5, 30.0, (fault,), timing=WIFI, has_zones=False).run()
 
 
 def happened(result: RunResult, kind: str) -> int:
