@@ -28,6 +28,8 @@ TRIPS = 100
 """Last round trips, of which the slow ones tell when a second robot is asked."""
 EARLY_FACTOR = 3.0
 """Until there are that many, a request is slow after this multiple of their median."""
+EARLY_SHARE = 0.05
+"""Of its time that such a request waits at least: a few samples say little about jitter."""
 EARLY_HEDGES = 3
 """Hedged requests that are allowed before `Terms.most_extra` amounts to as many."""
 
@@ -152,7 +154,7 @@ class Caller:
         if len(self._early_trips) == TRIPS:
             return self._trips.value
         usual_s = statistics.median(self._early_trips or [math.inf])
-        return min(EARLY_FACTOR * usual_s, within_s / 2)
+        return min(max(EARLY_FACTOR * usual_s, EARLY_SHARE * within_s), within_s / 2)
 
     def _add_trip(self, trip_s: float) -> None:
         self._trips.add(trip_s)
