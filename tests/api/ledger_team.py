@@ -23,7 +23,7 @@ from muster.core.ledger.history import HistoryRecorder, position_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import refusal_of_reuse, work_digest
 from muster.core.rollout.status import Models, summaries_of
-from muster.core.types import Instant, Response, ScheduleStatus, SetSchedule
+from muster.core.types import Check, Instant, Response, ScheduleStatus, SetSchedule
 from muster.runtime.access.house_key import house_key
 from muster.runtime.access.operators import OperatorsFile, Right
 
@@ -51,6 +51,8 @@ class LedgerTeam:
     def _answer(self, request):
         if isinstance(request, SetSchedule):
             self._schedules[request.schedule.name] = ScheduleStatus(schedule=request.schedule)
+            return Response(request.request_id, True)
+        if isinstance(request, Check):
             return Response(request.request_id, True)
         command = _command_for(request, Instant(0.0, NOW))
         if known := self.ledger.recall_request(request.request_id):

@@ -24,6 +24,10 @@ from muster.client import (
     OutcomeUnknownError,
     wire,
 )
+from muster.core.ledger.commands import StartRollout
+from muster.core.model_versions import Phase, RolloutPlan, Stage, Version
+from muster.core.rollout.agent import LadderStatus
+from muster.core.rollout.status import Models
 from muster.core.types import ConfigurationError, Stop, Submit, TaskSpec
 from muster.runtime.access.operators import Right
 
@@ -68,6 +72,28 @@ def test_a_key_makes_one_task_for_each_operator(server, call):
     assert problem(call('POST', '/tasks', TASK, headers=key)) == (422, 'idempotency-key-reused')
     other = call('POST', '/tasks', TASK, server.token('bob'), key).json()
     assert (other['task_id'], other['request_id']) == ('task_0002', 'bob/order-1')
+
+
+def test_a_rollout_is_read_and_steered(server, call):
+    assert problem(call('POST', '/rollouts/walk/pause')) == (404, 'not-found')
+    plan = RolloutPlan(ladder='walk', version=Version('c0ffee', ()))
+    server.team.ledger.apply(StartRollout('start', plan, NOW))
+    observer = server.token('eve', Right.OBSERVER)
+    assert problem(call('POST', '/rollouts/walk/promote', token=observer)) == (403, 'forbidden')
+    for action, is_paused in (('pause', True), ('resume', False)):
+        assert call('POST', f'/rollouts/walk/{action}').ok
+        (rollout,) = call('GET', '/models', token=observer).json()['rollouts']
+        assert (rollout['stage'], rollout['is_paused']) == ('TRANSFER', is_paused)
+    schemas = call('GET', '/openapi.json').json()['components']['schemas']
+    assert rollout['stage'] in schemas['Stage']['enum']
+    with Client(server.url, token=server.owner_token) as team:
+        team.steer_rollout('walk', 'rollback')
+        assert team.models().rollout('walk').stage is Stage.ROLLED_BACK
+
+
+def test_a_phase_survives_the_wire():
+    models = Models((), {'r1': (LadderStatus(ladder='walk', phase=Phase.READY),)})
+    assert wire.decode(wire.encode(models), Models) == models
 
 
 def test_roles_and_a_removed_token(server, call):

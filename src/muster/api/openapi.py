@@ -20,6 +20,7 @@ from muster.api.routes import KEY_HEADER, KEY_PATTERN, ROUTES, Route
 from muster.client import wire
 from muster.core.coordinator.base.views import Role
 from muster.core.ledger.history import Event
+from muster.core.model_versions import Phase, Stage
 from muster.core.types import Pause, TaskState
 
 Schema = dict[str, Any]
@@ -138,16 +139,23 @@ def _schemas() -> Schema:
     results = [*dict.fromkeys(route.result for route in ROUTES), wire.Problem, Event]
     _, given = msgspec.json.schema_components(results, ref_template=_SCHEMAS + '{name}')
     given = _as_answered(given)
-    for kind in (TaskState, Pause, Role):
+    for kind in (TaskState, Pause, Role, Stage, Phase):
         given[kind.__name__] = {'type': 'string', 'enum': list(kind.__members__)}
     models = taken['$defs']
+    fields = models['MissionModel']['properties'] | models['TaskModel']['properties']
     work = {
         'description': 'A task or mission as it was asked for; most defaults are left out.',
         'type': 'object',
         'required': ['kind'],
-        'properties': models['MissionModel']['properties'] | models['TaskModel']['properties'],
+        'properties': {name: _without_limits(one) for name, one in fields.items()},
     }
     return {**models, **given, 'Work': work} | {_LEDGER + name: one for name, one in batch.items()}
+
+
+def _without_limits(field: Schema) -> Schema:
+    """Work that was asked for over ROS, or in a batch, need not keep to those of the models."""
+    limits = ('minimum', 'maximum', 'minLength', 'maxLength', 'minItems', 'maxItems', 'pattern')
+    return {key: value for key, value in field.items() if key not in limits}
 
 
 def _as_answered(schema: Any) -> Any:

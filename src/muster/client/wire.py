@@ -261,6 +261,8 @@ def _with_values(value: Any, kind: inspect.Type) -> Any:
             return math.nan
         case inspect.EnumType(), str():
             return kind.cls.__members__.get(value, value)
+        case inspect.UnionType(), str():  # an enumeration, or None
+            return _with_values(value, kind.types[0])
         case inspect.StructType(), dict():
             known = (field for field in kind.fields if field.name in value)
             return {field.name: _with_values(value[field.name], field.type) for field in known}
