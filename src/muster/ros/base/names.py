@@ -9,6 +9,7 @@ with one are those of a team, and begin at the team's namespace: see `of_team`.
 
 from __future__ import annotations
 
+import re
 from typing import TYPE_CHECKING
 
 from muster.core.types import ConfigurationError, GroupId, RobotId
@@ -21,6 +22,8 @@ SKILLS_NODE = 'skills'
 MODELS_NODE = 'models'
 INFERENCE_NODE = 'inference'
 
+ROBOT_NAME = re.compile(r'[a-z][a-z0-9_]{0,30}')
+"""As in team files: whatever else a sender calls itself, there is no topic of that name."""
 FILES = 'files'
 INBOX = 'inbox'
 STATUS = 'status'

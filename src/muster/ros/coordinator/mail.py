@@ -11,7 +11,6 @@ sender belongs to the team, and whether a payload makes sense, is for the coordi
 
 from __future__ import annotations
 
-import re
 from array import array
 from collections.abc import Callable, Collection
 
@@ -36,11 +35,10 @@ from muster.core.types import GroupId, ProtocolError, RobotId, Severity
 from muster.ros.base import names, qos
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.names import ROBOT_NAME
 from muster.ros.base.steady import steady_now
 from muster.ros.faults.simulated_radio import SimulatedRadio
 
-ROBOT_NAME = re.compile(r'[a-z][a-z0-9_]{0,30}')
-"""As in team files: whatever else a sender calls itself, there is no topic of that name."""
 MOST_STRANGERS = 8
 """Robots outside the team that are answered at one time."""
 MAX_PAYLOAD_BYTES = 256 * 1024

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import re
 from array import array
 from collections.abc import Callable, Iterable
 from typing import Any
@@ -22,7 +21,6 @@ from muster.ros.base import names, qos
 KIND = 'file'
 MAX_PEERS = 12
 """To which publishers are kept."""
-_NAME = re.compile(r'[a-z][a-z0-9_]{0,30}')
 
 
 class FileLink:
@@ -74,7 +72,11 @@ class FileLink:
 
     def _hear(self, envelope: Envelope) -> None:
         sender = envelope.sender
-        if envelope.team != self._team or sender == self._me or not _NAME.fullmatch(sender):
+        if (
+            envelope.team != self._team
+            or sender == self._me
+            or not names.ROBOT_NAME.fullmatch(sender)
+        ):
             return
         try:
             message = decode_file_message(memoryview(envelope.payload))
