@@ -65,7 +65,7 @@ def walked(goals: int) -> list[list[Record]]:
         metres = [separation(one.start, one.goal) for one in own]
         stated = 2 * sum(metres) / sum(one.seconds for one in own)
         for one, way_m in zip(own, metres, strict=True):
-            job = Job('go_to', (one.start, one.goal), (way_m / stated,))
+            job = Job('go_to', (one.start, one.goal), (way_m / stated,), speed=stated)
             records[one.robot].append(Record(job, one.seconds))
     return records
 

@@ -29,6 +29,7 @@ class LearningTeam:
         squads: int = 1,
         learning: bool = True,
         seed: int = 0,
+        stated: float = 2 * SPEED,
         **more: object,
     ) -> None:
         world = hall(5, 3)
@@ -46,8 +47,7 @@ class LearningTeam:
         self.run = run = GivenTeamRun(GivenTeam(configs, upper_groups(team), poses), seed, 1e9)
         self.places, self.rng, self.asked = sorted(world['places']), random.Random(seed), 0
         for robot in run.robots.values():
-            stated = replace(robot.config.motion, speed=2 * SPEED)
-            robot.config = replace(robot.config, motion=stated)
+            robot.config = replace(robot.config, motion=replace(robot.config.motion, speed=stated))
             run.agenda.at(0.0, robot.boot)
             run.agenda.at(0.1, robot.body.sense)
         self.wait(5.0)

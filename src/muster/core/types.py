@@ -553,14 +553,27 @@ class RobotProfile(_Sparse, frozen=True, kw_only=True):
     """That it goes by; None until the robot itself has told."""
 
 
-_Factor: TypeAlias = Annotated[float, msgspec.Meta(ge=1e-4, le=1e4)]
+_Permille: TypeAlias = Annotated[int, msgspec.Meta(ge=1, le=10**7)]
 
 
 class Pace(msgspec.Struct, frozen=True, array_like=True):
-    """What a robot has learned of its walking, as factors on the stated values."""
+    """What a robot has learned of its walking, as factors on the stated values. Integers keep
+    heartbeats short."""
 
-    time: _Factor
-    power: _Factor
+    time_permille: _Permille
+    power_permille: _Permille
+
+    @classmethod
+    def of(cls, time: float, power: float) -> Pace:
+        return cls(max(round(1000 * time), 1), max(round(1000 * power), 1))
+
+    @property
+    def time(self) -> float:
+        return self.time_permille / 1000
+
+    @property
+    def power(self) -> float:
+        return self.power_permille / 1000
 
 
 class RobotReport(_Sparse, frozen=True, kw_only=True):

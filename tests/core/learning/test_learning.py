@@ -52,7 +52,7 @@ def test_a_newcomer_knows_the_time_and_energy_of_its_kind():
     for kind, slowness in (('g1', 2.0), ('t1', 0.5)):
         pace = team.newcomer(kind).pace(0.0)
         assert (pace.time, pace.power) == pytest.approx((slowness, 1.5), rel=0.1)
-    assert Corrections(team.model.parameters).work_s('carry', 4.0) == pytest.approx(10, rel=0.1)
+    assert Corrections(team.model).work_s('carry', 4.0) == pytest.approx(10, rel=0.1)
     assert team.model.errors[-1].learned < 0.05 < 0.3 < team.model.errors[-1].stated
 
 

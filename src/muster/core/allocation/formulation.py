@@ -229,7 +229,7 @@ def formulate(
     names = tuple(model.robot for model in robots)
     slots = tuple((work.task_id, role) for work in works.values() for role in range(work.size))
     number = {slot: index for index, slot in enumerate(slots)}
-    places = _Places(team.roadmap)
+    places = _Places(team.roadmap, team.learned())
     fields: dict[str, object] = {}
     fields.update(_of_robots(team, robots, places, now))
     fields.update(_of_tasks(team, works, slots, number, robots, places, now))
@@ -239,7 +239,7 @@ def formulate(
     fields['private'], fields['eligible'] = private, eligible
     auction = team.auction
     problem = make_problem(
-        places.matrix(team.learned()),
+        places.matrix(),
         fields.pop('start'),  # type: ignore[arg-type]
         fields.pop('entry'),  # type: ignore[arg-type]
         w_sum=auction.weight_sum,
@@ -263,25 +263,23 @@ def formulate(
 class _Places:
     """Poses, numbered as they come; the same pose has one number."""
 
-    def __init__(self, roadmap: Roadmap) -> None:
+    def __init__(self, roadmap: Roadmap, learned: Corrections) -> None:
         self._roadmap = roadmap
-        self._numbers: dict[tuple[float, float, str], int] = {}
+        self._learned = learned
+        self._numbers: dict[tuple[float, float, str, float], int] = {}
         self._poses: list[Pose2D] = []
 
     def number(self, pose: Pose2D) -> int:
-        key = (pose.x, pose.y, pose.level)
+        key = (pose.x, pose.y, pose.level, 0.0 if self._learned is STATED else pose.yaw)
         if key not in self._numbers:
             self._numbers[key] = len(self._poses)
             self._poses.append(pose)
         return self._numbers[key]
 
-    def matrix(self, learned: Corrections) -> np.ndarray:
-        """[m] between them; more where walking has been found to be slow."""
+    def matrix(self) -> np.ndarray:
+        """[m] between them; more where walking or turning has been found to be slow."""
         metres = self._roadmap.matrix(self._poses)
-        if learned is STATED:
-            return metres
-        areas = np.array([learned.area(pose) for pose in self._poses])
-        return np.asarray(metres * (areas[:, None] + areas) / 2)
+        return metres if self._learned is STATED else self._learned.matrix(metres, self._poses)
 
 
 def _of_robots(

@@ -89,16 +89,12 @@ class Outlines:
         return known
 
     def _work_out(self, spec: TaskSpec) -> Outline:
-        skill = skill_of(spec, self._skills) or UNKNOWN_SKILL
         poses = [pose for pose in map(self._roadmap.pose_of, spec.stops) if pose is not None]
-        work_s = planned_s(spec, skill, self._spread)
+        learned = self._corrections
+        work_s, power_w = planned_work(spec, self._skills, self._spread, learned, self._idle_w)
         legs = list(map(self._roadmap.distance, poses, poses[1:]))
-        power_w = skill.power_w
-        if (learned := self._corrections) is not STATED:
-            areas = [learned.load(spec) * learned.area(pose) for pose in poses]
-            legs = [m * (a + b) / 2 for m, a, b in zip(legs, areas, areas[1:], strict=False)]
-            work_s = max(0.0, work_s + self._more_s(spec))
-            power_w = max(0.0, (self._idle_w + power_w) * learned.power(spec.kind) - self._idle_w)
+        if learned is not STATED:
+            legs = [learned.load(spec) * m for m in map(learned.leg_m, legs, poses, poses[1:])]
         return Outline(
             poses[0] if poses else None,
             poses[-1] if poses else None,
@@ -109,14 +105,24 @@ class Outlines:
             not unknown_in(spec, self._skills, self._roadmap),
         )
 
-    def _more_s(self, spec: TaskSpec) -> float:
-        """[s] by which the work, or the steps that are left, take longer than stated."""
-        more_s = 0.0
-        for part in spec.steps[spec.first_step :] or (spec,):
-            stated_s = part.duration_s or self._skills.get(part.kind, UNKNOWN_SKILL).duration_s
-            more_s += self._corrections.work_s(part.kind, stated_s, bool(part.duration_s))
-            more_s -= stated_s
-        return more_s
+
+def planned_work(
+    spec: TaskSpec,
+    skills: Mapping[str, SkillProfile],
+    deviations: float,
+    learned: Corrections,
+    idle_w: float,
+) -> tuple[float, float]:
+    """[s] of a task's work or of the steps that are left, and [W] on top of standing."""
+    skill = skill_of(spec, skills) or UNKNOWN_SKILL
+    work_s = planned_s(spec, skill, deviations)
+    if learned is STATED:
+        return work_s, skill.power_w
+    for part in spec.steps[spec.first_step :] or (spec,):
+        stated_s = part.duration_s or skills.get(part.kind, UNKNOWN_SKILL).duration_s
+        work_s += learned.work_s(part.kind, stated_s, bool(part.duration_s)) - stated_s
+    power_w = (idle_w + skill.power_w) * learned.power(spec.kind) - idle_w
+    return max(0.0, work_s), max(0.0, power_w)
 
 
 def unknown_in(spec: TaskSpec, skills: Mapping[str, SkillProfile], roadmap: Roadmap) -> str:

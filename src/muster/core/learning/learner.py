@@ -10,11 +10,12 @@ import statistics
 from collections import deque
 from collections.abc import Collection
 
+import msgspec
+
 from muster.core.learning import model
-from muster.core.learning.corrections import Corrections
 from muster.core.learning.model import Parameter, TeamModel, Update, Values, key, parts, values_of
 from muster.core.learning.records import Job, Record
-from muster.core.learning.regression import OWN_SD, UPDATE_SD, fit
+from muster.core.learning.regression import OWN_SD, UPDATE_SD, Sample, fit
 from muster.core.types import Pace
 
 REMEMBERED, RECENT = 32, 8
@@ -28,6 +29,14 @@ MIN_GAIN = 0.002
 _OWN = (model.WALK, model.WALK_POWER, model.SPREAD, model.POWER_SPREAD)
 
 
+class Memory(msgspec.Struct, frozen=True):
+    """What a robot keeps on its own disk, to have its correction again after a restart."""
+
+    kind: str
+    resets: int
+    records: tuple[Record, ...]
+
+
 class Learner:
     """For the life of a robot's process. Robots of one `kind` share what they learn."""
 
@@ -37,27 +46,46 @@ class Learner:
         self.tasks = 0
         self.values: dict[str, float] = {}
         """What is planned with for this robot: the team's model, and its own correction."""
-        self._records: deque[Record] = deque(maxlen=REMEMBERED)
+        self.memory: Memory | None = None
+        """Replaced whenever the records change."""
+        self._records: deque[tuple[Record, Sample]] = deque(maxlen=REMEMBERED)
         self._errors: deque[tuple[float, float]] = deque(maxlen=RECENT)
+        self._recalled: Memory | None = None
+        self._fitted: dict[str, Parameter] | None = None
 
     def follow(self, team: TeamModel) -> None:
         """Take the model that the ledger has."""
         before, self.team = self.team, team
         if team.resets != before.resets:
-            self._records.clear()
             self._errors.clear()
+            if self._records:
+                self._records.clear()
+                self._remember()
+        if self._recalled is not None:
+            self.recall(self._recalled)
         if team.version != before.version:
+            self._correct()
+
+    def recall(self, memory: Memory) -> None:
+        """Take the records of an earlier process, unless the team was reset since. They wait while
+        the robot's ledger is behind them."""
+        self._recalled = memory if memory.resets > self.team.resets else None
+        if (memory.kind, memory.resets) == (self.kind, self.team.resets):
+            newer = list(self._records)
+            self._records.clear()
+            sound = filter(self._is_sane, memory.records)
+            self._records.extend([*((one, one.time_sample(self.kind)) for one in sound), *newer])
+            self._remember()
             self._correct()
 
     def add(self, record: Record) -> None:
         """Learn from a task that succeeded undisturbed."""
-        stated_s = record.job.seconds(self.kind, {}) + 1.0
-        is_sane = max(MIN_S, stated_s / MAX_RATIO) <= record.seconds <= stated_s * MAX_RATIO
-        if self.team.is_frozen or not (is_sane and math.isfinite(record.seconds)):
+        if self.team.is_frozen or not self._is_sane(record):
             return
         self._errors.append((record.error(self.kind, self.values), record.error(self.kind, {})))
-        self._records.append(record)
+        self._records.append((record, record.time_sample(self.kind)))
         self.tasks += 1
+        self._remember()
         self._correct()
 
     def seconds(self, job: Job) -> float:
@@ -69,18 +97,19 @@ class Learner:
         if not self.values:
             return None
         time, power, spread, power_spread = (self.values.get(key(self.kind, x), 0.0) for x in _OWN)
-        return Pace(
-            round(math.exp(time + deviations * min(spread, model.MAX_SPREAD)), 3),
-            round(math.exp(power + deviations * min(power_spread, model.MAX_SPREAD)), 3),
+        return Pace.of(
+            math.exp(time + deviations * min(spread, model.MAX_SPREAD)),
+            math.exp(power + deviations * min(power_spread, model.MAX_SPREAD)),
         )
 
     def update(self, freshness: float = 1.0) -> Update | None:
         """What to tell the leader; `freshness` (0 to 1) scales its weights."""
-        if not self._records:
+        if not self._errors:
             return None
         team = self.team
-        fitted = self._fit(values_of(team.parameters))
-        heaviest = sorted(fitted.items(), key=lambda one: -one[1].weight)[: model.MAX_KEYS]
+        if self._fitted is None:
+            self._fitted = self._fit(values_of(team.parameters))
+        heaviest = sorted(self._fitted.items(), key=lambda one: -one[1].weight)[: model.MAX_KEYS]
         learned, stated = (statistics.median(one) for one in zip(*self._errors, strict=True))
         return Update(
             number=team.number,
@@ -96,6 +125,16 @@ class Learner:
             stated_error=round(stated, 4),
         )
 
+    def _is_sane(self, record: Record) -> bool:
+        if not record.job.is_sound or record.joules == math.inf:
+            return False
+        stated_s = record.job.seconds(self.kind, {}) + 1.0
+        return max(MIN_S, stated_s / MAX_RATIO) <= record.seconds <= stated_s * MAX_RATIO
+
+    def _remember(self) -> None:
+        records = tuple(record for record, _ in self._records)
+        self.memory = Memory(self.kind, self.team.resets, records)
+
     def _vote(self) -> int:
         """By the errors of duration and of energy on its newest tasks."""
         gain = self._loss(values_of(self.team.parameters))
@@ -104,17 +143,20 @@ class Learner:
 
     def _loss(self, values: Values) -> float:
         recent = list(self._records)[-RECENT:]
-        samples = [one.time_sample(self.kind) for one in recent]
-        samples += filter(None, (one.energy_sample(self.kind, values) for one in recent))
+        samples = [time for _, time in recent]
+        samples += filter(
+            None, (one.energy_sample(self.kind, time, values) for one, time in recent)
+        )
         return statistics.fmean(
             abs(math.log(sum(term.value(values) for term in one.terms) / one.measured))
             for one in samples
         )
 
     def _correct(self) -> None:
-        """Fit its own walking, given what planners assume of skills, loads and areas."""
-        values, shared = {}, set()
-        for name, value in Corrections(self.team.parameters).pooled.items():
+        """Fit its own walking, given what planners assume of turns, skills, loads and areas."""
+        self._fitted = None
+        values, shared = {}, {key(self.kind, one) for one in model.TURNS}
+        for name, value in self.team.pooled.items():
             _, quantity, rest = parts(name)
             own = name if quantity == model.AREA else key(self.kind, quantity, rest)
             if quantity not in _OWN:
@@ -131,11 +173,9 @@ class Learner:
         self, team: Values, fixed: Collection[str] = (), team_sd: float = UPDATE_SD
     ) -> dict[str, Parameter]:
         kind, records = self.kind, self._records
-        found, spread = fit(
-            [one.time_sample(kind) for one in records], team, fixed, team_sd=team_sd
-        )
+        found, spread = fit([time for _, time in records], team, fixed, team_sd=team_sd)
         times = values_of(found)
-        samples = [*filter(None, (one.energy_sample(kind, times) for one in records))]
+        samples = [*filter(None, (one.energy_sample(kind, time, times) for one, time in records))]
         powers, power_spread = fit(samples, team, fixed, team_sd=team_sd)
         for quantity, value, count in (
             (model.SPREAD, spread, len(records)),

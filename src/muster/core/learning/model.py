@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
+from functools import cached_property
 from typing import TypeAlias
 
 import msgspec
@@ -21,6 +22,9 @@ Values: TypeAlias = Mapping[str, float]
 
 WALK, LOAD, AREA, SKILL, GIVEN = 'walk', 'load', 'area', 'skill', 'given'
 """Factors on time. `GIVEN` is for tasks that state their own duration."""
+TURNS = TURN_OUT, TURN_IN = 'turn_out', 'turn_in'
+"""No factors: metres of walking that take as long as one radian of turning, at the start of a leg
+and at its end."""
 WALK_POWER, SKILL_POWER = 'walk_power', 'skill_power'
 SPREAD, POWER_SPREAD = 'spread', 'power_spread'
 """No factors: standard deviations of the logarithm."""
@@ -30,6 +34,8 @@ PRIOR_SD = {
     AREA: 0.2,
     SKILL: 1.5,
     GIVEN: 1.0,
+    TURN_OUT: 0.5,
+    TURN_IN: 0.5,
     WALK_POWER: 2.0,
     SKILL_POWER: 0.5,
 }
@@ -61,7 +67,7 @@ class ErrorSample(msgspec.Struct, frozen=True):
     stated: float
 
 
-class TeamModel(msgspec.Struct, frozen=True, kw_only=True):
+class TeamModel(msgspec.Struct, frozen=True, kw_only=True, dict=True):
     """What the ledger holds."""
 
     number: int = 0
@@ -76,6 +82,17 @@ class TeamModel(msgspec.Struct, frozen=True, kw_only=True):
     errors: tuple[ErrorSample, ...] = ()
     own: dict[str, OwnModel] = {}
     """Users' own models, by name."""
+
+    @cached_property
+    def pooled(self) -> Values:
+        """The parameters averaged over the kinds of robot, by key without a kind."""
+        alike: dict[str, list[Parameter]] = {}
+        for name, one in self.parameters.items():
+            alike.setdefault(key('', *parts(name)[1:]), []).append(one)
+        return {
+            name: sum(one.value * one.weight for one in found) / sum(one.weight for one in found)
+            for name, found in alike.items()
+        }
 
 
 class Update(msgspec.Struct, frozen=True, kw_only=True):
@@ -99,6 +116,12 @@ class Update(msgspec.Struct, frozen=True, kw_only=True):
 
 def key(kind: str, quantity: str, name: str = '') -> str:
     return f'{kind}|{quantity}|{name}'
+
+
+def stated_as(speed: float, walking_w: float) -> str:
+    """Ends the name of a robot kind. Factors are relative to the stated values, so only robots
+    that state the same can share them."""
+    return f' {speed:g} m/s {walking_w:g} W'
 
 
 def parts(text: str) -> list[str]:
@@ -132,6 +155,8 @@ def flaw_of(update: Update, most_robots: int = MAX_ROBOTS) -> str:
             return f'it has the wrong shape: {name!r} is no parameter'
         if not (abs(one.value) <= MAX_VALUE and 0 < one.weight <= MAX_WEIGHT * update.robots):
             return f'{name!r} is {one.value:g} with weight {one.weight:g}: out of range'
+        if found[1] in (*TURNS, POWER_SPREAD) and one.value < 0:
+            return f'{name!r} is {one.value:g}, but cannot be negative'
         if found[1] == SPREAD and not 0 <= one.value <= MAX_SPREAD:
             return 'its durations scatter too much; check its clock and its localisation'
     return ''

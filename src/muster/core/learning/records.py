@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
 from dataclasses import dataclass
 
 from muster.core.learning import model
@@ -19,13 +18,25 @@ AREA_M = 10.0
 LOAD_KG, MAX_LOAD = 10.0, 3.0
 """The unit of load, and the most units that are told apart."""
 BASE_S = 1.0
-"""[s] added to work before its factor applies, so that work stated as 0 can be learned."""
+"""[s] added to work before its factor applies, so that work stated as 0 can be learned. The factor
+thus also covers what every task of a skill costs: starting, stopping and settling."""
+SIDESTEP_M = 0.5
+"""[m] up to which a robot does not turn towards its goal."""
 
 
 def area_of(pose: Pose2D) -> str:
     """The key of the square that a pose is in, named by its corner."""
     x, y = (AREA_M * (value // AREA_M) for value in (pose.x, pose.y))
     return key('', model.AREA, f'{x + 0.0:g},{y + 0.0:g}@{pose.level}'.removesuffix('@'))
+
+
+def turns(start: Pose2D, goal: Pose2D) -> tuple[float, float]:
+    """[rad] to face the goal, and there to take its heading."""
+    if math.hypot(goal.x - start.x, goal.y - start.y) <= SIDESTEP_M:
+        return 0.0, 0.0
+    bearing = math.atan2(goal.y - start.y, goal.x - start.x)
+    out, into = (abs(math.remainder(one.yaw - bearing, math.tau)) for one in (start, goal))
+    return out, into
 
 
 def load_of(spec: TaskSpec) -> float:
@@ -38,9 +49,9 @@ class Job:
     """What is known of a task before it begins."""
 
     skill: str
-    poses: Sequence[Pose2D]
+    poses: tuple[Pose2D, ...]
     """The start, then the stops."""
-    legs_s: Sequence[float]
+    legs_s: tuple[float, ...]
     """[s] stated for the walk between each two of them."""
     work_s: float = 0.0
     is_given: bool = False
@@ -48,14 +59,31 @@ class Job:
     load: float = 0.0
     walking_w: float = 0.0
     working_w: float = 0.0
+    speed: float = 1.0
+    """[m/s] that `legs_s` assume."""
+
+    @property
+    def is_sound(self) -> bool:
+        """Its numbers can be computed with. Those from a damaged file may not."""
+        amounts = (*self.legs_s, self.work_s, self.load, self.walking_w, self.working_w)
+        return (
+            len(self.poses) == len(self.legs_s) + 1
+            and all(0 <= one < 1e9 for one in amounts)
+            and self.load <= MAX_LOAD
+            and self.speed >= 1e-3
+            and all(math.isfinite(one.x + one.y + one.yaw) for one in self.poses)
+        )
 
     def terms(self, kind: str) -> list[Term]:
-        """[s] of walking, each leg half in the area of either end, and last of work."""
+        """[s] of walking and turning, each leg half in the area of either end; last, of work."""
         terms = []
         for leg, seconds in enumerate(self.legs_s):
             walking = {key(kind, model.WALK): 1.0, key(kind, model.LOAD): self.load * (leg > 0)}
-            for pose in self.poses[leg : leg + 2]:
-                terms.append(Term(seconds / 2, {**walking, area_of(pose): 1.0}))
+            ends = self.poses[leg : leg + 2]
+            for pose, turn, rate in zip(ends, turns(*ends), model.TURNS, strict=True):
+                factors = {**walking, area_of(pose): 1.0}
+                terms.append(Term(seconds / 2, factors))
+                terms.append(Term(turn / self.speed, factors, key(kind, rate)))
         work = key(kind, model.GIVEN if self.is_given else model.SKILL, self.skill)
         return [*terms, Term(self.work_s + BASE_S, {work: 1.0})]
 
@@ -80,12 +108,14 @@ class Record:
     def time_sample(self, kind: str) -> Sample:
         return Sample(self.job.terms(kind), self.seconds + BASE_S)
 
-    def energy_sample(self, kind: str, values: Values) -> Sample | None:
-        """The measured time is divided between walking and work as the model has it."""
-        *walking, working = (term.value(values) for term in self.job.terms(kind))
+    def energy_sample(self, kind: str, time: Sample, values: Values) -> Sample | None:
+        """`time` is its `time_sample`, which the model divides between walking and work."""
+        if not self.joules > 0:
+            return None
+        *walking, working = (term.value(values) for term in time.terms)
         walk_s, work_s = sum(walking), max(working - BASE_S, 0.0)
         walk_j, work_j = walk_s * self.job.walking_w, work_s * self.job.working_w
-        if not (self.joules > 0 and walk_j + work_j > 0):
+        if walk_j + work_j <= 0:
             return None
         scale = self.seconds / (walk_s + work_s)
         terms = (

@@ -9,17 +9,20 @@ Time and energy have one form: a sum of stated amounts, each multiplied by some 
 from __future__ import annotations
 
 import math
+import statistics
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
 import numpy as np
+from numpy.typing import NDArray
 
 from muster.core.learning.model import MAX_VALUE, PRIOR_SD, Parameter, Values, parts
 
 FORGETTING = 0.9
 """Weight of a measurement relative to the next one."""
 NOISE = 0.1
-"""Expected standard deviation of the logarithm of a measurement."""
+"""Expected standard deviation of the logarithm of a measurement. Measurements that scatter less
+count for more; those that scatter more may show a change, and do not count for less."""
 OUTLIER = 0.2
 """Residuals beyond this pull no harder (Huber's loss)."""
 OWN_SD, UPDATE_SD = 0.15, 0.3
@@ -31,10 +34,13 @@ class Term(NamedTuple):
     amount: float
     exponents: dict[str, float]
     """Of the factors, by key."""
+    rate: str = ''
+    """Key of a value that multiplies it as it is: never negative, and 0 until it is learned."""
 
     def value(self, values: Values) -> float:
         logarithm = sum(values.get(name, 0.0) * x for name, x in self.exponents.items())
-        return self.amount * math.exp(logarithm)
+        rate = values.get(self.rate, 0.0) if self.rate else 1.0
+        return self.amount * rate * math.exp(logarithm)
 
 
 class Sample(NamedTuple):
@@ -56,13 +62,22 @@ def fit(
     Those in `fixed` keep the team's values.
     """
     terms = [(row, term) for row, one in enumerate(samples) for term in one.terms if term.amount]
-    names = sorted({name for _, term in terms for name, x in term.exponents.items() if x})
+    rates = {term.rate for _, term in terms if term.rate}
+    names = sorted(rates | {name for _, term in terms for name, x in term.exponents.items() if x})
     if not names:
         return {}, 0.0
-    exponents = np.array([[term.exponents.get(name, 0.0) for name in names] for _, term in terms])
+    index = {name: number for number, name in enumerate(names)}
+    exponents, rated = np.zeros((2, len(terms), len(names)))
     amounts = np.zeros((len(samples), len(terms)))
     for column, (row, term) in enumerate(terms):
         amounts[row, column] = term.amount
+        for name, x in term.exponents.items():
+            if x:
+                exponents[column, index[name]] = x
+        if term.rate:
+            rated[column, index[term.rate]] = 1.0
+    has_no_rate = 1.0 - rated.sum(axis=1)
+    lowest = np.where(rated.any(axis=0), 0.0, -MAX_VALUE)
     measured = np.log([one.measured for one in samples])
     recency = forgetting ** np.arange(len(samples))[::-1]
     start = np.array([team.get(name, 0.0) for name in names])
@@ -71,20 +86,30 @@ def fit(
     is_free = np.array([name not in fixed for name in names])
     theta = start
     for _ in range(STEPS):
-        shares = amounts * np.exp(exponents @ theta)
+        scaled = amounts * np.exp(exponents @ theta)
+        shares = scaled * (rated @ theta + has_no_rate)
         totals = shares.sum(axis=1)
         residuals = measured - np.log(totals)
-        slopes = shares @ exponents / totals[:, None] * is_free
-        weighted = slopes.T * recency * OUTLIER / np.maximum(abs(residuals), OUTLIER) / NOISE**2
-        pull = weighted @ residuals - (to_team * (theta - start) + to_stated * theta) * is_free
-        step = np.linalg.solve(weighted @ slopes + np.diag(to_team + to_stated), pull)
+        slopes = (shares @ exponents + scaled @ rated) / totals[:, None]
+        scatter = min(_spread(residuals), NOISE)
+        variance = (NOISE**2 + len(samples) * scatter**2) / (1 + len(samples))
+        weighted = slopes.T * recency * OUTLIER / np.maximum(abs(residuals), OUTLIER) / variance
+        pull = weighted @ residuals - to_team * (theta - start) - to_stated * theta
+        moves = is_free & ((theta > lowest) | (pull > 0))
+        curvature = weighted @ slopes * np.outer(moves, moves) + np.diag(to_team + to_stated)
+        step = np.linalg.solve(curvature, pull * moves)
         longest = float(abs(step).max())
-        theta = np.clip(theta + step * MAX_STEP / max(longest, MAX_STEP), -MAX_VALUE, MAX_VALUE)
+        theta = np.clip(theta + step * MAX_STEP / max(longest, MAX_STEP), lowest, MAX_VALUE)
         if longest < CONVERGED:
             break
-    weights = recency @ (amounts @ abs(exponents) > 0)
+    weights = recency @ (amounts @ (abs(exponents) + rated) > 0)
     found = {
         name: Parameter(round(float(value), 4), math.ceil(100 * weight) / 100)
         for name, value, weight in zip(names, theta, weights, strict=True)
     }
-    return found, round(1.4826 * float(np.median(abs(residuals))), 4)
+    return found, round(_spread(residuals), 4)
+
+
+def _spread(residuals: NDArray[np.float64]) -> float:
+    """Their standard deviation, from the median, so that outliers do not count."""
+    return 1.4826 * float(statistics.median(abs(residuals).tolist()))

@@ -25,6 +25,7 @@ from muster.core.types import (
     Duty,
     Moment,
     Outcome,
+    Pace,
     Pose2D,
     Progress,
     RobotId,
@@ -35,7 +36,7 @@ from muster.core.types import (
 )
 
 
-class RobotSchedule(msgspec.Struct, frozen=True, array_like=True):
+class RobotSchedule(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
     """What one robot has before it."""
 
     robot: RobotId
@@ -46,6 +47,7 @@ class RobotSchedule(msgspec.Struct, frozen=True, array_like=True):
     """Those that it has not begun, in order."""
     is_predictable: bool
     """It is in full health, and has no costs or refusals of its own."""
+    pace: Pace | None = None
 
 
 class Summary(msgspec.Struct, frozen=True, array_like=True):
@@ -69,6 +71,8 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """[0..1] of the robot in the worst mode; 0 if one is unfit."""
     schedules: tuple[RobotSchedule, ...] = ()
     """Of the robots of a squad; empty for a group of squads."""
+    pace: Pace | None = None
+    """The mean of what the robots have learned of their walking."""
 
 
 class Stage(enum.IntEnum):

@@ -21,7 +21,7 @@ from muster.core.learning import model
 from muster.core.learning.averaging import sampled
 from muster.core.learning.corrections import Corrections
 from muster.core.learning.learner import Learner
-from muster.core.learning.model import Update, key, parts
+from muster.core.learning.model import Update, key, parts, stated_as
 from muster.core.learning.records import LOAD_KG, Job, Record, load_of
 from muster.core.learning.rounds import ROUND_S
 from muster.core.learning.status import Comparison, Learning
@@ -58,10 +58,9 @@ class OwnLearning:
         self._outbox = outbox
         self.training = OwnTraining(config, ledger, outbox)
         self._roster = Roster(config, ledger)
-        # Factors are relative to the stated values, so only robots that state the same share them.
         motion = config.own_motion
         kind = config.robot_kind.replace('|', ' ')[:64]
-        self._learner = Learner(f'{kind} {motion.speed:g} m/s {motion.walking_w:g} W'.strip())
+        self._learner = Learner(kind + stated_as(motion.speed, motion.walking_w))
         self._deviations = float(scipy.special.ndtri(config.auction.duration_quantile))
         self._measurement: _Measurement | None = None
         self._learned_at = 0.0
@@ -130,8 +129,8 @@ class OwnLearning:
             (config.me, 'walking power', 'W', motion.walking_w, motion.walking_w * power),
             (config.me, 'spread of durations', '%', 0.0, 100 * (spread - 1)),
         ]
-        learned = Corrections(team.parameters)
-        for found, value in sorted(learned.pooled.items()):
+        learned = Corrections(team)
+        for found, value in sorted(team.pooled.items()):
             _, quantity, name = parts(found)
             skill, factor = config.skills.get(name), math.exp(value)
             if quantity == model.SKILL and skill is not None:
@@ -142,6 +141,9 @@ class OwnLearning:
                 rows.append(('', f'{name} power', 'W', watts, watts * factor))
             elif quantity == model.GIVEN:
                 rows.append(('', f'{name} time, where a task states it', '%', 100, 100 * factor))
+            elif quantity in model.TURNS:
+                where = 'setting out' if quantity == model.TURN_OUT else 'arriving'
+                rows.append(('', f'half turn when {where}, as a walk of', 'm', 0, math.pi * value))
             elif quantity in (model.AREA, model.LOAD):
                 where = f'in the area at {name}' if name else f'with {LOAD_KG:g} kg'
                 rows.append(('', f'walking time {where}', '%', 100, 100 * factor))
@@ -181,9 +183,9 @@ class OwnLearning:
             return None
         roadmap, motion = config.roadmap, config.own_motion
         stops = [pose for pose in map(roadmap.pose_of, spec.stops) if pose is not None]
-        poses = [report.pose, *stops]
+        poses = (report.pose, *stops)
         speed = max(motion.speed * report.speed_factor, 1e-3)
-        legs_s = [metres / speed for metres in map(roadmap.distance, poses, stops)]
+        legs_s = tuple(metres / speed for metres in map(roadmap.distance, poses, stops))
         if not math.isfinite(sum(legs_s)):
             return None
         return Job(
@@ -195,4 +197,5 @@ class OwnLearning:
             load_of(spec),
             motion.walking_w,
             motion.idle_w + skill.power_w,
+            speed,
         )

@@ -83,12 +83,12 @@ class Planner:
 
     def _learned(self) -> Corrections:
         """The ledger's model; the same object until that changes."""
-        parameters = self._ledger.learned.parameters
-        if not parameters:
+        team = self._ledger.learned
+        if not team.parameters:
             return STATED
-        if parameters is not self._corrections.parameters:
+        if team.version != self._corrections.team.version:
             deviations = float(scipy.special.ndtri(self.team.auction.duration_quantile))
-            self._corrections = Corrections(parameters, deviations)
+            self._corrections = Corrections(team, deviations)
         return self._corrections
 
     # One robot
@@ -237,15 +237,16 @@ class Planner:
             outline = self.team.outlines.of(spec)
             work_s, work_j, watts = outline.work_s, outline.work_j, motion.idle_w
             if poses:
-                slowness = (learned.area(report.pose) + learned.area(poses[0])) / 2
-                way = slowness * roadmap.distance(report.pose, poses[0]) + outline.inner_m
+                first = roadmap.distance(report.pose, poses[0])
+                way = learned.leg_m(first, report.pose, poses[0]) + outline.inner_m
         if math.isinf(way):
             way = 0.0
         speed = max(motion.speed * report.speed_factor, 1e-3)
-        joules = way / speed * motion.walking_w + work_j
-        joules += work_s * watts
         left = 1.0 - min(max(running.progress, 0.0), 1.0)
-        return (way / speed + work_s) * left, joules * left, poses[-1] if poses else report.pose
+        # With one stop the way is what is left of it; otherwise it may lead back to earlier stops.
+        walk_s = way / speed * (1.0 if len(poses) == 1 else left)
+        joules = walk_s * motion.walking_w + (work_j + work_s * watts) * left
+        return walk_s + work_s * left, joules, poses[-1] if poses else report.pose
 
 
 def work_of(task: Task) -> Work:

@@ -20,7 +20,7 @@ import msgspec
 import scipy
 
 from muster.core.allocation.mission_profile import skill_of
-from muster.core.allocation.outline import UNKNOWN_SKILL, planned_s
+from muster.core.allocation.outline import planned_work
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.execution.tools import tools_for
@@ -33,6 +33,7 @@ from muster.core.coordinator.requests.job_checks import (
     step_lists,
 )
 from muster.core.coordinator.requests.rescue import STAND_BY
+from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.missions import from_step, step_spec
@@ -198,11 +199,12 @@ def _energy(spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> Iterat
     usable_j = max(motion.usable_j for motion in motions)
     if spec.energy_j > usable_j:
         yield f'energy_j: {spec.energy_j:.3g}, but a full battery yields {usable_j:.3g}'
-    skill = skill_of(spec, config.skills) or UNKNOWN_SKILL
-    work_s = planned_s(spec, skill, float(scipy.special.ndtri(config.auction.duration_quantile)))
+    deviations = float(scipy.special.ndtri(config.auction.duration_quantile))
+    is_learned = config.learning and ledger.learned.parameters
+    learned = Corrections(ledger.learned, deviations) if is_learned else STATED
+    work_s, power_w = planned_work(spec, config.skills, deviations, learned, config.motion.idle_w)
     if all(
-        spec.energy_j + work_s * (motion.idle_w + skill.power_w) > motion.usable_j
-        for motion in motions
+        spec.energy_j + work_s * (motion.idle_w + power_w) > motion.usable_j for motion in motions
     ):
         yield (
             f'duration_s: {work_s:.0f} s of work outlast a full battery; make several tasks of '
@@ -210,8 +212,9 @@ def _energy(spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> Iterat
         )
     way_m = _shortest_way_m(spec, config) if spec.steps else 0.0
     if way_m and all(
-        way_m / motion.speed * motion.walking_w + work_s * motion.idle_w > motion.usable_j
-        for motion in motions
+        way_m / one.speed * one.walking_w * learned.least_walking_j(one.speed, one.walking_w)
+        > one.usable_j - work_s * one.idle_w
+        for one in motions
     ):
         yield (
             f'steps: at least {way_m:.0f} m and {work_s:.0f} s of work outlast a full battery, '

@@ -25,7 +25,7 @@ def with_learned(
     words = [found.summary]
     if (skill := skills.get(spec.kind)) is not None:
         stated_s = spec.duration_s or skill.duration_s
-        work_s = Corrections(model.parameters).work_s(spec.kind, stated_s, bool(spec.duration_s))
+        work_s = Corrections(model).work_s(spec.kind, stated_s, bool(spec.duration_s))
         words.append(f'Its work is stated as {stated_s:.1f} s, and learned as {work_s:.1f} s.')
     error = model.errors[-1]
     words.append(

@@ -11,9 +11,11 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
 from muster.core.allocation.mission_profile import skill_of
+from muster.core.allocation.outline import planned_work
+from muster.core.learning.corrections import STATED, Corrections
 from muster.core.membership.units import Summary
 from muster.core.site.roadmap import Roadmap
-from muster.core.types import Pose2D, TaskSpec
+from muster.core.types import Pace, Pose2D, TaskSpec
 
 
 def merge(parts: Sequence[Summary]) -> Summary:
@@ -31,6 +33,10 @@ def merge(parts: Sequence[Summary]) -> Summary:
         weighed = zip(values, able, strict=True)
         return sum(value * part.robots for value, part in weighed) / max(robots, 1)
 
+    pace = None
+    if any(part.pace for part in able):
+        paces = [part.pace or Pace.of(1.0, 1.0) for part in able]
+        pace = Pace.of(mean(one.time for one in paces), mean(one.power for one in paces))
     return Summary(
         robots=robots,
         unfit=sum(part.unfit for part in parts),
@@ -42,6 +48,7 @@ def merge(parts: Sequence[Summary]) -> Summary:
         capabilities=dict(sorted(capabilities.items())),
         quantities=dict(sorted(quantities.items())),
         speed_factor=min((part.speed_factor for part in parts), default=0.0),
+        pace=pace,
     )
 
 
@@ -51,6 +58,7 @@ def guess(
     skills: Mapping[str, SkillProfile],
     motion: MotionProfile,
     roadmap: Roadmap,
+    learned: Corrections = STATED,
 ) -> float:
     """[s] from now until a unit would have done a task, as far as its summary tells; ``inf`` when
     it cannot do it, or has not enough robots of the kind."""
@@ -70,6 +78,8 @@ def guess(
     for stop in spec.stops:
         pose = roadmap.pose_of(stop)
         if pose is not None:
-            way += math.hypot(pose.x - at.x, pose.y - at.y)
+            metres = math.hypot(pose.x - at.x, pose.y - at.y)
+            way += metres if learned is STATED else learned.leg_m(metres, at, pose)
             at = pose
-    return summary.backlog_s + way / motion.speed + (spec.duration_s or skill.duration_s)
+    work_s, _ = planned_work(spec, skills, 0.0, learned, motion.idle_w)
+    return summary.backlog_s + way / motion.at(summary.pace).speed + work_s

@@ -14,8 +14,7 @@ from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
 from muster.core.allocation.formulation import Circumstances, Work
 from muster.core.allocation.messages import Bid, Lot, RobotModel
-from muster.core.allocation.mission_profile import skill_of
-from muster.core.allocation.outline import UNKNOWN_SKILL
+from muster.core.allocation.outline import planned_work
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.machine import Coordinator
@@ -200,7 +199,9 @@ class Squad:
         is_nominal = not (report.lost_capabilities or report.limits or report.speed_factor < 1)
         tasks = tuple(task.id for task in self._to_come(model))
         is_predictable = is_nominal and self._watch.is_foreseeable(robot, now.steady)
-        return RobotSchedule(robot, outlook.pose, outlook.free_in_s, tasks, is_predictable)
+        return RobotSchedule(
+            robot, outlook.pose, outlook.free_in_s, tasks, is_predictable, report.pace
+        )
 
     def _summary_of(self, robot: RobotId, now: Instant) -> Summary:
         if not self._is_able(robot, now):
@@ -212,10 +213,10 @@ class Squad:
         amounts = dict(has.quantities)
         for name, limit in report.limits.items():
             amounts[name] = min(limit, amounts.get(name, 0.0))
-        skills = self._config.skills
+        skills, learned = self._config.skills, self._planner.team.learned()
+        way_s = NOMINAL_WAY_S * (report.pace.time if report.pace else 1.0)
         ahead_s = sum(
-            NOMINAL_WAY_S
-            + (task.spec.duration_s or (skill_of(task.spec, skills) or UNKNOWN_SKILL).duration_s)
+            way_s + planned_work(task.spec, skills, 0.0, learned, 0.0)[0]
             for task in self._to_come(model)
         )
         return Summary(
@@ -226,6 +227,7 @@ class Squad:
             capabilities=dict.fromkeys(left, 1),
             quantities=amounts,
             speed_factor=report.speed_factor,
+            pace=report.pace,
         )
 
 

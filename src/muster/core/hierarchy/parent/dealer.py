@@ -200,6 +200,7 @@ class Dealer:
                 config.skills,
                 config.motion,
                 config.roadmap,
+                self._plan.learned(),
             )
             for unit in units
             if not task.spec.robot or self._has_robot(unit, task.spec.robot)

@@ -227,12 +227,10 @@ class Directorate(LeaderTerm):
         the answer is good for."""
         config, summaries = self._config, self.attendance.summaries
         present = self.attendance.present(now)
+        team = config.skills, config.motion, config.roadmap, self._plan.learned()
         return tuple(
             min(
-                (
-                    guess(summaries[unit], lot.spec, config.skills, config.motion, config.roadmap)
-                    for unit in present
-                ),
+                (guess(summaries[unit], lot.spec, *team) for unit in present),
                 default=math.inf,
             )
             for lot in lots

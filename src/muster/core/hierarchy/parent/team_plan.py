@@ -36,6 +36,7 @@ from muster.core.coordinator.execution.backlog import HIGH_PRIORITY
 from muster.core.coordinator.planning.backlog_plan import LONGEST, is_loose
 from muster.core.coordinator.planning.batch import BATCH_TASKS
 from muster.core.hierarchy.parent.attendance import Attendance
+from muster.core.learning.corrections import STATED
 from muster.core.ledger.task import Task
 from muster.core.membership.units import RobotSchedule
 from muster.core.types import GroupId, Instant, RobotId, RobotProfile, TaskId, TaskState
@@ -84,6 +85,7 @@ class TeamPlan:
         outbox: Outbox,
     ) -> None:
         self._team = team
+        self.learned = team.learned
         self._group = group
         self._ledger = replica.ledger
         self._attendance = attendance
@@ -235,7 +237,10 @@ class TeamPlan:
         poses += [pose for one in outlines for pose in (one.entry, one.exit) if pose is not None]
         places = {pose: number for number, pose in enumerate(dict.fromkeys(poses))}
         numbers = [places[pose] for pose in poses]
-        motions = [team.motion.of(one.profile.motion) for one in robots]
+        motions = [team.motion.of(one.profile.motion).at(one.schedule.pace) for one in robots]
+        metres = team.roadmap.matrix(list(places))
+        if (learned := team.learned()) is not STATED:
+            metres = learned.matrix(metres, list(places))
         is_held = np.array([task.is_held for task in tasks])
         holders = np.array([task.robot for task in tasks])
         is_trade = is_held & (np.array([[one.squad] for one in robots]) != holders)
@@ -246,7 +251,7 @@ class TeamPlan:
         priorities = [task.spec.priority for task in tasks]
         factors = priority_factors(priorities)
         return make_problem(
-            team.roadmap.matrix(list(places)),
+            metres,
             numbers[: len(robots)],
             numbers[len(robots) :: 2],
             exit=numbers[len(robots) + 1 :: 2],
