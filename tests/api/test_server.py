@@ -91,6 +91,17 @@ def test_a_rollout_is_read_and_steered(server, call):
         assert team.models().rollout('walk').stage is Stage.ROLLED_BACK
 
 
+def test_learning_is_frozen_reset_and_thawed(server, call):
+    ledger, observer = server.team.ledger, server.token('eve', Right.OBSERVER)
+    assert problem(call('POST', '/learning/freeze', token=observer)) == (403, 'forbidden')
+    for action, expected in (('freeze', (True, 0)), ('reset', (True, 1)), ('thaw', (False, 1))):
+        assert call('POST', f'/learning/{action}').ok
+        assert (ledger.learned.is_frozen, ledger.learned.resets) == expected
+    with Client(server.url, token=server.owner_token) as team:
+        team.steer_learning('freeze')
+    assert ledger.learned.is_frozen
+
+
 def test_a_phase_survives_the_wire():
     models = Models((), {'r1': (LadderStatus(ladder='walk', phase=Phase.READY),)})
     assert wire.decode(wire.encode(models), Models) == models

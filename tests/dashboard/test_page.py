@@ -35,6 +35,7 @@ from muster.core.types import (
     SetLane,
     SetPause,
     SetSchedule,
+    SteerLearning,
     SteerRollout,
     Step,
     Stop,
@@ -565,6 +566,20 @@ def test_models_are_shown_and_a_rollout_is_steered(page: Any, stage: PageStage) 
     show.document.hear_models(Models((), {}, learning))
     show.go_on()
     expect(page.locator('.learning td')).to_contain_text(['1 m/s', '0.5 m/s', '50.0 %', '5.0 %'])
+    buttons = page.locator('.learning').get_by_role('button')
+    for is_frozen, label in ((False, 'Freeze'), (True, 'Thaw')):
+        learning = msgspec.structs.replace(learning, is_frozen=is_frozen)
+        show.document.hear_models(Models((), {}, learning))
+        show.go_on()
+        expect(buttons).to_have_text([label, 'Reset'])
+        with page.expect_response('**/requests'):
+            buttons.first.click()
+    buttons.last.click()
+    with page.expect_response('**/requests'):
+        page.locator('#confirm .primary').click()
+    assert [msgspec.structs.replace(one, request_id='') for one in stage.contact.asked[3:]] == [
+        SteerLearning('', action) for action in ('freeze', 'thaw', 'reset')
+    ]
 
 
 @pytest.mark.slow

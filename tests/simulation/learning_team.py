@@ -30,6 +30,7 @@ class LearningTeam:
         learning: bool = True,
         seed: int = 0,
         stated: float = 2 * SPEED,
+        old: str = '',
         **more: object,
     ) -> None:
         world = hall(5, 3)
@@ -37,7 +38,8 @@ class LearningTeam:
             {'name': f'r{n}', 'start': [2 * (n % 5), 2 * (n // 5), 0], 'squad': f's{n % squads}'}
             for n in range(robots)
         ]
-        contents = {'team': 't', 'world': 'w.yaml', 'robots': entries, 'learning': learning}
+        contents = {'team': 't', 'world': 'w.yaml', 'robots': entries}
+        contents |= {} if learning else {'learning': False}
         contents |= {'skills': {'go_to': {}}, 'motion': {'speed': SPEED}, **more}
         (folder / 'w.yaml').write_text(yaml.safe_dump(world))
         (folder / 't.yaml').write_text(yaml.safe_dump(contents))
@@ -48,6 +50,8 @@ class LearningTeam:
         self.places, self.rng, self.asked = sorted(world['places']), random.Random(seed), 0
         for robot in run.robots.values():
             robot.config = replace(robot.config, motion=replace(robot.config.motion, speed=stated))
+            if robot.name == old:
+                robot.config = replace(robot.config, features=0)
             run.agenda.at(0.0, robot.boot)
             run.agenda.at(0.1, robot.body.sense)
         self.wait(5.0)

@@ -11,8 +11,20 @@ import pytest
 from muster.core.coordinator.base.effects import Report
 from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.wire import encode_message
+from muster.core.hierarchy.base.summary import guess
 from muster.core.learning.model import Parameter, Update
-from muster.core.types import Cancel, TaskState
+from muster.core.ledger.features import SUPPORTED
+from muster.core.types import (
+    MISSION,
+    Cancel,
+    Pose2D,
+    Step,
+    Stop,
+    Submit,
+    TaskSpec,
+    TaskState,
+    separation,
+)
 from simulation.learning_team import SPEED, LearningTeam
 
 TRUE = pytest.approx(SPEED, rel=0.2)
@@ -75,6 +87,66 @@ def test_a_deadline_that_only_the_stated_speed_meets_is_not_promised(tmp_path, l
     summary = team.run.robots['r0'].coordinator.explain(task_id).summary
     assert ('muster learning status' in summary) == learning
     assert team.steer('freeze').accepted == learning
+
+
+def test_the_end_of_a_walk_under_way_is_expected_when_it_comes(tmp_path):
+    team = LearningTeam(tmp_path)
+    team.work(40)
+    team.submit('p0_0', robot='r0')
+    team.wait(15)
+    task_id = team.answer(team.submit('p4_2', robot='r0')).task_id
+    team.wait(5)
+    leader = team.run.robots[team.run.leader].coordinator
+    expected = team.run.node_time + leader.watch.sighting('r0').outlook.free_in_s
+    team.wait(15)
+    assert team.run.ledger.tasks[task_id].ended_at == pytest.approx(expected, abs=1.0)
+
+
+@pytest.mark.parametrize('learning', [True, False])
+def test_a_mission_that_no_battery_lasts_at_the_learned_speed_is_refused(tmp_path, learning):
+    team = LearningTeam(tmp_path, learning=learning)
+    team.work(40)
+    for robot in team.run.robots.values():
+        robot.crash()
+        motion = replace(robot.config.motion, battery_j=12_000.0)
+        robot.config = replace(robot.config, motion=motion)
+        robot.boot()
+    # 40 m take 7 kJ at the stated speed, and twice that at the true one.
+    steps = tuple(Step(kind='go_to', stops=(Stop(place=one),)) for one in ('p0_0', 'p4_0') * 3)
+    team.run.operators.ask(Submit('far', TaskSpec(kind=MISSION, steps=steps)))
+    answer = team.answer('far')
+    assert (answer.accepted, 'battery' in answer.reason) == (not learning, learning)
+
+
+@pytest.mark.slow
+def test_squads_are_chosen_by_their_learned_speed(tmp_path):
+    team = LearningTeam(tmp_path, 4, squads=2)
+    team.work(40)
+    hosts = (one.host for one in team.run.robots.values())
+    (station,) = next(one for one in hosts if one.leads_team).stations.values()
+    config, spec = (
+        team.run.robots['r0'].config,
+        TaskSpec(kind='go_to', stops=(Stop(pose=Pose2D(8, 4)),)),
+    )
+    summaries = list(station.directorate.attendance.summaries.values())
+    assert len(summaries) == 2
+    for one in summaries:
+        walk_s = guess(one, spec, config.skills, config.motion, config.roadmap) - one.backlog_s
+        assert separation(one.at, Pose2D(8, 4)) / walk_s == TRUE
+        assert [config.motion.at(robot.pace).speed for robot in one.schedules] == [TRUE] * 2
+
+
+def test_a_team_learns_once_its_last_robot_of_an_older_release_is_upgraded(tmp_path):
+    team = LearningTeam(tmp_path, old='r2')
+    team.work(20)
+    assert team.speeds() == [2 * SPEED] * 3
+    assert not team.steer('freeze').accepted
+    old = team.run.robots['r2']
+    old.crash()
+    old.config = replace(old.config, features=SUPPORTED)
+    old.boot()
+    team.work(40)
+    assert team.speeds() == [TRUE] * 3
 
 
 def test_cancelled_work_teaches_nothing(tmp_path):

@@ -254,7 +254,7 @@ async def remove_schedule(call: Call, key: str) -> Request:
 
 @_route('GET', '/models', Models)
 async def get_models(call: Call) -> Models:
-    """Read the roll-outs, and each robot's version, rung, latency and energy per inference."""
+    """Read the roll-outs, each robot's ladders, and what the team has learned."""
     return await call.team.models()
 
 
@@ -280,6 +280,24 @@ async def promote_rollout(call: Call, key: str) -> Request:
 async def roll_back(call: Call, key: str) -> Request:
     """Go back to the previous version."""
     return types.SteerRollout(key, call.path['ladder'], 'rollback')
+
+
+@_request('POST', '/learning/freeze')
+async def freeze_learning(call: Call, key: str) -> Request:
+    """Keep planning with what is learned, and learn no more."""
+    return types.SteerLearning(key, 'freeze')
+
+
+@_request('POST', '/learning/thaw')
+async def thaw_learning(call: Call, key: str) -> Request:
+    """Let a frozen team learn again."""
+    return types.SteerLearning(key, 'thaw')
+
+
+@_request('POST', '/learning/reset')
+async def reset_learning(call: Call, key: str) -> Request:
+    """Forget what is learned, the robots' records, and the versions of users' own models."""
+    return types.SteerLearning(key, 'reset')
 
 
 # The team

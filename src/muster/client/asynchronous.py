@@ -275,6 +275,14 @@ class AsyncClient:
             raise InvalidRequestError(f'action: {action!r} is none of {get_args(RolloutAction)}')
         return await self.request(types.SteerRollout(_id(request_id), ladder, action))
 
+    async def steer_learning(
+        self, action: types.LearningAction, *, request_id: str | None = None
+    ) -> Response:
+        """`freeze`, `thaw` or `reset` what the team learns from its work."""
+        if action not in (actions := get_args(types.LearningAction)):
+            raise InvalidRequestError(f'action: {action!r} is none of {actions}')
+        return await self.request(types.SteerLearning(_id(request_id), action))
+
     async def close_lane(self, a: str, b: str, *, request_id: str | None = None) -> Response:
         """Plan no route between two neighbouring places."""
         return await self.request(types.SetLane(_id(request_id), a, b, True))

@@ -153,6 +153,7 @@ class Client:
     set_schedule = _blocking(AsyncClient.set_schedule)
     remove_schedule = _blocking(AsyncClient.remove_schedule)
     steer_rollout = _blocking(AsyncClient.steer_rollout)
+    steer_learning = _blocking(AsyncClient.steer_learning)
     close_lane = _blocking(AsyncClient.close_lane)
     open_lane = _blocking(AsyncClient.open_lane)
     pause = _blocking(AsyncClient.pause)

@@ -22,9 +22,7 @@ class Federation:
         for _ in range(count):
             for robot, learner in enumerate(self.learners):
                 if (update := learner.update()) is not None:
-                    flaw = self.leader.heard(
-                        str(robot), self.tamper(robot, update), self.model, 0.0, 1
-                    )
+                    flaw = self.leader.heard(str(robot), self.tamper(robot, update), 0.0, 1)
                     self.dropped += [flaw] if flaw else []
             self.model = self.leader.close_round(self.model, 0.0, 0.0) or self.model
             for learner in self.learners:

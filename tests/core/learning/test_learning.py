@@ -6,6 +6,7 @@
 import math
 import random
 
+import numpy as np
 import pytest
 from msgspec.structs import replace
 
@@ -16,6 +17,7 @@ from muster.core.learning.learner import Learner
 from muster.core.learning.model import Parameter, TeamModel, Update, flaw_of, key
 from muster.core.learning.records import Job, Record
 from muster.core.types import Pose2D
+from muster.runtime.rollout.folder import ModelFolder
 
 WALK = key('g1', 'walk')
 HERE, THERE = Pose2D(1.0, 1.0), Pose2D(31.0, 1.0)
@@ -61,6 +63,38 @@ def test_a_slow_floor_and_a_load_are_told_from_the_robot():
     cases = [(2.0, HERE, 0.0), (3.0, THERE, 0.0), (2.0, HERE, 1.0)]
     train(team, lambda robot: record(rng, *rng.choice(cases)), 30)
     assert all(error(team.newcomer('g1'), record(rng, *one, noise=0)) < 0.06 for one in cases)
+
+
+def test_turns_are_learned_and_planners_price_a_leg_as_the_robot_predicts_it():
+    rng, team = random.Random(5), Federation(['g1'] * 3)
+
+    def walk(robot=0):
+        metres, out, into = rng.uniform(2, 8), rng.uniform(-3, 3), rng.uniform(-3, 3)
+        job = Job('go_to', (Pose2D(1, 1, out), Pose2D(1, 1 + metres, into)), (metres,))
+        turned = [abs(math.remainder(yaw - math.pi / 2, math.tau)) for yaw in (out, into)]
+        return Record(job, 2 * metres + 0.5 * turned[0] + 1.5 * turned[1])
+
+    train(team, walk)
+    learned, newcomer = Corrections(team.model), team.newcomer('g1')
+    for one in (walk() for _ in range(10)):
+        (metres,), poses = one.job.legs_s, one.job.poses
+        leg_m = learned.leg_m(metres, *poses)
+        assert learned.matrix(metres - metres * np.eye(2), poses)[0] == pytest.approx([0, leg_m])
+        planned_s = leg_m * newcomer.pace(0.0).time + learned.work_s('go_to', 0.0)
+        assert planned_s == pytest.approx(one.seconds, rel=0.05)
+
+
+def test_a_robots_correction_outlives_its_process_but_not_a_reset(tmp_path):
+    rng, before, folder = random.Random(6), Learner('g1'), ModelFolder(tmp_path, 'r1')
+    before.follow(TeamModel(resets=1))
+    for _ in range(10):
+        before.add(record(rng))
+    folder.write_records(before.memory)
+    for kind, resets, pace in (('g1', 1, before.pace(1.0)), ('g1', 2, None), ('t1', 1, None)):
+        after = Learner(kind)
+        after.recall(folder.read_records())
+        after.follow(TeamModel(resets=resets))
+        assert after.pace(1.0) == pace
 
 
 def test_a_worn_robot_corrects_its_own_model_and_not_the_teams():

@@ -42,7 +42,7 @@ def status(as_json: bool) -> None:
     if as_json:
         print_json({'learning': msgspec.to_builtins(learned)})
     elif learned is None:
-        echo('no robot learns; set `learning: true` in the team file')
+        echo('the team does not learn: a robot has `learning: false`, or an older release')
     else:
         _show(learned)
 
@@ -77,10 +77,10 @@ _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option('--tensor', multiple=True, help='The tensor that each array replaces, in order.')
 @json_option
 def export(weights: Path, model: Path, out: Path, tensor: tuple[str, ...], as_json: bool) -> None:
-    """Put WEIGHTS that the team has trained into a copy of an ONNX MODEL, for a roll-out.
+    """Put WEIGHTS that the team has trained into a copy of an ONNX MODEL.
 
-    WEIGHTS is DATA/ROBOT/models/trained/NAME.npz of any robot. Without --tensor, each array
-    replaces the only tensor of its shape.
+    WEIGHTS is DATA/ROBOT/learning/NAME.npz of any robot. Without --tensor, arrays are matched to
+    tensors by their shapes.
     """
     try:
         from muster.runtime.ladder_builder.trained_weights import put_weights

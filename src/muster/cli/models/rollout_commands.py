@@ -60,6 +60,18 @@ def _gate_options(command: Callable[..., Any]) -> Callable[..., Any]:
     show_default=True,
     help='The most that each robot sends and receives.',
 )
+@click.option(
+    '--trained',
+    default='',
+    metavar='NAME',
+    help="Put the team's newest version of a model of `trains` into the ladder's first model.",
+)
+@click.option(
+    '--tensor',
+    'tensors',
+    multiple=True,
+    help='With --trained: the tensor that each array replaces, in order.',
+)
 @click.option('--wait', is_flag=True, help='Follow it to its end; a roll-back is an error.')
 @order_options
 def rollout(ladder: str, canary: str, mbit_s: float, wait: bool, **options: Any) -> None:
@@ -70,7 +82,9 @@ def rollout(ladder: str, canary: str, mbit_s: float, wait: bool, **options: Any)
     """
     from muster.cli.models.seeding import roll_out
 
-    how = {one: options.pop(one) for one in ('request_id', 'timeout', 'as_json')}
+    how = {k: options.pop(k) for k in ('request_id', 'timeout', 'as_json', 'trained', 'tensors')}
+    if how['tensors'] and not how['trained']:
+        raise click.UsageError('--tensor needs --trained')
     roll_out(ladder, Gates(**options), canary, mbit_s, wait, **how)
 
 

@@ -9,7 +9,7 @@ import os
 import tempfile
 import time
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 import msgspec
@@ -17,6 +17,7 @@ from rich.filesize import decimal
 
 from muster.cli.arguments.options import new_request_id
 from muster.cli.client.order import ask
+from muster.cli.models.trained import with_trained
 from muster.cli.terminal.exits import FailedError
 from muster.cli.terminal.output import echo, print_json
 from muster.client import Client
@@ -50,10 +51,15 @@ def roll_out(
     request_id: str,
     timeout: float,
     as_json: bool,
+    trained: str = '',
+    tensors: Sequence[str] = (),
 ) -> None:
     """What `muster model rollout` does; FailedError if the version is rolled back meanwhile."""
     with tempfile.TemporaryDirectory() as scratch:
-        package = make_package(find_config(ladder, 'ladders'), Path(scratch))
+        ladder_file = find_config(ladder, 'ladders')
+        if trained:
+            ladder_file = with_trained(ladder_file, trained, tensors, Path(scratch))
+        package = make_package(ladder_file, Path(scratch))
         plan = RolloutPlan(
             ladder=package.ladder,
             version=package.version,

@@ -30,6 +30,7 @@ from muster.core.coordinator.base.events import (
     ModelsSensed,
     ModelTrained,
     Persisted,
+    RecordsRead,
     RequestReceived,
     SearchEnded,
     SkillEnded,
@@ -71,6 +72,7 @@ from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.learned import with_learned
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
+from muster.core.learning.learner import Memory
 from muster.core.learning.model import Update
 from muster.core.learning.own_models import Training
 from muster.core.learning.status import Learning
@@ -253,12 +255,17 @@ class Coordinator:
         """Stated against learned values; None if the robot does not learn."""
         return self._learning.status if self._learning is not None else None
 
-    def training_due(self) -> Training | None:
-        """The step of training a user's model to do now: only while idle or charging."""
+    def learning_memory(self) -> Memory | None:
+        """The robot's records, for its own disk; None until it has had some."""
+        return self._learning.memory if self._learning is not None else None
+
+    def training_due(self) -> list[Training]:
+        """The work on users' models to do now. A robot trains only while idle or charging."""
+        due = self._leadership.averagings if self._leadership is not None else []
         running = self._performer.state.running
-        if self._learning is None or not (running is None or running.is_charging):
-            return None
-        return self._learning.training.due(self.time.now.node)
+        if self._learning is not None and (running is None or running.is_charging):
+            due += filter(None, [self._learning.training.due(self.time.now.node)])
+        return due
 
     def mean_update(self, now: Instant) -> Update | None:
         """The average of what the squad's robots have learned; None unless this robot leads."""
@@ -310,6 +317,12 @@ class Coordinator:
                 self._performer.progressed(event)
             case ModelsSensed(statuses=statuses):
                 self._models.sensed(statuses)
+            case RecordsRead(memory=memory):
+                if self._learning is not None:
+                    self._learning.recall(memory)
+            case ModelTrained(training=training, result=result) if training.fits:
+                if self._leadership is not None:
+                    self._leadership.averaged(training, result)
             case ModelTrained():
                 if self._learning is not None:
                     self._learning.training.ended(event, now.node)

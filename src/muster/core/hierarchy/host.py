@@ -24,6 +24,7 @@ from muster.core.coordinator.base.effects import Effect, Persist
 from muster.core.coordinator.base.events import (
     EnvelopeReceived,
     Event,
+    ModelTrained,
     Persisted,
     RequestReceived,
     SearchEnded,
@@ -54,6 +55,7 @@ from muster.core.hierarchy.child.agent import Agent
 from muster.core.hierarchy.child.residence import Residence, squad_configs
 from muster.core.hierarchy.child.squad import Squad
 from muster.core.hierarchy.parent.station import Station
+from muster.core.learning.own_models import Training
 from muster.core.membership.admission import Admission
 from muster.core.membership.units import (
     AskThere,
@@ -188,6 +190,9 @@ class Host:
             case SearchEnded(group=group) if group:
                 if (directorate := self.stations[group].directorate) is not None:
                     directorate.searched(event, now)
+            case ModelTrained(training=training, result=result) if training.group:
+                if (directorate := self.stations[training.group].directorate) is not None:
+                    directorate.averaged(training, result)
             case RequestReceived(request=request):
                 station = self._floors[-1].station
                 if station is not None:
@@ -230,6 +235,14 @@ class Host:
             if floor.station is not None or floor.agent is not None:
                 peers.update(self._seats_of(floor))
         return frozenset(peers - {self.config.me})
+
+    def training_due(self) -> list[Training]:
+        """The work on users' models to do now, for the squad and for the groups that it leads."""
+        due = self.coordinator.training_due()
+        for name, station in self.stations.items():
+            averagings = station.directorate.averagings if station.directorate is not None else ()
+            due += (msgspec.structs.replace(one, group=name) for one in averagings)
+        return due
 
     # What people see
 

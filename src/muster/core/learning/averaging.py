@@ -12,7 +12,6 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 
 from muster.core.learning.model import MAX_KEYS, Parameter, TeamModel, Update
-from muster.core.learning.own_models import OwnModel, combine
 
 PARTICIPANTS = 8
 """Robots of a squad that send an update in one round."""
@@ -46,12 +45,6 @@ def average(updates: Sequence[Update], team: TeamModel) -> Update | None:
         if update.number == team.number:
             votes.update(update.votes)
     measured = [one for one in updates if one.parameters] or updates
-    own = {
-        name: combine(
-            [x.own[name] for x in updates if name in x.own], team.own.get(name, OwnModel())
-        )
-        for name in sorted({name for one in updates for name in one.own})
-    }
     return Update(
         number=team.number,
         version=team.version,
@@ -62,7 +55,6 @@ def average(updates: Sequence[Update], team: TeamModel) -> Update | None:
         votes=dict(sorted(votes.items())[:MAX_KEYS]),
         error=statistics.median(one.error for one in measured),
         stated_error=statistics.median(one.stated_error for one in measured),
-        own={name: one for name, one in own.items() if one is not None},
     )
 
 

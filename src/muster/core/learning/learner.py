@@ -12,6 +12,7 @@ from collections.abc import Collection
 
 import msgspec
 
+from muster.core.formats import MODEL_STORE
 from muster.core.learning import model
 from muster.core.learning.model import Parameter, TeamModel, Update, Values, key, parts, values_of
 from muster.core.learning.records import Job, Record
@@ -35,6 +36,7 @@ class Memory(msgspec.Struct, frozen=True):
     kind: str
     resets: int
     records: tuple[Record, ...]
+    format_version: int = MODEL_STORE.version
 
 
 class Learner:
@@ -126,7 +128,7 @@ class Learner:
         )
 
     def _is_sane(self, record: Record) -> bool:
-        if not record.job.is_sound or record.joules == math.inf:
+        if not record.job.is_sound or not math.isfinite(record.joules):
             return False
         stated_s = record.job.seconds(self.kind, {}) + 1.0
         return max(MIN_S, stated_s / MAX_RATIO) <= record.seconds <= stated_s * MAX_RATIO

@@ -1,53 +1,39 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Users' own models: their weights, the training that robots are to do, and FedAvg of the results.
+"""Users' own models: the steps of their training, and FedAvg of their weights.
 
 A model goes through steps. In the first, robots offer initial weights, and one set is taken. Then
 they fit and evaluate in turn: the average of the fits is the candidate, and it is taken if most
-robots find its loss lower.
+robots find its loss lower. Messages and the ledger name weights by their hash; the files travel
+by `muster.core.transfer`.
 """
 
 from __future__ import annotations
 
 import math
+import re
 import statistics
-from collections import Counter
 from collections.abc import Sequence
+from typing import Any, TypeAlias
 
 import msgspec
 import numpy as np
-from msgspec.structs import replace
-from numpy.typing import ArrayLike, NDArray
+from numpy.typing import NDArray
 
-MAX_MODELS, MAX_NUMBERS, MAX_ARRAYS, MAX_DIMENSIONS = 2, 8192, 64, 8
-"""Weights travel in messages and in the ledger, so they must be small."""
+from muster.core.model_versions import ModelFile
+
+Arrays: TypeAlias = Sequence[NDArray[Any]]
+
+MAX_MODELS = 2
+MAX_BYTES = 32_000_000
+"""Of a model's file. A leader holds the files of a round in memory."""
 MAX_EXAMPLES = 2**40
 CLIP = 3.0
 """No change is longer, and no weight larger, than this many times the median."""
 REST_S = 600.0
-"""[s] without training after a candidate was no better."""
-_FLOAT = np.dtype('<f4')
-
-
-class Weights(msgspec.Struct, frozen=True):
-    shapes: tuple[tuple[int, ...], ...]
-    data: bytes
-    """All arrays in a row, as little-endian float32."""
-
-    @classmethod
-    def of(cls, arrays: Sequence[ArrayLike]) -> Weights:
-        found = [np.asarray(one, _FLOAT) for one in arrays]
-        return cls(tuple(one.shape for one in found), b''.join(one.tobytes() for one in found))
-
-    @property
-    def numbers(self) -> NDArray[np.float64]:
-        return np.frombuffer(self.data, _FLOAT).astype(np.float64)
-
-    def arrays(self) -> list[NDArray[np.float32]]:
-        ends = np.cumsum([math.prod(shape) for shape in self.shapes])
-        flat = np.split(self.numbers.astype(np.float32), ends[:-1])
-        return [one.reshape(shape) for one, shape in zip(flat, self.shapes, strict=True)]
+"""[s] without training after a failure, or after a candidate that was no better."""
+_SHA256 = re.compile(r'[0-9a-f]{64}')
 
 
 class OwnModel(msgspec.Struct, frozen=True, kw_only=True):
@@ -55,88 +41,120 @@ class OwnModel(msgspec.Struct, frozen=True, kw_only=True):
 
     step: int = 0
     version: int = 0
-    weights: Weights | None = None
-    candidate: Weights | None = None
-    rests_until: float = 0.0
-    """[s] team time."""
+    weights: ModelFile | None = None
+    candidate: ModelFile | None = None
+    begins_at: float = 0.0
+    """[s] team time from which the step is to be done."""
 
 
-class Training(msgspec.Struct, frozen=True):
-    """One step of one model, for a robot to do."""
+class Fit(msgspec.Struct, frozen=True):
+    """Weights that a robot has fitted, or a group has averaged. Initial ones have no examples."""
 
-    name: str
-    resets: int
-    model: OwnModel
+    step: int
+    weights: ModelFile
+    examples: int = 0
 
 
 class Trained(msgspec.Struct, frozen=True):
-    """The result of a step, of one robot or of a group."""
+    """The newest results of one robot, or of a group."""
 
-    step: int
-    weights: Weights | None = None
-    examples: int = 0
+    fit: Fit | None = None
+    voted_in: int = -1
+    """The step that `votes` belong to."""
     votes: int = 0
     """Robots for which the candidate has a lower loss, less those for which it has not."""
 
 
-def flaw_in(result: Trained, model: OwnModel, robots: int = 1) -> str:
-    """Why a result must be dropped; empty if it is sound."""
-    if not (0 <= result.examples <= MAX_EXAMPLES * robots and abs(result.votes) <= robots):
+class Training(msgspec.Struct, frozen=True):
+    """Work for a process on this robot: a step of a model, or a leader's averaging of `fits`."""
+
+    name: str
+    resets: int
+    model: OwnModel
+    fits: dict[str, Fit] = {}
+    """By member."""
+    group: str = ''
+    """For which it averages; empty for the robot's squad."""
+
+    @property
+    def is_fit(self) -> bool:
+        return not self.fits and self.model.weights is not None and self.model.candidate is None
+
+    @property
+    def files(self) -> list[ModelFile]:
+        """The weights that it reads."""
+        others = tuple(one.weights for one in self.fits.values()) or (self.model.candidate,)
+        return [one for one in (self.model.weights, *others) if one is not None]
+
+
+class StepResult(msgspec.Struct, frozen=True, kw_only=True):
+    """What came of a `Training`. It is empty if the robot has no data yet."""
+
+    weights: ModelFile | None = None
+    examples: int = 0
+    votes: int = 0
+    failure: str = ''
+    dropped: dict[str, str] = {}
+    """Why fits were left out of an average, by member."""
+
+
+def flaw_in(result: Trained, robots: int = 1) -> str:
+    """Why a member's results must be dropped; empty if they are sound."""
+    fit = result.fit
+    if abs(result.votes) > robots or (fit and not 0 <= fit.examples <= MAX_EXAMPLES * robots):
         return 'its counts are out of range'
-    if (weights := result.weights) is None:
+    if fit is None:
         return ''
-    shapes = weights.shapes
-    if len(weights.data) > MAX_NUMBERS * _FLOAT.itemsize or len(shapes) > MAX_ARRAYS:
-        return f'it is too large: the most is {MAX_NUMBERS} numbers in {MAX_ARRAYS} arrays'
-    is_shaped = all(len(one) <= MAX_DIMENSIONS and min(one, default=1) > 0 for one in shapes)
-    if not (shapes and is_shaped) or (
-        sum(map(math.prod, shapes)) * _FLOAT.itemsize != len(weights.data)
-    ):
-        return 'it has the wrong shape: its arrays are empty, or do not fit its data'
-    if model.weights is not None and shapes != model.weights.shapes:
-        return f"it has the wrong shape: the team's arrays are {model.weights.shapes}"
-    is_finite = np.isfinite(np.frombuffer(weights.data, _FLOAT)).all()
-    return '' if is_finite else 'it holds NaN or infinity'
+    file = fit.weights
+    if not 0 < file.size <= MAX_BYTES:
+        return too_large(file.size)
+    is_named = not file.name and all(map(_SHA256.fullmatch, (file.sha256, file.index_sha256)))
+    return '' if is_named else 'its weights are not named by their hash alone'
 
 
-def combine(results: Sequence[Trained], model: OwnModel) -> Trained | None:
-    """One result for the model's present step; None until somebody has done that step."""
-    fresh = [one for one in results if one.step == model.step]
-    if not fresh:
-        return None
-    if model.candidate is not None:
-        return Trained(model.step, votes=sum(one.votes for one in fresh))
-    if model.weights is None:
-        offers = [one.weights for one in fresh if one.weights is not None]
-        counts = Counter(one.shapes for one in offers)
-        return Trained(model.step, max(offers, key=lambda one: counts[one.shapes], default=None))
-    start, shapes = model.weights.numbers, model.weights.shapes
-    fits = [
-        (one.weights.numbers - start, one.examples / math.sqrt(1 + (model.step - one.step) // 2))
-        for one in results
-        if one.weights and one.weights.shapes == shapes and one.examples and one.step <= model.step
-    ]
-    if not fits:
-        return None
-    changes, counts_of = np.array([one for one, _ in fits]), np.array([n for _, n in fits])
+def too_large(size: int) -> str:
+    return (
+        f'its weights have {size / 1e6:.1f} MB, and the most is {MAX_BYTES / 1e6:g}; '
+        'train only the last layers'
+    )
+
+
+def flaw_of_arrays(arrays: Arrays, like: Arrays | None = None) -> str:
+    """Why weights cannot be averaged with the team's; empty if they can."""
+    if not arrays or any(one.dtype.kind not in 'biuf' for one in arrays):
+        return 'its weights are not a list of arrays of real numbers'
+    if like is not None and len(arrays) != len(like):
+        return f'it has the wrong shape: {len(arrays)} arrays, and the team has {len(like)}'
+    for number, (one, other) in enumerate(zip(arrays, like or arrays, strict=True)):
+        if one.shape != other.shape:
+            return f'it has the wrong shape: array {number} is {one.shape}, not {other.shape}'
+        if not np.isfinite(one).all():
+            return f'array {number} holds NaN or infinity'
+    return ''
+
+
+def fed_avg(start: Arrays, step: int, fits: Sequence[tuple[Fit, Arrays]]) -> tuple[Arrays, int]:
+    """The mean by examples, and their number. A fit of an earlier step weighs less. Among three or
+    more, long changes from `start` and large counts are clipped."""
+    counts = [fit.examples / math.sqrt(1 + (step - fit.step) // 2) for fit, _ in fits]
+    scales = [1.0] * len(fits)
     if len(fits) > 2:
-        lengths = np.maximum(np.linalg.norm(changes, axis=1), 1e-30)
-        changes *= np.minimum(CLIP * statistics.median(lengths) / lengths, 1.0)[:, None]
-        counts_of = np.minimum(counts_of, CLIP * statistics.median(counts_of))
-    mean = start + np.average(changes, axis=0, weights=counts_of)
-    weights = Weights(shapes, mean.astype(_FLOAT).tobytes())
-    return Trained(model.step, weights, max(int(counts_of.sum()), 1))
+        lengths = [_distance(arrays, start) for _, arrays in fits]
+        longest, most = (CLIP * statistics.median(one) for one in (lengths, counts))
+        scales = [longest / one if one > longest else 1.0 for one in lengths]
+        counts = [min(one, most) for one in counts]
+    means = []
+    for number, before in enumerate(start):
+        fitted = [arrays[number] for _, arrays in fits]
+        mean = before.astype(np.float64)
+        for one, count, scale in zip(fitted, counts, scales, strict=True):
+            mean += (one.astype(np.float64) - before) * (scale * count / sum(counts))
+        kind = np.result_type(*fitted)
+        means.append(np.asarray(mean if kind.kind == 'f' else np.rint(mean), kind))
+    return means, max(round(sum(counts)), 1)
 
 
-def advanced(model: OwnModel, result: Trained, at: float) -> OwnModel:
-    """The model after a step whose combined result this is."""
-    step = model.step + 1
-    if model.candidate is not None:
-        if result.votes > 0:
-            return OwnModel(step=step, version=model.version + 1, weights=model.candidate)
-        return replace(model, step=step, candidate=None, rests_until=at + REST_S)
-    if result.weights is None:
-        return model
-    if model.weights is None:
-        return OwnModel(step=step, weights=result.weights)
-    return replace(model, step=step, candidate=result.weights)
+def _distance(these: Arrays, those: Arrays) -> float:
+    pairs = zip(these, those, strict=True)
+    with np.errstate(over='ignore'):
+        return math.hypot(*(float(np.linalg.norm(a.astype(np.float64) - b)) for a, b in pairs))

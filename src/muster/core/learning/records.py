@@ -98,8 +98,8 @@ class Record:
 
     job: Job
     seconds: float
-    joules: float = math.nan
-    """NaN if the battery's gauge could not tell."""
+    joules: float = 0.0
+    """0 if the battery's gauge could not tell."""
 
     def error(self, kind: str, values: Values) -> float:
         """Relative error of a model's duration."""

@@ -21,7 +21,8 @@ from muster.core.learning.model import (
     flaw_of,
     parts,
 )
-from muster.core.learning.own_models import OwnModel, advanced, flaw_in
+from muster.core.learning.own_models import OwnModel, StepResult, Trained, Training, flaw_in
+from muster.core.learning.own_rounds import OwnRounds, advanced
 
 ROUND_S = 10.0
 KEPT_S = 600.0
@@ -40,34 +41,56 @@ class Aggregator:
         self._trains = trains
         self._updates: dict[str, tuple[Update, float]] = {}
         self._tried: tuple[int, int] | None = None
+        self._own: dict[str, OwnRounds] = {}
 
-    def heard(
-        self, member: str, update: Update, team: TeamModel, now: float, most_robots: int
-    ) -> str:
+    @property
+    def averagings(self) -> list[Training]:
+        """The averagings of users' own models that the leader's robot is to compute."""
+        return [one.averaging for one in self._own.values() if one.averaging is not None]
+
+    def averaged(self, training: Training, result: StepResult) -> None:
+        if (rounds := self._own.get(training.name)) is not None:
+            rounds.averaged(training, result)
+
+    def heard(self, member: str, update: Update, now: float, most_robots: int) -> str:
         """Take a member's update; returns why it was dropped, or nothing."""
         flaw = flaw_of(update, most_robots)
         for name, result in update.own.items():
             if name not in self._trains:
                 flaw = flaw or f"the leader's team file does not name {name[:64]!r} under `trains`"
-            flaw = flaw or flaw_in(result, team.own.get(name, OwnModel()), update.robots)
+            flaw = flaw or flaw_in(result, update.robots)
         self._updates.pop(member, None)
         if not flaw:
             self._updates[member] = update, now
         return flaw
 
-    def average(self, team: TeamModel, now: float) -> Update | None:
+    def average(self, team: TeamModel, now: float, is_top: bool = False) -> Update | None:
+        """The members' updates in one, for the group above or for a new version."""
         self._updates = {k: one for k, one in self._updates.items() if now - one[1] <= KEPT_S}
-        return average([update for update, _ in self._updates.values()], team)
+        updates = {k: one for k, (one, _) in self._updates.items() if one.resets == team.resets}
+        mean = None if team.is_frozen else average(list(updates.values()), team)
+        if mean is None:
+            return None
+        own = {}
+        for name in self._trains:
+            if name not in self._own or self._own[name].resets != team.resets:
+                self._own[name] = OwnRounds(name, team.resets)
+            results = {member: one.own[name] for member, one in updates.items() if name in one.own}
+            own[name] = self._own[name].combined(results, team.own.get(name, OwnModel()), is_top)
+        return replace(mean, own=own)
 
     def close_round(self, team: TeamModel, now: float, at: float) -> TeamModel | None:
         """The model that is to follow `team`, if any. `now` is steady time, `at` team time."""
-        mean = None if team.is_frozen else self.average(team, now)
-        if mean is None:
+        if team.is_frozen:
             return None
-        own = {name: one for name, one in team.own.items() if name in self._trains}
-        for name, result in mean.own.items():
-            own[name] = advanced(own.get(name, OwnModel()), result, at)
-        model = self._next(team, mean, at)
+        mean = self.average(team, now, is_top=True)
+        # A model that this leader's team file lacks stays: the other robots' files may have it.
+        own = dict(team.own)
+        for name in self._trains:
+            result = mean.own[name] if mean is not None else Trained()
+            if (after := advanced(own.get(name, OwnModel()), result, at)).step:
+                own[name] = after
+        model = self._next(team, mean, at) if mean is not None else None
         if model is None and own == team.own:
             return None
         return replace(model or team, number=team.number + 1, own=own)

@@ -10,6 +10,7 @@ from collections.abc import Collection
 import msgspec
 
 from muster.core.learning.model import ErrorSample
+from muster.core.model_versions import ModelFile
 
 
 class Comparison(msgspec.Struct, frozen=True):
@@ -32,6 +33,8 @@ class Learning(msgspec.Struct, frozen=True, kw_only=True):
     is_frozen: bool
     values: tuple[Comparison, ...]
     errors: tuple[ErrorSample, ...]
+    trained: dict[str, ModelFile] = {}
+    """The weights of the newest version of each of the users' own models."""
 
 
 def of_team(told: Collection[Learning]) -> Learning | None:

@@ -34,7 +34,7 @@ class Feature(enum.IntFlag):
     ROLLOUTS = enum.auto()
     """Roll-outs of models."""
     LEARNING = enum.auto()
-    """The team's learned model. Only robots whose team file asks for learning offer it."""
+    """The team's learned model. A robot with `learning: false` does not offer it."""
 
 
 SUPPORTED = sum(Feature) - Feature.LEARNING

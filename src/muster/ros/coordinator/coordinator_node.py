@@ -16,9 +16,10 @@ from pathlib import Path
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.events import BodySensed, ModelsSensed, ModelTrained
+from muster.core.coordinator.base.events import BodySensed, ModelsSensed, ModelTrained, RecordsRead
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
+from muster.core.learning.learner import Memory
 from muster.core.learning.own_models import OwnModel, Training
 from muster.core.learning.status import Learning
 from muster.core.ledger.history import Archive
@@ -84,8 +85,11 @@ class CoordinatorNode(BaseLifecycleNode):
         """The roll-outs, the robot's orders, and the steady end of its lease. Any thread."""
         self.learning: Learning | None = None
         """Stated against learned values. Any thread."""
-        self.training: tuple[Training | None, dict[str, OwnModel]] = (None, {})
-        """The step of training that is due, and users' models in the ledger. Any thread."""
+        self.memory: Memory | None = None
+        """The robot's records: at first those of its disk, then the coordinator's. Any thread."""
+        self._reminded: object = None
+        self.training: tuple[list[Training], dict[str, OwnModel]] = ([], {})
+        """The steps of training that are due, and users' models in the ledger. Any thread."""
         self.trained: deque[ModelTrained] = deque()
         """Steps that have ended, for the next tick. Any thread."""
         self._ladders: tuple[LadderStatus, ...] = ()
@@ -175,6 +179,10 @@ class CoordinatorNode(BaseLifecycleNode):
             self._sense_due = now.steady + 1.0 / number(self, SENSE_RATE)
             if machine.coordinator.ledger.rollouts.number:
                 self._driver.step(ModelsSensed(self._ladders))
+            if machine.coordinator is not self._reminded:  # a change of squad makes a new one
+                self._reminded = machine.coordinator
+                if self.memory is not None:
+                    self._driver.step(RecordsRead(self.memory))
             while self.trained:
                 self._driver.step(self.trained.popleft())
             self._driver.step(self._sense())
@@ -186,9 +194,10 @@ class CoordinatorNode(BaseLifecycleNode):
             own = machine.coordinator
             self.model_state = own.ledger.rollouts, own.model_orders, now.steady + lease_s
             self.learning = own.learning_status()
-            learned = own.ledger.learned.own
-            trained = {name: learned[name] for name in self._config.trains if name in learned}
-            self.training = own.training_due(), trained
+            self.memory = own.learning_memory() or self.memory
+            if trains := self._config.trains:
+                models = {k: one for k, one in own.ledger.learned.own.items() if k in trains}
+                self.training = machine.training_due(), models
             # Only a chain of leaders, which a lease proves, links a squad to the other squads.
             is_linked = not self._groups or lease_s > 0
             self.roster = machine.peers | {self._config.me} if is_linked else frozenset()

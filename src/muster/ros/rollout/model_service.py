@@ -3,16 +3,16 @@
 
 """The thread of a robot's process that sees to its models, apart from the coordinator's.
 
-It has no ROS node until the robot runs a ladder or its team has rolled one out.
+It has no ROS node until the robot runs a ladder, or its team learns or has rolled one out.
 """
 
 from __future__ import annotations
 
+import contextlib
 import math
 import threading
 from collections import deque
 from collections.abc import Callable
-from contextlib import ExitStack
 from typing import Protocol
 
 import msgspec
@@ -22,6 +22,7 @@ from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import ModelTrained
+from muster.core.learning.learner import Memory
 from muster.core.learning.own_models import OwnModel, Training
 from muster.core.learning.status import Learning
 from muster.core.model_versions import Phase, Rollouts
@@ -37,9 +38,11 @@ from muster.ros.rollout.file_link import FileLink
 from muster.runtime.rollout.folder import ModelFolder
 from muster.runtime.rollout.supplier import ModelSupplier
 from muster.runtime.rollout.trainer import Trainer
+from muster.runtime.rollout.weight_exchange import WeightExchange
 
 PERIOD_S = 0.2
-PUBLISH_S = 1.0
+PUBLISH_S, LEARNING_PUBLISH_S = 1.0, 4.0
+"""[s] between statuses without news: with ladders, and without."""
 
 
 class Coordination(Protocol):
@@ -48,7 +51,8 @@ class Coordination(Protocol):
     model_state: tuple[Rollouts, tuple[ModelOrder, ...], float]
     """Its ledger's roll-outs, its orders, and the steady time until which it has a lease."""
     learning: Learning | None
-    training: tuple[Training | None, dict[str, OwnModel]]
+    memory: Memory | None
+    training: tuple[list[Training], dict[str, OwnModel]]
     trained: deque[ModelTrained]
 
     def models_sensed(self, statuses: tuple[LadderStatus, ...]) -> None: ...
@@ -76,7 +80,10 @@ class ModelService:
         self._coordination = coordination
         self._warn = warn
         self._supplier = ModelSupplier(folder)
-        self._trainer = Trainer(robot, folder.path / 'trained')
+        learning = ModelFolder(folder.path.parents[1], robot, 'learning')
+        self._weights = WeightExchange(learning, self._supplier.budgets)
+        self._trainer = Trainer(robot, self._weights)
+        self._stored = coordination.memory = learning.read_records()
         self._executor: Executor | None = None
         self._link: FileLink | None = None
         self._told: object = None
@@ -85,7 +92,7 @@ class ModelService:
 
     def run(self, stopping: threading.Event) -> None:
         """Until the event is set."""
-        with ExitStack() as self._cleanup:
+        with contextlib.ExitStack() as self._cleanup:
             self._cleanup.callback(self._trainer.close)
             due = -math.inf
             while not stopping.is_set():
@@ -94,9 +101,11 @@ class ModelService:
                     due = now + PERIOD_S
                     self._follow(now)
                     self._train(now)
+                    self._store_records()
                 if self._link is not None:
-                    self._link.send(self._supplier.tick(now))
-                wait_s = max(min(due, self._supplier.next_tick(now)) - steady_now(), 0.0)
+                    self._link.send(self._supplier.tick(now) + self._weights.tick(now))
+                next_at = min(due, self._supplier.next_tick(now), self._weights.next_tick(now))
+                wait_s = max(next_at - steady_now(), 0.0)
                 if self._executor is None:
                     stopping.wait(wait_s)
                 else:
@@ -104,9 +113,18 @@ class ModelService:
 
     def _train(self, now: float) -> None:
         due, models = self._coordination.training
-        self._trainer.save(models)
-        if ended := self._trainer.follow(due, now):
-            self._coordination.trained.append(ModelTrained(*ended))
+        if self._link is None and (due or models) and self._executor is not None:
+            self._open_link()
+        if self._link is not None:
+            is_current = now < self._coordination.model_state[2]
+            for ended in self._trainer.follow(due, models, is_current, now):
+                self._coordination.trained.append(ModelTrained(*ended))
+
+    def _store_records(self) -> None:
+        if (memory := self._coordination.memory) is not self._stored and memory is not None:
+            self._stored = memory
+            with contextlib.suppress(OSError):  # the next task writes them again
+                self._weights.folder.write_records(memory)
 
     def _follow(self, now: float) -> None:
         rollouts, orders, lease_until = self._coordination.model_state
@@ -117,12 +135,13 @@ class ModelService:
         if self._executor is None:
             self._open()
         if self._link is None and statuses and self._supplier.orders.by_ladder:
-            carry = SimulatedRadio(self._node, self._robot, is_simulated=self._is_simulated).carry
-            self._link = FileLink(self._node, self._team, self._robot, self._heard, carry)
+            self._open_link()
         self._coordination.models_sensed(statuses)
-        news = rollouts.number, [(one.version, one.rung, one.phase) for one in statuses]
+        ladders = [(one.version, one.rung, one.phase) for one in statuses]
+        news = rollouts.number, ladders, learning and learning.number
         if news != self._told or now >= self._publish_at:
-            self._told, self._publish_at = news, now + PUBLISH_S
+            period_s = PUBLISH_S if statuses or rollouts.number else LEARNING_PUBLISH_S
+            self._told, self._publish_at = news, now + period_s
             told = RobotModels(
                 self._robot, statuses, rollouts.number, summaries_of(rollouts), learning
             )
@@ -145,8 +164,13 @@ class ModelService:
         self._status = self._node.create_publisher(String, topic, qos.STATE)
         self._executor = self._cleanup.enter_context(executor_for(self._node))
 
+    def _open_link(self) -> None:
+        carry = SimulatedRadio(self._node, self._robot, is_simulated=self._is_simulated).carry
+        self._link = FileLink(self._node, self._team, self._robot, self._heard, carry)
+
     def _heard(self, sender: str, message: Message) -> list[Outgoing]:
-        return self._supplier.heard(sender, message, steady_now())
+        part = self._weights if self._weights.concerns(message) else self._supplier
+        return part.heard(sender, message, steady_now())
 
     def _raise_alert(self, rollouts: Rollouts, statuses: tuple[LadderStatus, ...]) -> None:
         """A failure during a roll-out ends it. One after it concerns this robot alone."""

@@ -1,41 +1,66 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Puts weights that a team has trained into an ONNX model."""
+"""Puts weights that a team has trained into an ONNX model, and into a ladder."""
 
 from __future__ import annotations
 
-import zipfile
 from collections.abc import Sequence
 from pathlib import Path
 
-import numpy as np
 import onnx
+import yaml
 from google.protobuf.message import DecodeError
 
 from muster.core.types import ConfigurationError
+from muster.runtime.inference.ladder_file import locate, read_ladder
+from muster.runtime.rollout.weights_file import read_weights
+
+
+def trained_ladder(
+    weights: Path, ladder_file: Path, scratch: Path, names: Sequence[str] = ()
+) -> tuple[Path, list[str]]:
+    """A copy of a ladder file whose first model has the weights, and the tensors replaced."""
+    ladder, models = read_ladder(ladder_file)
+    (scratch / 'trained').mkdir()
+    model, copy = (scratch / 'trained' / one.name for one in (models[0], ladder_file))
+    replaced = put_weights(weights, models[0], model, names)
+    content = ladder.model_dump(mode='json', exclude_unset=True)
+    for rung, entry, path in zip(ladder.rungs, content['rungs'], models, strict=True):
+        if path == models[0]:
+            entry.pop('sha256', None)
+        entry['model'] = str((model if path == models[0] else path).absolute())
+        if rung.trained_on:
+            statistics = locate(ladder_file, rung, 'trained_on', rung.trained_on)
+            entry['trained_on'] = str(statistics.absolute())
+    copy.write_text(yaml.safe_dump(content), encoding='utf-8')
+    return copy, replaced
 
 
 def put_weights(weights: Path, model: Path, out: Path, names: Sequence[str] = ()) -> list[str]:
     """Write a copy of a model with the arrays of an .npz file; returns the tensors replaced.
 
-    Without `names`, each array replaces the only floating-point tensor of its shape.
+    Without `names`, the arrays replace the floating-point tensors in their order if all shapes
+    agree; otherwise each replaces the only one of its shape.
     """
     try:
-        with np.load(weights) as file:
-            arrays = list(file.values())
-        graph = onnx.load(model)
-    except (OSError, ValueError, TypeError, EOFError, zipfile.BadZipFile, DecodeError) as error:
-        raise ConfigurationError(
-            f'{weights} must be an .npz file and {model} an ONNX model: {error}'
-        ) from error
+        arrays = read_weights(weights)
+    except ConfigurationError as error:
+        raise ConfigurationError(f'{weights}: {error}') from error
+    try:
+        graph = onnx.load(model, format='protobuf')
+    except (OSError, ValueError, DecodeError, onnx.checker.ValidationError) as error:
+        raise ConfigurationError(f'{model} is not an ONNX model: {error}') from error
     if names and len(names) != len(arrays):
         raise ConfigurationError(f'{weights} has {len(arrays)} arrays: give as many of --tensor')
     tensors = {one.name: one for one in graph.graph.initializer}
     present = {name: onnx.numpy_helper.to_array(one) for name, one in tensors.items()}
+    floats = {name: one.shape for name, one in present.items() if one.dtype.kind == 'f'}
+    if not names and list(floats.values()) == [one.shape for one in arrays]:
+        names = list(floats)
     replaced: list[str] = []
     for number, array in enumerate(arrays):
-        fitting = [k for k, x in present.items() if x.shape == array.shape and x.dtype.kind == 'f']
+        fitting = [name for name, shape in floats.items() if shape == array.shape]
         chosen = [k for k in fitting if k not in replaced and (not names or k == names[number])]
         if len(chosen) != 1:
             raise ConfigurationError(
@@ -49,7 +74,7 @@ def put_weights(weights: Path, model: Path, out: Path, names: Sequence[str] = ()
         )
         replaced.append(name)
     try:
-        onnx.save(graph, out)
+        onnx.save(graph, out, format='protobuf')
     except OSError as error:
         raise ConfigurationError(f'{out} cannot be written: {error.strerror}') from error
     return replaced

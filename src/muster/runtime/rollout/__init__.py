@@ -5,7 +5,8 @@
 
 The robot's process fetches files and writes orders into a folder; each process that runs a ladder
 reads them there, and writes back its status. A control loop thus needs no ROS to take part.
-`trainer` runs the training of users' own models, whose results can be rolled out.
+`trainer` runs the training of users' own models, whose weights `weight_exchange` moves between
+robots, and whose results can be rolled out.
 
 May import `core`, and the rest of `runtime`.
 """

@@ -8,6 +8,10 @@ DATA/ROBOT/models/
     versions/ID/            a ladder file and its models, as links to those
     orders.json             by the robot's process
     status/LADDER.json      by the process that runs that ladder, which locks LADDER.lock
+DATA/ROBOT/learning/
+    files/SHA256            weights of users' own models, likewise
+    NAME.npz                the newest version of each
+    records.json            the robot's last tasks, from which it learns
 """
 
 from __future__ import annotations
@@ -20,6 +24,7 @@ from typing import IO, TypeVar
 import msgspec
 
 from muster.core.formats import MODEL_STORE, version_of
+from muster.core.learning.learner import Memory
 from muster.core.model_versions import LADDER_FILE
 from muster.core.rollout.agent import LadderStatus, ModelOrder
 from muster.core.types import UNREADABLE, ConfigurationError
@@ -46,14 +51,14 @@ class StoredStatus(msgspec.Struct, frozen=True):
     format_version: int = MODEL_STORE.version
 
 
-_Content = TypeVar('_Content', Orders, StoredStatus)
+_Content = TypeVar('_Content', Orders, StoredStatus, Memory)
 
 
 class ModelFolder:
     """Of one robot. Its files are replaced whole, so any process may read them at any time."""
 
-    def __init__(self, data: Path, robot: str) -> None:
-        self.path = data / robot / 'models'
+    def __init__(self, data: Path, robot: str, name: str = 'models') -> None:
+        self.path = data / robot / name
         self.files = self.path / 'files'
         self.versions = self.path / 'versions'
         self._status = self.path / 'status'
@@ -67,6 +72,12 @@ class ModelFolder:
 
     def write_orders(self, orders: Orders, *, is_durable: bool) -> None:
         _write(self.path / 'orders.json', orders, is_durable)
+
+    def read_records(self) -> Memory | None:
+        return _read(self.path / 'records.json', Memory)
+
+    def write_records(self, memory: Memory) -> None:
+        _write(self.path / 'records.json', memory, is_durable=True)
 
     def read_status(self, ladder: str) -> StoredStatus | None:
         return _read(self._status / f'{ladder}.json', StoredStatus)
@@ -128,7 +139,7 @@ def _read(path: Path, kind: type[_Content]) -> _Content | None:
         return None
 
 
-def _write(path: Path, content: Orders | StoredStatus, is_durable: bool) -> None:
+def _write(path: Path, content: Orders | StoredStatus | Memory, is_durable: bool) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     draft = path.with_suffix('.new')
     with draft.open('wb') as file:

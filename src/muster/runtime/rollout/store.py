@@ -78,6 +78,13 @@ class ModelStore:
 
     def next_download(self, version: Version) -> Download | None:
         """What is to be fetched next, resumed where it was left. None: the version is ready."""
+        download = self.next_file(version)
+        if download is None:
+            self._assemble(version)
+        return download
+
+    def next_file(self, version: Version) -> Download | None:
+        """The same, without making a folder of the version."""
         self._folder.files.mkdir(parents=True, exist_ok=True)
         for file in version.files:
             if self._is_whole(file.sha256):
@@ -93,8 +100,7 @@ class ModelStore:
             if download.have < download.size:
                 return download
             self.finish(download)
-            return self.next_download(version)
-        self._assemble(version)
+            return self.next_file(version)
         return None
 
     def append(self, download: Download, pieces: list[bytes]) -> None:
@@ -136,10 +142,17 @@ class ModelStore:
         for path in self._folder.versions.glob('*'):
             if path.name not in ids:
                 shutil.rmtree(path, ignore_errors=True)
-        for path in self._folder.files.glob('*'):
-            if path.stem not in hashes:
-                path.unlink(missing_ok=True)
-                self._partial.pop(path.stem, None)
+        for sha256 in self.hashes() - hashes:
+            self.delete(sha256)
+
+    def hashes(self) -> set[str]:
+        """Of all files, whole or not."""
+        return {path.stem for path in self._folder.files.glob('*')}
+
+    def delete(self, sha256: str) -> None:
+        for path in (self._folder.files / sha256, self._part(sha256)):
+            path.unlink(missing_ok=True)
+        self._partial.pop(sha256, None)
 
     def _is_whole(self, sha256: str) -> bool:
         return (self._folder.files / sha256).exists()

@@ -25,6 +25,8 @@ RETRY_S = 30.0
 """[s] until a version that the disk refused is tried again."""
 MAX_WRONG_PIECES = 3
 BYTES_PER_MBIT = 125_000.0
+FIRST_RATE = 20 * BYTES_PER_MBIT
+"""[B/s] the budget until a roll-out states one."""
 
 
 class ModelSupplier:
@@ -36,8 +38,10 @@ class ModelSupplier:
         self.orders = folder.read_orders()
         self._written = self.orders
         self._renewed_at = -math.inf
-        self._downloader = Downloader(BYTES_PER_MBIT)
-        self.uploader = Uploader(self._store.available, self._store.read, BYTES_PER_MBIT)
+        self._downloader = Downloader(FIRST_RATE)
+        self.uploader = Uploader(self._store.available, self._store.read, FIRST_RATE)
+        self.budgets = self._downloader.budget, self.uploader.budget
+        """For all files that the robot receives, and for all that it sends."""
         self._fetching: tuple[ModelOrder, Version] | None = None
         self._checked: set[tuple[str, int]] = set()
         """Versions on disk that were verified again, each with its run."""

@@ -10,7 +10,8 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.allocation.search import Plan
-from muster.core.learning.own_models import Trained, Training
+from muster.core.learning.learner import Memory
+from muster.core.learning.own_models import StepResult, Training
 from muster.core.rollout.agent import LadderStatus
 from muster.core.traffic.guide import Demand
 from muster.core.types import Cargo, GroupId, Outcome, Request, RobotId, RobotReport, TaskId
@@ -96,10 +97,16 @@ class ModelsSensed(msgspec.Struct, frozen=True):
 
 
 class ModelTrained(msgspec.Struct, frozen=True):
-    """A step of training a user's own model has ended: its result, or why it failed."""
+    """A step of training a user's own model has ended, or an averaging."""
 
     training: Training
-    result: Trained | str
+    result: StepResult
+
+
+class RecordsRead(msgspec.Struct, frozen=True):
+    """The robot's disk had records of its tasks from before this coordinator started."""
+
+    memory: Memory
 
 
 class SearchEnded(msgspec.Struct, frozen=True):
@@ -122,4 +129,5 @@ Event: TypeAlias = (
     | SearchEnded
     | ModelsSensed
     | ModelTrained
+    | RecordsRead
 )

@@ -20,7 +20,7 @@ from muster.core.coordinator.execution.training import OwnTraining
 from muster.core.learning import model
 from muster.core.learning.averaging import sampled
 from muster.core.learning.corrections import Corrections
-from muster.core.learning.learner import Learner
+from muster.core.learning.learner import Learner, Memory
 from muster.core.learning.model import Update, key, parts, stated_as
 from muster.core.learning.records import LOAD_KG, Job, Record, load_of
 from muster.core.learning.rounds import ROUND_S
@@ -67,8 +67,24 @@ class OwnLearning:
         self._round = -1
         self._told: object = None
         self._repeats = 0
-        self.status = self._compare()
-        """Stated against learned values."""
+        self._status: Learning | None = None
+
+    @property
+    def status(self) -> Learning | None:
+        """Stated against learned values; None until all robots of the team can learn."""
+        if self._status is None and self._ledger.all_have(Feature.LEARNING):
+            self._status = self._compare()
+        return self._status
+
+    @property
+    def memory(self) -> Memory | None:
+        """For the robot's own disk."""
+        return self._learner.memory
+
+    def recall(self, memory: Memory) -> None:
+        """Take the records from the robot's disk."""
+        self._learner.recall(memory)
+        self._refresh()
 
     def sensed(self, report: RobotReport) -> None:
         """A fall, or any change of the robot's health, spoils the measurement."""
@@ -91,7 +107,7 @@ class OwnLearning:
             return
         joules = (done.first.battery - done.battery) * self._config.own_motion.battery_j
         is_read = done.first.is_battery_known and done.gauge_steps >= GAUGE_STEPS
-        joules = joules - running.spec.energy_j if is_read else math.nan
+        joules = joules - running.spec.energy_j if is_read else 0.0
         self._learner.add(Record(job, now.node - done.began_at, joules))
         self._learned_at = now.steady
         self._refresh()
@@ -100,6 +116,8 @@ class OwnLearning:
         self, running: Running | None, report: RobotReport, leader: RobotId, now: Instant
     ) -> None:
         """Follow the ledger and the body, and take part in a round if sampled."""
+        if not self._ledger.all_have(Feature.LEARNING):
+            return
         if self._ledger.learned is not self._learner.team:
             self._learner.follow(self._ledger.learned)
             self._refresh()
@@ -115,7 +133,7 @@ class OwnLearning:
 
     def _refresh(self) -> None:
         self.pace = self._learner.pace(self._deviations)
-        self.status = self._compare()
+        self._status = None
 
     def _compare(self) -> Learning:
         config, learner, team = self._config, self._learner, self._learner.team
@@ -154,11 +172,12 @@ class OwnLearning:
             is_frozen=team.is_frozen,
             values=tuple(Comparison(*row[:4], round(row[4], 3)) for row in rows),
             errors=team.errors,
+            trained={k: one.weights for k, one in team.own.items() if one.version and one.weights},
         )
 
     def _take_part(self, leader: RobotId, now: Instant) -> None:
         team = self._learner.team
-        if team.is_frozen or not self._ledger.all_have(Feature.LEARNING):
+        if team.is_frozen:
             return
         if (news := (leader, team.number, self._learner.tasks, self.training.count)) != self._told:
             self._told, self._repeats = news, REPEATS

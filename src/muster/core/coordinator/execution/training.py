@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import ModelTrained
 from muster.core.coordinator.base.outbox import Outbox
-from muster.core.learning.own_models import REST_S, OwnModel, Trained, Training, flaw_in
+from muster.core.learning.own_models import REST_S, Fit, OwnModel, Trained, Training, flaw_in
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Severity
@@ -33,30 +35,36 @@ class OwnTraining:
         if team.is_frozen or not self._ledger.all_have(Feature.LEARNING):
             return None
         for name in self._config.trains:
-            model, done = team.own.get(name, OwnModel()), self.results().get(name)
-            is_resting = at < max(model.rests_until, self._retry_at.get(name, 0.0))
-            if not is_resting and (done is None or done.step != model.step):
+            model, done = team.own.get(name, OwnModel()), self.results().get(name, Trained())
+            is_resting = at < max(model.begins_at, self._retry_at.get(name, 0.0))
+            if not is_resting and model.step not in (done.voted_in, done.fit and done.fit.step):
                 return Training(name, team.resets, model)
         return None
 
     def ended(self, event: ModelTrained, at: float) -> None:
-        """Keep a result, or report why there is none and try again later."""
+        """Keep a result. Without one, for a failure or a lack of data, try again later."""
         training, result = event.training, event.result
-        flaw = result if isinstance(result, str) else flaw_in(result, training.model)
-        if isinstance(result, Trained) and not flaw:
-            self._results[training.name] = training.resets, result
-            self.count += 1
-            if result.weights is not None and training.model.weights and not result.examples:
-                del self._results[training.name]  # it has no data yet
-                self._retry_at[training.name] = at + REST_S
+        if training.resets != self._ledger.learned.resets:
             return
-        self._retry_at[training.name] = at + REST_S
-        self._outbox.report(
-            'training_failed',
-            severity=Severity.WARNING,
-            subject=self._config.me,
-            detail=f'{training.name} is left out for {REST_S:g} s: {flaw}',
-        )
+        name, step = training.name, training.model.step
+        done = self.results().get(name, Trained())
+        if result.weights is not None:
+            done = replace(done, fit=Fit(step, result.weights, result.examples))
+        elif result.votes:
+            done = replace(done, voted_in=step, votes=result.votes)
+        flaw = result.failure or flaw_in(done)
+        if not flaw and (result.weights or result.votes):
+            self._results[name] = training.resets, done
+            self.count += 1
+            return
+        self._retry_at[name] = at + REST_S
+        if flaw:
+            self._outbox.report(
+                'training_failed',
+                severity=Severity.WARNING,
+                subject=self._config.me,
+                detail=f'{name} is left out for {REST_S:g} s: {flaw}',
+            )
 
     def results(self) -> dict[str, Trained]:
         resets = self._ledger.learned.resets

@@ -27,6 +27,7 @@ from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
 from muster.core.coordinator.requests.spelling import Spelling
 from muster.core.coordinator.status.occurrences import due_occurrences
 from muster.core.learning.model import MAX_ROBOTS, Update
+from muster.core.learning.own_models import StepResult, Training
 from muster.core.learning.rounds import ROUND_S, Aggregator
 from muster.core.ledger.commands import AdvanceRollout, EnableFeatures, SetBlockers, SetModel
 from muster.core.ledger.features import Feature
@@ -106,17 +107,30 @@ class LeaderTerm(abc.ABC):
         self, member: str, update: Update, now: Instant, most_robots: int = MAX_ROBOTS
     ) -> None:
         """Take what a member has learned. Of a series of bad updates the first is reported."""
-        flaw = self._aggregator.heard(
-            member, update, self._ledger.learned, now.steady, most_robots
-        )
+        flaw = self._aggregator.heard(member, update, now.steady, most_robots)
         if not flaw:
             self._dropped.discard(member)
         elif member not in self._dropped:
             self._dropped.add(member)
-            detail = f'the model update of {member} is dropped: {flaw}'
-            self._outbox.report(
-                'update_dropped', severity=Severity.WARNING, subject=member, detail=detail
-            )
+            self._report_dropped(member, flaw)
+
+    @property
+    def averagings(self) -> list[Training]:
+        """The averagings of users' own models that this robot is to compute."""
+        return self._aggregator.averagings
+
+    def averaged(self, training: Training, result: StepResult) -> None:
+        """Take the result of one of them."""
+        self._aggregator.averaged(training, result)
+        failed = dict.fromkeys(training.fits, result.failure) if result.failure else {}
+        for member, flaw in (failed | result.dropped).items():
+            self._report_dropped(member, f'{training.name}: {flaw}')
+
+    def _report_dropped(self, member: str, flaw: str) -> None:
+        detail = f'the model update of {member} is dropped: {flaw}'
+        self._outbox.report(
+            'update_dropped', severity=Severity.WARNING, subject=member, detail=detail
+        )
 
     def mean_update(self, now: Instant) -> Update | None:
         """The average of what the members have learned."""

@@ -5,8 +5,18 @@
 
 import { element, say } from '../parts/elements.js';
 import { duration } from '../parts/words.js';
+import { confirm } from '../steer/confirm.js';
 
 const SHOWN_ERRORS = 10;
+const ACTIONS = {
+  freeze: { label: 'Freeze', done: 'Learning is frozen.', warning: '' },
+  thaw: { label: 'Thaw', done: 'The team learns again.', warning: '' },
+  reset: {
+    label: 'Reset',
+    done: 'The stated values hold.',
+    warning: 'The team forgets what it has learned, and the versions of your own models that it has trained.',
+  },
+};
 
 /** @param {string[]} columns */
 function table(columns) {
@@ -25,11 +35,20 @@ function table(columns) {
   };
 }
 
-export function learningPart() {
+/** @param {import('../steer/steering.js').Steering} steering */
+export function learningPart(steering) {
   const title = element('b');
   const values = table(['robot', 'quantity', 'stated', 'learned']);
   const errors = table(['when', 'version', 'stated error', 'learned error']);
-  const node = element('div.learning', { hidden: true }, element('p', {}, title), values.node, errors.node);
+  const buttons = Object.entries(ACTIONS).map(([action, { label, done, warning }]) => {
+    const onclick = async () => {
+      if (warning && !(await confirm(`${label} learning?`, warning, label))) return;
+      await steering.ask({ type: 'steer_learning', action }, () => done);
+    };
+    return { action, node: element('button.button', { type: 'button', onclick }, label) };
+  });
+  const controls = element('div', {}, ...buttons.map((one) => one.node));
+  const node = element('div.learning', { hidden: true }, element('p', {}, title), controls, values.node, errors.node);
   const percent = (/** @type {number} */ share) => `${(100 * share).toFixed(1)} %`;
   return {
     node,
@@ -38,6 +57,8 @@ export function learningPart() {
       node.hidden = !learning;
       if (!learning) return;
       say(title, `Learned from work: version ${learning.version}${learning.is_frozen ? ', frozen' : ''}`);
+      const needless = learning.is_frozen ? 'freeze' : 'thaw';
+      for (const one of buttons) one.node.hidden = Boolean(steering.mayNot) || one.action === needless;
       values.show(
         learning.values.map(({ robot, quantity, unit, stated, learned }) => [
           robot || 'all',

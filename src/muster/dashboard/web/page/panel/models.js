@@ -26,7 +26,7 @@ const COLUMNS = ['robot', 'ladder', 'rung', 'latency', 'energy'];
 export function modelsView(team, steering) {
   const nothing = element('p.nothing', {}, 'No robot runs a ladder.');
   const list = element('ul');
-  const learning = learningPart();
+  const learning = learningPart(steering);
   const body = element('tbody');
   const heads = element('tr', {}, ...COLUMNS.map((text) => element('th', { scope: 'col' }, text)));
   const table = element('table.ladders', {}, element('thead', {}, heads), body);

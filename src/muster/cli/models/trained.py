@@ -1,0 +1,68 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Fetches the weights that a team has trained, and makes a ladder of them for a roll-out."""
+
+from __future__ import annotations
+
+import os
+import time
+import uuid
+from collections.abc import Sequence
+from pathlib import Path
+
+from muster.cli.terminal.exits import FailedError
+from muster.cli.terminal.output import echo
+from muster.client import Client
+from muster.client.ros.live_runs import team_environment
+from muster.client.ros.ros_session import RosSession
+from muster.core.model_versions import ModelFile
+from muster.core.transfer.downloader import POLL_S
+from muster.core.transfer.pacing import TokenBucket
+from muster.core.types import ConfigurationError
+from muster.ros.rollout.file_link import FileLink
+from muster.runtime.inference.ladder_file import read_ladder
+from muster.runtime.rollout.folder import ModelFolder
+from muster.runtime.rollout.supplier import FIRST_RATE
+from muster.runtime.rollout.weight_exchange import WeightExchange
+
+
+def with_trained(ladder_file: Path, name: str, tensors: Sequence[str], scratch: Path) -> Path:
+    """A copy of the ladder file in `scratch`, with the team's newest version of a model."""
+    try:
+        from muster.runtime.ladder_builder.trained_weights import trained_ladder
+    except ModuleNotFoundError as error:
+        raise ConfigurationError(f'{error.name} is missing: pip install onnx') from error
+    _, models = read_ladder(ladder_file)
+    with Client() as team:
+        team_name, learning = team.status().team.team, team.models().learning
+    trained = learning.trained if learning is not None else {}
+    if name not in trained:
+        raise ConfigurationError(
+            f'--trained: the team has no version of {name!r}, only of: '
+            f'{", ".join(trained) or "none"}; see `muster learning status`'
+        )
+    weights = _fetch(team_name, trained[name], scratch)
+    copy, replaced = trained_ladder(weights, ladder_file, scratch, tensors)
+    others = '; the other models of the ladder keep their weights' * (len(set(models)) > 1)
+    echo(f'{models[0].name} gets {name} as {", ".join(replaced)}{others}', err=True)
+    return copy
+
+
+def _fetch(team: str, file: ModelFile, scratch: Path) -> Path:
+    budgets = TokenBucket(FIRST_RATE), TokenBucket(FIRST_RATE)
+    exchange = WeightExchange(ModelFolder(scratch, 'fetched'), budgets)
+    with RosSession('muster_weights', team_environment(os.environ)) as session:
+        link = FileLink(
+            session.node,
+            team,
+            f'operator_{uuid.uuid4().hex[:8]}',
+            lambda sender, message: exchange.heard(sender, message, time.monotonic()),
+        )
+        while not exchange.path(file).exists():
+            exchange.want([file], time.monotonic())
+            if file in exchange.missing:
+                raise FailedError(f'{exchange.missing[file][0]}; nothing was rolled out')
+            link.send(exchange.tick(time.monotonic()))
+            session.spin(POLL_S / 5)
+    return exchange.path(file)
