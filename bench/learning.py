@@ -6,41 +6,61 @@
 Five robots learn from their first tasks and are judged on their later ones; a sixth is the
 newcomer. The stated speed is twice the true one. The peers are one fit on all records, a robot
 that learns alone, the same team without a faulty robot, and Flower's FedAvg if it is installed.
+Deadlines and traffic are measured with the real coordinators in virtual time.
 """
 
 from __future__ import annotations
 
 import dataclasses
 import importlib.util
+import itertools
 import os
 import random
 import statistics
 import sys
 import tempfile
+from collections import Counter
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 
 os.environ.update(OMP_NUM_THREADS='1', OPENBLAS_NUM_THREADS='1')
 sys.path.insert(0, str(Path(__file__).parents[1] / 'tests'))  # the teams are those of the tests
 
+import msgspec
 import numpy as np
 from core.learning.federation import Federation
 from harness import Peer, Report, parser, publish
-from simulation.learning_team import LearningTeam
+from simulation.learning_team import SPEED, LearningTeam
 from simulation_errands import run_errands
 
+from muster.core.coordinator.base.effects import Send
+from muster.core.coordinator.base.wire import decode_message, unpack
 from muster.core.learning.averaging import average
 from muster.core.learning.learner import Learner
 from muster.core.learning.model import Parameter, TeamModel, Update, key, values_of
+from muster.core.learning.own_models import Fit, fed_avg
 from muster.core.learning.records import Job, Record
 from muster.core.learning.regression import fit
+from muster.core.membership.units import LearningGrant, LearningReport
+from muster.core.model_versions import ModelFile
+from muster.core.raft.messages import Append
 from muster.core.types import TaskState, separation
 
 KINDS = ('g1', 't1') * 3
 """As `run_errands` makes them."""
 TEAM, FIRST = 5, 5
-FULL = {'learned': 20, 'goals': 180, 'minutes': 5}
-QUICK = {'learned': 2, 'goals': 30, 'minutes': 1}
+FULL = {'learned': 20, 'goals': 300, 'seeds': 3, 'seconds': 300, 'squads': (2, 4, 8)}
+QUICK = {'learned': 2, 'goals': 30, 'seeds': 1, 'seconds': 20, 'squads': (2,)}
+TEAMS = {
+    'with_learning': {'learning': True},
+    'without': {'learning': False},
+    'true_speed': {'learning': False, 'stated': SPEED},
+}
+"""The last one states the true speed: the best that learning can reach."""
+LOADS = {'light': 2.0, 'heavy': 1.0}
+"""[s] between tasks."""
+SQUAD, TRAFFIC_S = 4, 60
 AIMS = {
     'duration_error': 'at most 0.10',
     'federated_vs_central': 'at most 1.1',
@@ -128,24 +148,64 @@ def accuracy(records: Records, learned: int) -> dict[str, float]:
     }
 
 
-def deadlines(learning: bool, minutes: int) -> dict[str, float]:
-    """Three real coordinators in virtual time; a task every 2 s, with a hard deadline."""
-    with tempfile.TemporaryDirectory() as folder:
-        team = LearningTeam(Path(folder), learning=learning)
-    tasks = {}
-    for step in range(30 * minutes + 10):
-        if step < 30 * minutes:
-            team.submit(deadline_s=team.run.node_time + team.rng.uniform(4.0, 14.0))
-        team.wait(2.0)
-        tasks |= team.run.ledger.tasks
-    begun = [one for one in tasks.values() if one.state is TaskState.DONE]
-    late = sum(one.ended_at > one.spec.deadline_s for one in begun)
-    suffix = 'with_learning' if learning else 'without'
+def deadlines(name: str, load: str, seeds: int, seconds: int) -> dict[str, float]:
+    """Three robots get tasks with hard deadlines. One that no robot can meet is never begun."""
+    asked = done = late = 0
+    for seed in range(seeds):
+        with tempfile.TemporaryDirectory() as folder:
+            team = LearningTeam(Path(folder), seed=seed, **TEAMS[name])
+        tasks = {}
+        for step in range(round((seconds + 20) / LOADS[load])):
+            if step * LOADS[load] < seconds:
+                team.submit(deadline_s=team.run.node_time + team.rng.uniform(4.0, 14.0))
+            team.wait(LOADS[load])
+            tasks |= team.run.ledger.tasks
+        ended = [one for one in tasks.values() if one.state is TaskState.DONE]
+        asked, done = asked + team.asked, done + len(ended)
+        late += sum(one.ended_at > one.spec.deadline_s for one in ended)
     return {
-        f'done_late_{suffix}': late,
-        f'not_done_{suffix}': team.asked - len(begun),
-        f'tasks_per_hour_{suffix}': len(begun) * 60 / minutes,
+        f'done_late_{load}_{name}': late,
+        f'missed_deadlines_{load}_{name}': asked - done + late,
+        f'tasks_per_hour_{load}_{name}': 3600 * done / seeds / seconds,
     }
+
+
+def traffic(squads: int) -> dict[str, float]:
+    """[B/s] of learning that a robot sends and receives, while each gets a task every 10 s.
+
+    It counts updates, and models in grants and log entries, before compression.
+    """
+    with tempfile.TemporaryDirectory() as folder:
+        team = LearningTeam(Path(folder), SQUAD * squads, squads, columns=SQUAD * squads // 2 + 1)
+    team.work(20)
+    total: Counter[str] = Counter()
+    for robot in team.run.robots.values():
+        robot._send = partial(_count, total, robot.name, robot._send)
+    number = team.run.ledger.learned.number
+    team.work(TRAFFIC_S)
+    if team.run.ledger.learned.number == number:
+        raise RuntimeError('the team has learned nothing, so its traffic says nothing')
+    rates = [total[name] / TRAFFIC_S for name in team.run.robots]
+    return {
+        f'learning_bytes_per_robot_s_{len(rates)}': statistics.fmean(rates),
+        f'learning_bytes_busiest_s_{len(rates)}': max(rates),
+    }
+
+
+def _count(total: Counter[str], sender: str, send: Callable[[Send], None], effect: Send) -> None:
+    for kind, payload in unpack(effect.kind, effect.payload):
+        match message := decode_message(kind, payload):
+            case Update():
+                parts = [message]
+            case LearningReport(update=part) | LearningGrant(learned=part):
+                parts = [part]
+            case Append(entries=entries):
+                parts = [one for one in entries if b'set_model' in one.data[:32]]
+            case _:
+                continue
+        size = sum(len(msgspec.msgpack.encode(one)) for one in parts)
+        total.update({sender: size, effect.recipient: size})
+    send(effect)
 
 
 def difference_from_flower() -> float:
@@ -172,7 +232,14 @@ def difference_from_flower() -> float:
     ]
     squads = [average(part, TeamModel()) for part in (updates[:5], updates[5:])]
     ours = values_of(average(squads, TeamModel()).parameters)
-    return float(abs(theirs - [ours[name] for name in names]).max())
+
+    def own(fits: Sequence[tuple[np.ndarray, int]]) -> tuple[np.ndarray, int]:
+        file, start = ModelFile('', 0, '', ''), [np.zeros(len(names))]
+        (mean,), examples = fed_avg(start, 1, [(Fit(1, file, n), [row]) for row, n in fits])
+        return mean, examples
+
+    weights, _ = own([own(clients[:5]), own(clients[5:])])
+    return float(abs(theirs - [[ours[name] for name in names], weights]).max())
 
 
 def main() -> None:
@@ -181,8 +248,10 @@ def main() -> None:
     peer = Peer('one fit on all records, and learning alone', 'in this run')
     report = Report('learning', 'Federated learning', ('figure', 'measured', 'aim'), peer)
     report.figures.update(accuracy(walked(size['goals']), size['learned']))
-    for learning in (True, False):
-        report.figures.update(deadlines(learning, size['minutes']))
+    for load, name in itertools.product(LOADS, TEAMS):
+        report.figures.update(deadlines(name, load, size['seeds'], size['seconds']))
+    for squads in size['squads']:
+        report.figures.update(traffic(squads))
     if importlib.util.find_spec('flwr'):
         report.figures['difference_from_flower'] = difference_from_flower()
     else:

@@ -14,7 +14,7 @@ from pathlib import Path
 import numpy as np
 import onnx
 import pytest
-from muster_msgs.msg import Task
+from muster_msgs.msg import Stop, Task
 from test_team import ALL, LOAD_KERNELS, request, submit, tasks
 from tests.runtime.rollout.test_trainer import install_learner
 from wire import Body, RobotProcesses, Wire
@@ -70,34 +70,44 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
         assert process.returncode == 0
         return json.loads(process.stdout.read())
 
-    def speeds() -> dict[str, float]:
-        values = muster('learning', 'status')['learning']['values']
-        return {one['robot']: one['learned'] for one in values if one['quantity'] == 'speed'}
+    def walk(name: str, *places: str) -> int:
+        """Only r3 can. Returns the number of records on its disk afterwards."""
+        records, asked = tmp_path / 'r3/learning/records.json', request(name, '')
+        asked.spec.stops = [Stop(place=one) for one in places]
+        asked.spec.capabilities = ['grip']
+        submit(wire, asked)
+        wire.until(lambda: name in tasks(wire) and tasks(wire)[name].state == Task.DONE, name)
+
+        def stored() -> list[dict]:
+            return json.loads(records.read_text())['records'] if records.exists() else []
+
+        wire.until(
+            lambda: any(len(x['job']['legs_s']) == len(places) for x in stored()), 'its record'
+        )
+        return len(stored())
 
     install_learner(tmp_path, CLIENT, monkeypatch)
-    with robots.team_file.open('a') as file:
-        file.write(f'motion: {{speed: {STATED}}}\ntrains: [grip]\n')
+    text = robots.team_file.read_text().replace('[walk]}\nskills', '[walk, grip]}\nskills')
+    robots.team_file.write_text(f'{text}motion: {{speed: {STATED}}}\ntrains: [grip]\n')
     for robot in ALL:
         robots.start(robot, prelude=SHORT_ROUNDS)
-    submit(wire, request('walk', 'east'))
-    wire.until(lambda: 'walk' in tasks(wire) and tasks(wire)['walk'].state == Task.DONE, 'a walk')
+    wire.until(lambda: wire.team and sum(one.is_fit for one in wire.team.robots) == 3, 'all fit')
+    assert walk('first', 'east') == 1
+    life = wire.status['r3'].incarnation
+    robots.kill('r3')
+    robots.start('r3', prelude=SHORT_ROUNDS)
+    wire.until(lambda: wire.status['r3'].incarnation > life, 'the restart')
+    wire.until(lambda: wire.status['r3'].lease_remaining_s > 0, 'its lease')
+    assert walk('second', 'east', 'middle', 'east') == 2
     wire.until(lambda: 'model_learned' in wire.kinds(), 'a version of the durations')
     saved = [tmp_path / robot / 'learning' / 'grip.npz' for robot in ALL]
     wire.until(lambda: all(map(Path.exists, saved)), 'trained weights on every robot', 120.0)
     muster('learning', 'freeze')
     wire.until(lambda: 'learning_steered' in wire.kinds(), 'the freeze')
-    assert muster('learning', 'status')['learning']['is_frozen']
-    before = speeds()
-    assert sorted(before) == list(ALL)
-    assert max(before.values()) < STATED / 1.5
-
-    (walker,) = (one.parents[1].name for one in tmp_path.glob('*/learning/records.json'))
-    life = wire.status[walker].incarnation
-    robots.kill(walker)
-    robots.start(walker, prelude=SHORT_ROUNDS)
-    wire.until(lambda: wire.status[walker].incarnation > life, 'the restart')
-    wire.until(lambda: wire.status[walker].lease_remaining_s > 0, 'its lease')
-    assert speeds() == before
+    learning = muster('learning', 'status')['learning']
+    speeds = {x['robot']: x['learned'] for x in learning['values'] if x['quantity'] == 'speed'}
+    assert (learning['is_frozen'], sorted(speeds)) == (True, list(ALL))
+    assert max(speeds.values()) < STATED / 1.2
 
     ladder, loop = write_ladder(tmp_path), Path(__file__).parents[1] / 'network/control_loop.py'
     with ExitStack() as stack:

@@ -31,11 +31,16 @@ class LearningTeam:
         seed: int = 0,
         stated: float = 2 * SPEED,
         old: str = '',
+        columns: int = 5,
         **more: object,
     ) -> None:
-        world = hall(5, 3)
+        world = hall(columns, 3)
         entries = [
-            {'name': f'r{n}', 'start': [2 * (n % 5), 2 * (n // 5), 0], 'squad': f's{n % squads}'}
+            {
+                'name': f'r{n}',
+                'start': [2 * (n % columns), 2 * (n // columns), 0],
+                'squad': f's{n % squads}',
+            }
             for n in range(robots)
         ]
         contents = {'team': 't', 'world': 'w.yaml', 'robots': entries}
