@@ -22,5 +22,9 @@ def test_weights_replace_the_named_tensor_and_are_never_guessed(tmp_path):
     assert CliRunner().invoke(learning, [*words, '--tensor', 'b']).exit_code == 0
     found = [onnx.numpy_helper.to_array(one).tolist() for one in onnx.load(out).graph.initializer]
     assert found == [[0, 0], [1, 2]]
+    np.savez(weights, np.array([1.0, 2.0]), np.array([3.0, 4.0]))
+    assert CliRunner().invoke(learning, words).exit_code == 0, 'all tensors, in their order'
+    found = [onnx.numpy_helper.to_array(one).tolist() for one in onnx.load(out).graph.initializer]
+    assert found == [[1, 2], [3, 4]]
     weights.write_text('no archive')
     assert isinstance(CliRunner().invoke(learning, words).exception, ConfigurationError)

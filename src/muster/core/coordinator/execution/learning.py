@@ -67,12 +67,13 @@ class OwnLearning:
         self._round = -1
         self._told: object = None
         self._repeats = 0
+        self._is_enabled = False
         self._status: Learning | None = None
 
     @property
     def status(self) -> Learning | None:
         """Stated against learned values; None until all robots of the team can learn."""
-        if self._status is None and self._ledger.all_have(Feature.LEARNING):
+        if self._status is None and self._is_enabled:
             self._status = self._compare()
         return self._status
 
@@ -116,7 +117,8 @@ class OwnLearning:
         self, running: Running | None, report: RobotReport, leader: RobotId, now: Instant
     ) -> None:
         """Follow the ledger and the body, and take part in a round if sampled."""
-        if not self._ledger.all_have(Feature.LEARNING):
+        self._is_enabled = self._is_enabled or self._ledger.all_have(Feature.LEARNING)
+        if not self._is_enabled:
             return
         if self._ledger.learned is not self._learner.team:
             self._learner.follow(self._ledger.learned)
