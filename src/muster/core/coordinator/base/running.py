@@ -37,6 +37,8 @@ class Running:
     is_alone: bool = False
     """Won where nobody leads: the ledger does not know of it."""
     errand: Errand | None = None
+    start: Pose2D | None = None
+    """Where the body set out, which is what its progress counts from."""
 
     @property
     def is_charging(self) -> bool:

@@ -91,6 +91,8 @@ class Performer:
         self._way_ahead = WayAhead(config, replica.incarnation)
         self._room = MakeRoom(config, replica.ledger, self.state.claims, replica.incarnation)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
+        self._described_at = -1
+        """The ledger's index when it was last compared with the description."""
         self._leader: RobotId = ''
         self._cargo: tuple[TaskId, Cargo] | None = None
         self._mission: MissionRun | None = None
@@ -123,6 +125,8 @@ class Performer:
 
     def progressed(self, event: SkillProgressed) -> None:
         running = self.state.matching(event.task_id, event.attempt)
+        if running is not None and running.start is None:
+            running.start = self.state.report.pose
         if running is not None and self._mission is not None:
             self._mission.progressed(event)
         elif running is not None:
@@ -221,7 +225,9 @@ class Performer:
         )
         self._room.tick(self.state.running)
         self.bidding.tick(now)
-        self.state.claims.make(self._description)
+        if self._described_at != self._replica.applied_index:
+            self._described_at = self._replica.applied_index
+            self.state.claims.make(self._description)
         self.heartbeats.tick(leader, now)
         self.state.claims.tick(leader, now.steady)
 

@@ -9,6 +9,7 @@ import dataclasses
 import math
 from collections.abc import Iterable, Mapping, Sequence
 
+import msgspec
 import scipy
 
 from muster.core.allocation import bidder
@@ -97,6 +98,8 @@ class Planner:
         """Where this robot will be when it has done what its body is at."""
         if running is None:
             return Outlook(report.pose, 0.0, report.battery)
+        if running.start is not None and running.progress > 0 and running.spec.stops:
+            report = msgspec.structs.replace(report, pose=running.start)
         left_s, left_j, end = self._remaining(running, report)
         battery = max(0.0, report.battery - left_j / self._motion.battery_j)
         return Outlook(end, round(left_s, 2), round(battery, 4), running.task_id)
