@@ -39,6 +39,11 @@ FAN = np.radians((0, -12, 12, -25, 25, -40, 40, -60, 60, -85, 85, -120, 120, 180
 SPEEDS = np.array((1.0, 0.7, 0.4))
 ONWARDS = np.flatnonzero(np.abs(FAN) < np.radians(30)) * len(SPEEDS)
 """The candidates that go on at full speed."""
+_TURNS = np.append(np.repeat(FAN, len(SPEEDS)), 0.0)
+_SHARES = np.append(np.tile(SPEEDS, len(FAN)), 0.0)
+_CANDIDATES = _SHARES[:, np.newaxis] * np.column_stack((np.cos(_TURNS), np.sin(_TURNS)))
+"""For a wanted velocity of 1 m/s along x. The last one stands."""
+_DEVIATIONS = np.hypot(*(_CANDIDATES - (1.0, 0.0)).T)
 LOOK_AHEAD_S = np.array((0.4, 0.9, 1.5))
 """[s] at which a candidate's way is probed for walls and shelves."""
 
@@ -87,7 +92,7 @@ class Neighbourhood:
 
     def _match(self, now_s: float, pose: Pose2D, old: list[_Track]) -> _Track:
         position = np.array((pose.x, pose.y))
-        gaps = [float(np.hypot(*(track.position - position))) for track in old]
+        gaps = [math.dist(track.position.tolist(), (pose.x, pose.y)) for track in old]
         if not gaps or min(gaps) > self.MATCH_M:
             return _Track(position, np.zeros(2), now_s)
         track = old.pop(gaps.index(min(gaps)))
@@ -132,19 +137,14 @@ class Avoidance:
         if speed < 1e-3:
             self._last = np.zeros(2)
             return self._last
-        heading = math.atan2(wanted[1], wanted[0])
-        turns = np.repeat(FAN, len(SPEEDS))
-        speeds = np.tile(speed * SPEEDS, len(FAN))
-        fan = np.stack((np.cos(heading + turns), np.sin(heading + turns)), axis=1)
-        candidates = np.vstack((fan * speeds[:, np.newaxis], np.zeros((1, 2))))
-        turns = np.append(turns, 0.0)
+        x, y = wanted.tolist()
+        candidates = _CANDIDATES @ np.array(((x, y), (-y, x)))
         meeting = _meeting_costs(candidates, here, around)
-        cost = np.hypot(*(candidates - wanted).T) / speed
-        cost += meeting
+        cost = _DEVIATIONS + meeting
         cost += self._scenery_costs(candidates, here, around.comfort_m)
         cost += CHANGE_COST * np.hypot(*(candidates - self._last).T) / speed
         if meeting[0] > 0.0:
-            cost += LEFT_COST * (turns > 0.0)
+            cost += LEFT_COST * (_TURNS > 0.0)
         self._last = candidates[int(cost.argmin())]
         return self._last
 

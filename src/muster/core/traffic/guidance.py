@@ -4,7 +4,7 @@
 """Gives parallel aisles alternating preferred directions: a guidance graph.
 
 A robot that walks against the preferred direction has to wait for those who walk with it, and
-makes them wait. Routes and bids count that in proportion to the crowding, so a few robots take
+makes them wait. Routes and bids count that by the crowding, so a few robots take
 the shortest routes, and a crowd flows as on one-way streets. An aisle with no parallel one nearby
 has no preferred direction, because there is no other route to prefer.
 """
@@ -25,8 +25,9 @@ from muster.core.types import Delay, Pose2D
 NEIGHBOUR_M = 12.0
 """[m] across to the next aisle within which that is an alternative."""
 PARALLEL = math.cos(math.radians(30))
-DELAY_M = 72.0
-"""[m] that a metre against the flow costs, at a crowding of one robot per metre."""
+DENSE, DELAY_M = 0.2, 11.0
+"""[robots/m] of a full floor, and the metres that one against the flow costs there. The cost grows
+with the square of the crowding, because queues grow faster than the load."""
 SPARSE = 0.02
 """[robots/m] up to which robots rarely meet."""
 
@@ -34,9 +35,10 @@ SPARSE = 0.02
 @lru_cache(4)
 def expected_delays(aisles: Aisles, crowding: float) -> tuple[Delay, ...]:
     """The costs of walking against the preferred directions at a crowding [robots/m]."""
-    factor = DELAY_M * (crowding - SPARSE)
-    if factor <= 0:
+    if crowding <= SPARSE:
         return ()
+    load = (crowding - SPARSE) / (DENSE - SPARSE)
+    factor = DELAY_M * load * load
     return tuple(Delay(*arc, factor * metres) for arc, metres in _against_the_flow(aisles))
 
 

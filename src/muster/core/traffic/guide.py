@@ -33,9 +33,12 @@ ANCHOR_M = 0.9
 DETOUR_M = 6.0
 """[m] by which a route may be longer at once to avoid a refused passage."""
 DETOUR_STEP_S, DETOUR_STEP_M = 5.0, 3.0
-"""By how much that grows while the body waits."""
-REFUSAL_S = 12.0
-"""[s] for which a refusal is remembered."""
+"""By how much that grows while the body waits, once it has waited for `DRAINS_S`."""
+DRAINS_S = 25.0
+"""[s] in which an aisle usually drains. A body that left sooner would lose its turn."""
+REFUSAL_S, EXIT_REFUSAL_S = 45.0, 12.0
+"""[s] for which a refusal is remembered: outside, where to forget it would turn the body back
+from its detour, and once the body is in an aisle."""
 INSIDE_PATIENCE_S = 2.0
 """[s] for which a body inside stands for a new passage, before it plans through its exit."""
 INSIDE_DETOUR_M = 60.0
@@ -186,7 +189,7 @@ class Guide:
             self.must_stand |= not (permit.has_lapsed and aisles.pieces[entered].is_doorway)
         self.may_turn = not is_inside or bool(needs)
         self.demand = Demand(needs, wants, is_inside)
-        self._update_delays(now)
+        self._update_delays(now, EXIT_REFUSAL_S if is_inside else REFUSAL_S)
 
     def _next_passage(
         self, here: Pose2D, path: Sequence[Pose2D], exits: Sequence[CanWalk]
@@ -324,9 +327,10 @@ class Guide:
     def _note_refusal(self, move: Move, metres: float, now: float) -> None:
         arc = self._aisles.arc_of(move)
         since = self._refusals.get(arc, (now,))[0]
-        self._refusals[arc] = (since, now, metres + (now - since) // DETOUR_STEP_S * DETOUR_STEP_M)
+        steps = max(0.0, now - since - DRAINS_S) // DETOUR_STEP_S
+        self._refusals[arc] = (since, now, metres + steps * DETOUR_STEP_M)
 
-    def _update_delays(self, now: float) -> None:
+    def _update_delays(self, now: float, kept_s: float) -> None:
         recent = self._refusals.items()
-        self._refusals = {arc: one for arc, one in recent if now - one[1] < REFUSAL_S}
+        self._refusals = {arc: one for arc, one in recent if now - one[1] < kept_s}
         self.delays = tuple(Delay(*arc, one[2]) for arc, one in self._refusals.items())
