@@ -9,6 +9,7 @@ import pytest
 
 from muster.dashboard.recording.spool import SpooledHistory
 from muster.dashboard.report.figures import robot_figures
+from muster.dashboard.report.page import page_lines
 from muster.invariants import Record
 
 
@@ -37,3 +38,20 @@ def test_memory_does_not_grow_with_the_history():
             tracemalloc.stop()
 
     assert peak(30_000) < 1.5 * peak(3_000)
+
+
+def test_a_report_lists_every_event_without_holding_them():
+    def peak(count):
+        events = (
+            Record(at=float(n), steady=float(n), kind='door_opened', detail=f'door {n:0200}')
+            for n in range(count)
+        )
+        history = SpooledHistory(events)
+        tracemalloc.start()
+        try:
+            assert sum('door 0' in line for line in page_lines('t', history, None)) == count
+            return tracemalloc.get_traced_memory()[1]
+        finally:
+            tracemalloc.stop()
+
+    assert peak(15_000) < 1.5 * peak(1_500)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+from collections import deque
 from pathlib import Path
 from typing import BinaryIO
 
@@ -27,8 +28,11 @@ from muster.runtime.files.occupancy import solid_boxes
 from muster.runtime.files.world_file import Box, World
 
 MARGIN_M = 0.4
+STILL_M = 0.02
 LEAP_M = 2.0
 """Farther than a robot walks between two records: it has lost or found its bearings."""
+MOST_POINTS = 10_000
+"""Of one robot's path. Earlier ones would be hidden under later ones."""
 
 
 @plain_text()
@@ -123,8 +127,8 @@ def _draw_path(
     """The path on one level, its beginning (dot), its end (star) and where the robot was when it
     was hit."""
     is_here = True
-    xs: list[float] = []
-    ys: list[float] = []
+    xs: deque[float] = deque(maxlen=MOST_POINTS)
+    ys: deque[float] = deque(maxlen=MOST_POINTS)
     is_ready = all(record.kind != RUN_READY for record in history)
     for record in history:
         is_ready = is_ready or record.kind == RUN_READY
@@ -136,7 +140,10 @@ def _draw_path(
             continue
         if record.kind == ROBOT_POSE:
             x, y = float(record.data['x']), float(record.data['y'])
-            if xs and math.hypot(x - xs[-1], y - ys[-1]) > LEAP_M:
+            step_m = math.hypot(x - xs[-1], y - ys[-1]) if xs else None
+            if step_m is not None and step_m < STILL_M:
+                continue
+            if step_m is not None and step_m > LEAP_M:
                 xs.append(math.nan)
                 ys.append(math.nan)
             xs.append(x)

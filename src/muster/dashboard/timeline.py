@@ -7,6 +7,7 @@ broke."""
 from __future__ import annotations
 
 import math
+from collections import defaultdict
 from pathlib import Path
 from typing import BinaryIO
 
@@ -46,6 +47,8 @@ OTHER_MARK = 'o'
 """Of all other failures."""
 COMMAND_TIMEOUT_S = 0.5
 BAR_HEIGHT = 0.5
+LABELLED = 1 / 150
+"""Share of the chart's width from which a bar has room for its task's number."""
 
 
 @plain_text()
@@ -100,21 +103,16 @@ def _draw_executions(
     finished = {
         (record.task_id, record.attempt) for record in history if record.kind == 'task_done'
     }
+    bars: dict[tuple[int, str, bool], list[tuple[float, float]]] = defaultdict(list)
     for one in executions(history, COMMAND_TIMEOUT_S):
         if one.robot not in rows:
             continue
         is_done = (one.task_id, one.attempt) in finished
         until = end if math.isinf(one.end) else one.end
-        axes.barh(
-            rows[one.robot],
-            until - one.begin,
-            left=one.begin - start,
-            height=BAR_HEIGHT,
-            color=colours.get(kinds.get(one.task_id, ''), '#bbbbbb'),
-            edgecolor='white' if is_done else 'red',
-            hatch=None if is_done else '///',
-            linewidth=1.0,
-        )
+        colour = colours.get(kinds.get(one.task_id, ''), '#bbbbbb')
+        bars[rows[one.robot], colour, is_done].append((one.begin - start, until - one.begin))
+        if until - one.begin < LABELLED * (end - start):
+            continue
         axes.text(
             (one.begin + until) / 2 - start,
             rows[one.robot],
@@ -124,6 +122,16 @@ def _draw_executions(
             fontsize=8,
             color='white',
             clip_on=True,
+        )
+    for (row, colour, is_done), spans in bars.items():
+        is_crowded = is_done and len(spans) * LABELLED > 1  # edges would hide the bars
+        axes.broken_barh(
+            spans,
+            (row - BAR_HEIGHT / 2, BAR_HEIGHT),
+            facecolor=colour,
+            edgecolor='white' if is_done else 'red',
+            hatch=None if is_done else '///',
+            linewidth=0.0 if is_crowded else 1.0,
         )
 
 

@@ -19,7 +19,7 @@ from muster.dashboard.recording.folder import files_in, said_in
 from muster.dashboard.recording.history import Historian
 from muster.dashboard.recording.spool import SpooledHistory
 from muster.dashboard.report.figures import reigns, robot_figures
-from muster.dashboard.report.page import page, robots_in
+from muster.dashboard.report.page import page_lines, robots_in
 from muster.dashboard.report.traffic import traffic_of
 from muster.invariants import History
 from muster.invariants.record import RUN_STARTED, stream_history
@@ -79,7 +79,8 @@ def read_story(run: Path, team_file: str) -> Story:
 def write_page(story: Story, target: Path) -> None:
     """FailedError if it cannot be written."""
     try:
-        target.write_text(page(story.title, story.history, story.world), encoding='utf-8')
+        with target.open('w', encoding='utf-8') as file:
+            file.writelines(page_lines(story.title, story.history, story.world))
     except OSError as error:
         raise FailedError(
             f'{target}: cannot be written ({error.strerror}); choose another --out'

@@ -6,8 +6,9 @@
 from __future__ import annotations
 
 import base64
+import itertools
 import math
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import timedelta
 from html import escape
 from io import BytesIO
@@ -45,16 +46,22 @@ def page(title: str, history: History, world: World | None) -> str:
     history : at least one record.
     world : for the map; None when it is not known.
     """
-    parts = [*_overview(title, history), *_pictures(history, world), *_traffic(history, world)]
-    parts += [*_leaders(history), *_robots(history), *_tasks(history), *_models(history)]
-    parts += _news(history)
-    body = '\n'.join(parts)
-    return (
+    return ''.join(page_lines(title, history, world))
+
+
+def page_lines(title: str, history: History, world: World | None) -> Iterator[str]:
+    """The same, piece by piece, so that a long history's tables need not fit into memory."""
+    yield (
         '<!doctype html>\n<html lang="en">\n<meta charset="utf-8">\n'
         '<meta name="viewport" content="width=device-width">\n'
         f'<title>{escape(title)}</title>\n<style>\n{STYLE.read_text(encoding="utf-8")}</style>\n'
-        f'{body}\n</html>\n'
     )
+    sections = [_overview(title, history), _pictures(history, world), _traffic(history, world)]
+    sections += (draw(history) for draw in (_leaders, _robots, _tasks, _models, _news))
+    for section in sections:
+        for line in section:
+            yield f'{line}\n'
+    yield '</html>\n'
 
 
 def _overview(title: str, history: History) -> Iterable[str]:
@@ -108,14 +115,14 @@ def _traffic(history: History, world: World | None) -> Iterable[str]:
         f'{traffic.waited_share:.1%} of their working time.</p>'
     )
     headings = ('cause', '#waited', '#of working time')
-    yield _table('', headings, [_waited(one) for one in traffic.causes])
+    yield from _table('', headings, [_waited(one) for one in traffic.causes])
     rows = [(one.name, *_waited(one)) for one in traffic.resources]
-    yield _table('Most waited for', ('name', *headings), rows)
+    yield from _table('Most waited for', ('name', *headings), rows)
     if len(traffic.levels) > 1:
         rows = [(on.level, *_waited(one)) for on in traffic.levels for one in on.causes]
-        yield _table('Waiting by level', ('level', *headings), rows)
+        yield from _table('Waiting by level', ('level', *headings), rows)
         rows = [(on.level, f'{on.tasks_per_hour:.0f}') for on in traffic.levels]
-        yield _table('Tasks by level', ('level', '#tasks per hour'), rows)
+        yield from _table('Tasks by level', ('level', '#tasks per hour'), rows)
     if any(on.cells for on in traffic.levels):
         picture = BytesIO()
         draw_heat(traffic, world, picture)
@@ -136,7 +143,7 @@ def _leaders(history: History) -> Iterable[str]:
         )
         for one in reigns(history)
     ]
-    yield _table('Leaders', ('#from', 'robot', '#term', '#without a leader before'), rows)
+    yield from _table('Leaders', ('#from', 'robot', '#term', '#without a leader before'), rows)
 
 
 def _robots(history: History) -> Iterable[str]:
@@ -155,12 +162,12 @@ def _robots(history: History) -> Iterable[str]:
         for one in robot_figures(history, robots_in(history))
     ]
     headings = ('robot', '#done', '#at work', '#walked', '#battery', '#used', '#charged')
-    yield _table('Robots', headings, rows)
+    yield from _table('Robots', headings, rows)
 
 
 def _tasks(history: History) -> Iterable[str]:
     start = beginning(history)
-    rows = [
+    rows = (
         (
             task_id,
             f'{task.kind} {" > ".join(task.stops)}',
@@ -172,35 +179,38 @@ def _tasks(history: History) -> Iterable[str]:
             task.award_reason if task.state == TaskState.DONE.name else task.detail,
         )
         for task_id, task in sorted(ledger_of(history).items())
-    ]
+    )
     headings = ('task', 'what', 'state', 'robot', '#attempts', '#submitted', '#ended', 'why')
-    yield _table('Tasks', headings, rows)
+    yield from _table('Tasks', headings, rows)
 
 
 def _models(history: History) -> Iterable[str]:
     start = beginning(history)
-    rows = [
+    rows = (
         (_seconds(one.at - start), one.subject, one.data['ladder'], one.data['rung'])
         for one in history
         if one.kind == MODEL_CHANGED
-    ]
-    yield _table('Models', ('#from', 'robot', 'ladder', 'answered by'), rows)
+    )
+    yield from _table('Models', ('#from', 'robot', 'ladder', 'answered by'), rows)
 
 
 def _news(history: History) -> Iterable[str]:
-    retelling = Retelling()
-    told = [
-        one
-        for one in history
-        if one.kind not in UNTOLD and one.severity > Severity.DEBUG and retelling.is_first(one)
-    ]
-    bad = [one for one in told if one.severity > Severity.INFO or one.kind == ALERT_RAISED]
+    bad = (
+        one for one in _events(history) if one.severity > Severity.INFO or one.kind == ALERT_RAISED
+    )
     start = beginning(history)
     headings = ('#at', 'robot', 'event', 'task', 'detail')
-    yield _table('Warnings', headings, [_line(one, start) for one in bad])
-    yield f'<details><summary>All {len(told)} events</summary>'
-    yield _table('', headings, [_line(one, start) for one in told])
+    yield from _table('Warnings', headings, (_line(one, start) for one in bad))
+    yield f'<details><summary>All {sum(1 for _ in _events(history))} events</summary>'
+    yield from _table('', headings, (_line(one, start) for one in _events(history)))
     yield '</details>'
+
+
+def _events(history: History) -> Iterator[Record]:
+    retelling = Retelling()
+    for one in history:
+        if one.kind not in UNTOLD and one.severity > Severity.DEBUG and retelling.is_first(one):
+            yield one
 
 
 def _line(record: Record, start: float) -> Sequence[str]:
@@ -214,22 +224,23 @@ def _line(record: Record, start: float) -> Sequence[str]:
     )
 
 
-def _table(title: str, headings: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
+def _table(title: str, headings: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
     """Columns whose heading begins with # hold numbers; nothing without rows."""
-    if not rows:
-        return ''
+    rows = iter(rows)
+    if (first := next(rows, None)) is None:
+        return
     kinds = [' class="number"' if heading.startswith('#') else '' for heading in headings]
     head = ''.join(
         f'<th{kind}>{escape(heading.removeprefix("#"))}</th>'
         for kind, heading in zip(kinds, headings, strict=True)
     )
-    lines = [
-        ''.join(f'<td{kind}>{escape(cell)}</td>' for kind, cell in zip(kinds, row, strict=True))
-        for row in rows
-    ]
-    body = '\n'.join(f'<tr>{line}</tr>' for line in lines)
-    heading = f'<h2>{escape(title)}</h2>\n' if title else ''
-    return f'{heading}<div class="scrolled"><table><tr>{head}</tr>\n{body}\n</table></div>'
+    if title:
+        yield f'<h2>{escape(title)}</h2>'
+    yield f'<div class="scrolled"><table><tr>{head}</tr>'
+    for row in itertools.chain((first,), rows):
+        cells = (f'<td{kind}>{escape(cell)}</td>' for kind, cell in zip(kinds, row, strict=True))
+        yield f'<tr>{"".join(cells)}</tr>'
+    yield '</table></div>'
 
 
 def _picture(title: str, picture: BytesIO, words: str) -> str:
