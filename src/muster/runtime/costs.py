@@ -27,9 +27,9 @@ def load_costs(names: Iterable[str]) -> dict[str, Cost]:
     ConfigurationError
         when one is not installed here or is no cost; the message names it and the remedy.
     """
-    installed = {entry.name: entry for entry in entry_points(group=ENTRY_POINT_GROUP)}
     costs = {}
     for index, name in enumerate(names):
+        installed = {entry.name: entry for entry in entry_points(group=ENTRY_POINT_GROUP)}
         if name not in installed:
             known = ', '.join(sorted(installed)) or 'none'
             raise ConfigurationError(

@@ -349,19 +349,20 @@ class SimulatedRobot:
         self.shared.agenda.after(effect.budget_s, come_back)
 
     def _send(self, effect: Send) -> None:
-        if effect.recipient == self.name:
+        me = self.config.me
+        if effect.recipient == me:
             return  # nobody else has its name
         self.sent += 1
         self.shared.sent += 1
-        self.shared.referee.sends(self.name)
+        self.shared.referee.sends(me)
         incarnation = self.host.coordinator.incarnation if self.host is not None else 0
         envelope = EnvelopeReceived(
-            self.name, incarnation, self.sent, effect.kind, effect.payload, effect.group
+            me, incarnation, self.sent, effect.kind, effect.payload, effect.group
         )
         cover = Cover(
             version_to_send(self.host.coordinator.ledger.enabled if self.host else 0),
             self.config.team,
-            self.name,
+            me,
             effect.recipient,
             f'{effect.group}/{effect.kind}' if effect.group else effect.kind,
             incarnation,
@@ -371,14 +372,14 @@ class SimulatedRobot:
         if self._doorkeeper is not None:
             tag = self._doorkeeper.keyring.sign(cover, effect.payload)
         size = envelope_bytes(
-            cover.team, self.name, effect.recipient, cover.kind, len(effect.payload), len(tag)
+            cover.team, me, effect.recipient, cover.kind, len(effect.payload), len(tag)
         )
         self.sent_bytes += size
         self.shared.sent_bytes += size
         for name in [effect.recipient] if effect.recipient else self._squad():
-            if name != self.name:
+            if name != me:
                 hear = partial(self.shared.robots[name].hear, envelope, cover, tag)
-                self.shared.network.carry(self.name, name, hear, size)
+                self.shared.network.carry(me, name, hear, size)
 
     def _squad(self) -> list[RobotId]:
         """Who hears what is said to everybody."""

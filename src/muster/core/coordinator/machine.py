@@ -91,7 +91,7 @@ from muster.core.membership.units import (
     UnitReport,
 )
 from muster.core.membership.watch import Watch
-from muster.core.raft.messages import Append
+from muster.core.raft.messages import Append, AppendReply
 from muster.core.rollout.agent import ModelOrder, RolloutAgent
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guidance import expected_delays
@@ -110,6 +110,8 @@ from muster.core.types import (
 
 NO_LEADER_S = 5.0
 """Without a leader for this long, operators are alerted."""
+WORK_S = 0.15
+"""[s] after which any tick looks through the robot's work, though nothing has asked for that."""
 
 
 class Coordinator:
@@ -187,6 +189,7 @@ class Coordinator:
         self._leader: RobotId = ''
         self._known: tuple[object, ...] = ()
         """Of ledger and leader, when the robot's work was last looked through."""
+        self._worked_at = -math.inf
         self._led_by_anyone_at = now.steady
         self._alarm = ''
         """What operators were told when nobody led."""
@@ -340,7 +343,8 @@ class Coordinator:
         self._watch_for_leader(now)
         if self._leader:
             self.file_check.tick(now.steady)
-        return self._finish()
+        is_due = now.steady >= min(self._performer.next_tick(), self._worked_at + WORK_S)
+        return self._finish(concerns_work=is_due)
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
@@ -421,7 +425,7 @@ class Coordinator:
     def _on_envelope(self, event: EnvelopeReceived, now: Instant) -> None:
         letters = unpack(event.kind, event.payload)
         messages = [decode_message(kind, payload) for kind, payload in letters]
-        calls = [message for message in messages if isinstance(message, Namesake)]
+        calls = [message for message in messages if type(message) is Namesake]
         for call in calls:
             if event.sender in (self.config.me, self._leader) or self._replica.doubt is not None:
                 self._name_watch.heard(call)
@@ -454,9 +458,9 @@ class Coordinator:
     ) -> None:
         """What a robot may say that does not belong to the group, or not any more."""
         for message in messages:
-            if isinstance(message, RollCall | JoinAsked) and (
-                reason := shortfall(self.ledger.enabled, message.features)
-            ):
+            if not isinstance(message, (RollCall, JoinAsked)):
+                continue
+            if reason := shortfall(self.ledger.enabled, message.features):
                 self.release_alert.refused(robot, reason, now.steady)
             match message:
                 case RollCall():
@@ -486,6 +490,8 @@ class Coordinator:
     ) -> None:
         leadership = self._leadership
         match message:
+            case Append() | AppendReply():  # most frequent, so tried first
+                self._on_raft(sender, message, now)
             case Ping() | Ask() | Ack() | Nack():
                 self._lookout.deliver(sender, incarnation, message, now.steady)
             case Heartbeat():
@@ -587,21 +593,21 @@ class Coordinator:
         Most messages of consensus change nothing for the robot's own work: it is looked through
         when they do, and when it is time.
         """
-        is_busy = True
+        replica, is_busy = self._replica, True
         while is_busy:
             now = self.time.now
             self._note_leader(now)
-            if self._leadership is not None:
-                self._leadership.tick(now)
-            is_busy = self._replica.flush(now.steady)
-            known = (self._replica.applied_index, self._replica.raft.term, self._replica.leader)
+            if self._role.term is not None:
+                self._role.term.tick(now)
+            is_busy = replica.flush(now.steady)
+            known = (replica.applied_index, replica.raft.term, replica.leader)
             if known != self._known:
                 self._known = known
                 self._follow_lanes()
                 self._accord.look()
                 concerns_work = True
             if concerns_work:
-                concerns_work = False
+                concerns_work, self._worked_at = False, now.steady
                 self._performer.tick(now)
                 if self._learning is not None:
                     state = self._performer.state

@@ -155,8 +155,10 @@ class Host:
     @property
     def replicas(self) -> dict[GroupId, Replica]:
         """Its copy of each ledger that it keeps, by the name of the squad or group."""
-        above = {name: station.replica for name, station in self.stations.items()}
-        return {self.squad: self.coordinator.replica, **above}
+        replicas = {self.squad: self.coordinator.replica}
+        for name, station in self.stations.items():
+            replicas[name] = station.replica
+        return replicas
 
     # What drivers call
 
@@ -417,41 +419,46 @@ class Host:
 
     def _finish(self, effects: list[Effect], own: Instant) -> tuple[Effect, ...]:
         """Follow up until nobody on this robot has anything to say to another."""
-        effects += self._residence.orphan.tick(self.coordinator, own)
-        if self.coordinator.namesake:
-            for station in self.stations.values():
-                station.replica.leave('name_taken', self.coordinator.namesake)
-        is_busy = True
-        while is_busy:
-            is_busy = False
-            now = self.time.read(own)
-            for place, floor in enumerate(self._floors):
-                self._note_unit(place)
-                if floor.agent is not None:
-                    floor.agent.tick(now, self.slowdown)
-                if floor.station is not None:
-                    is_busy |= floor.station.tick(now, self.slowdown)
-                for message in floor.outbox.take_own():
-                    is_busy = True
-                    self._deliver(floor, self.config.me, message, now)
-            if self.coordinator.replica.has_proposals:
-                effects += self._residence.tick(own)
-        self._note_office()
+        coordinator = self._residence.coordinator
+        effects += self._residence.orphan.tick(coordinator, own)
+        first = self._floors[0]
+        if self.stations or coordinator.watch is not None or first.agent or first.outbox.has_own:
+            self._run_floors(coordinator, effects, own)
         for floor in self._floors:
             effects += floor.outbox.drain(own.steady)
         return tuple(effects)
+
+    def _run_floors(self, coordinator: Coordinator, effects: list[Effect], own: Instant) -> None:
+        """For a robot that leads its squad, or has a seat above it."""
+        if coordinator.namesake:
+            for station in self.stations.values():
+                station.replica.leave('name_taken', coordinator.namesake)
+        is_busy = True
+        while is_busy:
+            is_busy = False
+            now, slowdown = self.time.read(own), coordinator.slowdown
+            for place, floor in enumerate(self._floors):
+                self._note_unit(place)
+                if floor.agent is not None:
+                    floor.agent.tick(now, slowdown)
+                if floor.station is not None:
+                    is_busy |= floor.station.tick(now, slowdown)
+                for message in floor.outbox.take_own():
+                    is_busy = True
+                    self._deliver(floor, self.config.me, message, now)
+            if coordinator.replica.has_proposals:
+                effects += self._residence.tick(own)
+        self._note_office()
 
     def _level(self, floor: _Floor) -> int:
         return SQUAD + 1 + self._floors.index(floor)
 
     def _note_office(self) -> None:
         """Who leads a group above takes the time from nobody beneath."""
-        led = (
-            floor
-            for floor in self._floors
-            if floor.station is not None and floor.station.directorate is not None
-        )
-        self.time.least_level = max((self._level(one) + 1 for one in led), default=SQUAD)
+        self.time.least_level = SQUAD
+        for floor in self._floors:
+            if floor.station is not None and floor.station.directorate is not None:
+                self.time.least_level = self._level(floor) + 1
 
     def _note_unit(self, place: int) -> None:
         """Speak for the group beneath a floor while this robot leads it."""

@@ -378,7 +378,7 @@ class LedgerState:
 
     def all_have(self, feature: Feature) -> bool:
         """Whether a feature may be used: every robot of the team, in any squad, has it."""
-        return self.enabled & feature == feature
+        return not int(feature) & ~self.enabled  # arithmetic on a flag itself is slow
 
     def count_tasks(self) -> Counter[TaskState]:
         """How many there are in each state, of all that there ever were."""

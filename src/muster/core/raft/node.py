@@ -308,7 +308,7 @@ class RaftNode:
     def ready(self) -> Ready:
         """What to do now; empty when there is nothing. See the package docstring."""
         state = self._state
-        if not self._has_news():
+        if not self.has_news():
             return _NOTHING
         snapshot, self._snapshot_out = self._snapshot_out, None
         if snapshot is not None:
@@ -323,7 +323,8 @@ class RaftNode:
             records, sequence, is_checkpoint, messages, snapshot, committed, reads, changes
         )
 
-    def _has_news(self) -> bool:
+    def has_news(self) -> bool:
+        """Whether `ready` has anything."""
         state = self._state
         return bool(
             state.outbox

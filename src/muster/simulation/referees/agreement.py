@@ -90,9 +90,11 @@ class Agreement:
         node = seen.node
         if node.is_leader:
             self._check_leader(member, seen)
-        seen.was_leader = node.is_leader
-        seen.term = node.term
-        seen.last_index, seen.last_term = node.log.last_index, node.log.last_term
+            log = node.log
+            seen.was_leader, seen.term = True, node.term
+            seen.last_index, seen.last_term = log.last_index, log.last_term
+        else:
+            seen.was_leader = False
         return self._check_committed(member, seen) if node.commit_index > seen.committed else []
 
     def _check_leader(self, member: RobotId, seen: _Seen) -> None:

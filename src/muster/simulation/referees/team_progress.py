@@ -10,6 +10,8 @@ gets. A robot whose squad can decide nothing any more belongs to another one soo
 
 from __future__ import annotations
 
+from collections.abc import Hashable
+
 from muster.core.hierarchy.base.plan import UpperGroup, origin_of
 from muster.core.hierarchy.child import agent, orphan
 from muster.core.hierarchy.parent import dealer, station
@@ -54,6 +56,7 @@ class TeamProgress(ProgressReferee):
     def __init__(self, shared: Surroundings, groups: tuple[UpperGroup, ...]) -> None:
         super().__init__(shared)
         self._upper = groups
+        self._able_now: dict[GroupId, Able] = {}
         waits = (group.membership.release_wait_s for group in groups)
         elections = 3 * len(groups) * station.PACE * self.election_max_s
         self.bound_s += elections + sum(waits) + len(groups) * (agent.PATIENCE_S + dealer.REST_S)
@@ -72,6 +75,12 @@ class TeamProgress(ProgressReferee):
         replicas = [host.replicas[name] for host in hosts if host and name in host.replicas]
         return max(replicas, key=lambda one: one.applied_index).ledger
 
+    def _standstills(
+        self, ledger: Ledger, group: frozenset[RobotId], fit: frozenset[RobotId]
+    ) -> dict[Hashable, str]:
+        self._able_now = dict(self._able_squads(group, fit))
+        return super()._standstills(ledger, group, fit)
+
     def _should_move(
         self, task: Task, ledger: Ledger, group: frozenset[RobotId], fit: frozenset[RobotId]
     ) -> bool:
@@ -82,7 +91,7 @@ class TeamProgress(ProgressReferee):
             for mate in mates
         ):
             return False
-        able = dict(self._able_squads(group, fit))
+        able = self._able_now
         if task.is_held:
             return len(self._upper) == 1 and task.robot not in able
         return any(

@@ -91,6 +91,8 @@ class Claims:
 
     def withdraw(self, kind: type[Claim], subject: str = '') -> None:
         """Say no more of this kind, or of this kind about one subject; it may have been heard."""
+        if not self._open:
+            return
         self._open = {
             key: claim
             for key, claim in self._open.items()

@@ -119,6 +119,11 @@ class Outbox:
         """Tell peers nothing of what was to be said."""
         self._post.discard()
 
+    @property
+    def has_own(self) -> bool:
+        """Whether `take_own` has anything."""
+        return bool(self._own)
+
     def take_own(self) -> list[PeerMessage]:
         """Messages that the robot sent to itself since the last call."""
         own, self._own = self._own, []
@@ -126,6 +131,8 @@ class Outbox:
 
     def drain(self, now: float) -> tuple[Effect, ...]:
         """All effects that are due, in the order in which they must be performed."""
+        if not (self._persists or self._body or self._people):
+            return tuple(self._post.collect(now))
         effects = (*self._persists, *self._body, *self._people, *self._post.collect(now))
         for pile in (self._persists, self._body, self._people):
             pile.clear()

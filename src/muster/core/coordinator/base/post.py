@@ -30,8 +30,6 @@ class _Pile:
     """What waits for one recipient."""
 
     letters: list[tuple[str, bytes]] = field(default_factory=list)
-    patience_s: float = math.inf
-    """Of the newest letters, whose wait has not begun."""
     leaves_at: float = math.inf
 
 
@@ -42,6 +40,9 @@ class Post:
         self._group = group
         self._talk = talk
         self._piles: dict[RobotId, _Pile] = {}
+        self._patience_s: dict[RobotId, float] = {}
+        """Of the newest letters, whose wait has not begun."""
+        self._due = math.inf
 
     def add(self, recipient: RobotId, kind: str, payload: bytes, patience_s: float) -> None:
         """Take a letter that may wait so long, counted from the next `collect`."""
@@ -49,30 +50,35 @@ class Post:
         if pile is None:
             pile = self._piles[recipient] = _Pile()
         pile.letters.append((kind, payload))
-        pile.patience_s = min(pile.patience_s, patience_s)
+        if patience_s < self._patience_s.get(recipient, math.inf):
+            self._patience_s[recipient] = patience_s
         self._talk.sent(kind, len(payload))
 
     def collect(self, now: float) -> list[Send]:
         """Envelopes that must leave now."""
-        due = []
-        for recipient, pile in self._piles.items():
-            pile.leaves_at = min(pile.leaves_at, now + pile.patience_s)
-            pile.patience_s = math.inf
+        if not self._patience_s and now < self._due:
+            return []
+        sends: list[Send] = []
+        self._due = math.inf
+        for recipient, pile in list(self._piles.items()):
+            if recipient in self._patience_s:
+                pile.leaves_at = min(pile.leaves_at, now + self._patience_s.pop(recipient))
             if pile.leaves_at <= now:
-                due.append(recipient)
-        return [
-            Send(recipient, *pack(letters), self._group)
-            for recipient in due
-            for letters in _in_envelopes(self._piles.pop(recipient).letters)
-        ]
+                for letters in _in_envelopes(self._piles.pop(recipient).letters):
+                    sends.append(Send(recipient, *pack(letters), self._group))
+            elif pile.leaves_at < self._due:
+                self._due = pile.leaves_at
+        return sends
 
     def discard(self) -> None:
         """Send nothing of what waits."""
         self._piles.clear()
+        self._patience_s.clear()
+        self._due = math.inf
 
     def next_due(self) -> float:
         """Steady time at which `collect` is next needed."""
-        return min((pile.leaves_at for pile in self._piles.values()), default=math.inf)
+        return self._due
 
 
 def _in_envelopes(letters: list[tuple[str, bytes]]) -> Iterator[list[tuple[str, bytes]]]:

@@ -297,7 +297,7 @@ class Replica:
     @property
     def leader(self) -> RobotId:
         """Whom this robot follows; nobody while it may not speak."""
-        return self.raft.leader if self.is_awake else ''
+        return self.raft.leader if self._has_booted and not self.has_left else ''
 
     @property
     def is_leader(self) -> bool:
@@ -398,13 +398,16 @@ class Replica:
     def _boot_record(self) -> Boot:
         return Boot(self.incarnation, self._squad, self._mark)
 
+    def _is_unrecorded(self, robot: RobotId, incarnation: int) -> bool:
+        return incarnation > self.ledger.logs.get(robot, (0, 0))[0]
+
     def _record_log(self, robot: RobotId, own: KnownLog) -> None:
-        is_news = own.incarnation > self.ledger.logs.get(robot, (0, 0))[0]
+        is_news = self._is_unrecorded(robot, own.incarnation)
         if is_news and self.is_settled and self.ledger.all_have(Feature.LOG_IDENTITY):
             self.propose(f'log {robot}', RecordLog(robot, own.incarnation, own.mark))
 
     def _with_identity(self, recipient: RobotId, message: RaftMessage) -> RaftMessage:
-        if not self._features & Feature.LOG_IDENTITY:
+        if not self._features & int(Feature.LOG_IDENTITY):
             return message
         if isinstance(message, Vote | Append | SnapshotChunk):
             known = KnownLog(*self.identities.of(recipient), self.raft.acknowledged_by(recipient))
@@ -415,7 +418,7 @@ class Replica:
         return message
 
     def _watch_own_log(self) -> None:
-        if self.raft.is_leader:
+        if self.raft.is_leader and self._is_unrecorded(self.raft.config.me, self.incarnation):
             self._record_log(self.raft.config.me, KnownLog(self.incarnation, self._mark))
         if self.is_catching_up and not self.raft.is_forgetful:
             self.is_catching_up = False
@@ -475,8 +478,12 @@ class Replica:
         if not self.is_awake:
             return False
         self._watch_own_log()
-        if not self._holds_back(now):
+        if not (self._proposals or self._under_way):
+            self._held_since = now
+        elif not self._holds_back(now):
             self._propose_all(now)
+        if not self.raft.has_news():
+            return False
         ready = self.raft.ready()
         if ready.records:
             self._write(ready)
@@ -489,7 +496,9 @@ class Replica:
         if ready.snapshot is not None:
             self._restore(ready.snapshot)
         self._apply(ready.committed)
-        if shortfall(self.ledger.enabled, self._features):
+        if self.ledger.enabled & ~self._features and shortfall(
+            self.ledger.enabled, self._features
+        ):
             self._cannot_read('a feature', ProtocolError('the team has enabled it'))
         if ready.committed and self._under_way:
             self._under_way = {

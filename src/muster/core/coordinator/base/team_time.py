@@ -34,7 +34,8 @@ class TeamTime:
         could take theirs from each other."""
         self._ahead_s = 0.0
         """By which the team's time is ahead of the robot's own clock."""
-        self._own = Instant(0.0, 0.0)
+        self._own = self.now = Instant(0.0, 0.0)
+        """The present moment, by all that has been told since it was read."""
 
     def of(self, own: Instant) -> Instant:
         """A moment on the robot's own clocks, in the team's time. Any thread."""
@@ -42,13 +43,9 @@ class TeamTime:
 
     def read(self, own: Instant) -> Instant:
         """The same, of the present moment."""
-        self._own = own
+        if own is not self._own:
+            self._own, self.now = own, self.of(own)
         return self.now
-
-    @property
-    def now(self) -> Instant:
-        """The present moment, by all that has been told since it was read."""
-        return self.of(self._own)
 
     def told(self, level: int, at: float | None, asked_at: float) -> None:
         """A leader has told the time.
@@ -64,7 +61,7 @@ class TeamTime:
         if at is None or level < self.least_level or not 0.0 <= since_asked_s < math.inf:
             return
         if not at <= now.node <= at + since_asked_s:
-            self._ahead_s += at + since_asked_s / 2 - now.node
+            self._advance(at + since_asked_s / 2 - now.node)
 
     def not_before(self, tasks: Iterable[Task]) -> Instant:
         """The present moment, which is later than all that a ledger shows. That corrects a leader
@@ -73,5 +70,9 @@ class TeamTime:
             max(task.submitted_at, task.awarded_at, task.started_at, task.ended_at)
             for task in tasks
         )
-        self._ahead_s += max(0.0, max(moments, default=-math.inf) - self.now.node)
+        self._advance(max(0.0, max(moments, default=-math.inf) - self.now.node))
         return self.now
+
+    def _advance(self, seconds: float) -> None:
+        self._ahead_s += seconds
+        self.now = self.of(self._own)

@@ -311,10 +311,11 @@ class Leadership(LeaderTerm):
         if now.steady < self._handover_due:
             return
         reason = self._ailment(self._config.me)
-        among = [robot for robot in self._roster if self._could_lead(robot, now)]
-        if not reason:
+        if reason:
+            among = [robot for robot in self._roster if self._could_lead(robot, now)]
+        else:
             unheard, witness = self._out_of_reach(now)
-            if witness not in among:
+            if witness not in self._roster or not self._could_lead(witness, now):
                 return
             reason, among = f'does not hear {unheard}, which {witness} does', [witness]
         successor = self._raft.hand_over(among, now.steady)
@@ -336,8 +337,9 @@ class Leadership(LeaderTerm):
         if now.steady - self._raft.elected_at < LEAST_REIGN_S:
             return '', ''
         for robot in self._roster:
-            witness = self._lookout.witness(robot)
-            if witness and not self.watch.is_alive(robot, now.steady):
+            if not self.watch.is_alive(robot, now.steady) and (
+                witness := self._lookout.witness(robot)
+            ):
                 return robot, witness
         return '', ''
 

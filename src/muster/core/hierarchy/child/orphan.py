@@ -136,7 +136,8 @@ class Orphan:
         self.is_free = step is not None and step >= Parting.FREE
         if not self._is_in_need(now):
             self._stay()
-        if not self._is_in_need(now) or self.beginning:
+            return ()
+        if self.beginning:
             return ()
         if now.steady >= self._due:
             self._due = now.steady + ASK_S
