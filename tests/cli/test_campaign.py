@@ -19,10 +19,11 @@ from click.testing import CliRunner
 
 from muster.cli.campaigns.analysis import estimates, rows, smallest_teams
 from muster.cli.campaigns.campaign_file import METRICS, read_campaign
-from muster.cli.campaigns.running import OK, Job, Outcome, play
+from muster.cli.campaigns.running import OK, Job, Outcome, play, run_job
 from muster.cli.campaigns.staging import check_plan, stage_run
 from muster.cli.campaigns.store import open_store
 from muster.cli.main import cli as program
+from muster.cli.play.rehearsal import Rehearsal
 from muster.core.raft.timing import LAN
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
@@ -101,6 +102,54 @@ def test_an_order_list_is_played_at_its_times_and_measured(tmp_path):
     assert (outcome.status, found['undone'], found['missed_deadlines']) == (OK, 0, 0.5)
     watts = found['energy_per_task_j'] * found['tasks_per_hour'] / 3600
     assert 145 < watts < 300  # between standing and walking
+
+
+def orders_in(folder, *orders):
+    (folder / 'orders.jsonl').write_text('\n'.join(map(json.dumps, orders)))
+    return read_campaign(written(folder, workload={'orders': 'orders.jsonl'}, robots=2))
+
+
+def test_orders_keep_their_steps_their_sequence_and_their_robot(tmp_path):
+    steps = [{'kind': 'go_to', 'stops': [one]} for one in ('pick_south', 'shelf_a_north')]
+    later = {'kind': 'inspect', 'stops': ['pick_south'], 'predecessors': ['tour'], 'robot': 'g1_2'}
+    plan = orders_in(tmp_path, {'id': 'tour', 'steps': steps, 'robot': 'g1_1'}, later)
+    rehearsal = Rehearsal(stage_run(plan, {}, 0, tmp_path), 0)
+    assert not rehearsal.run().violation
+    tour, inspection = rehearsal.team_run.ledger.tasks.values()
+    assert [step.stops[0].place for step in tour.spec.steps] == ['pick_south', 'shelf_a_north']
+    assert (tour.robot, inspection.robot) == ('g1_1', 'g1_2')
+    assert inspection.started_at >= tour.ended_at > 0
+
+
+@pytest.mark.parametrize(
+    'order',
+    [
+        {'kind': 'inspect', 'stops': ['pick_south'], 'predecessors': ['task_0007']},
+        {'kind': 'inspect', 'stops': ['pick_south'], 'robot': 'nobody'},
+        {'steps': [{'kind': 'confirm'}]},
+        {'steps': [{'kind': 'go_to', 'stops': ['nowhere']}]},
+    ],
+)
+def test_an_order_that_no_run_could_finish_is_refused(tmp_path, order):
+    with pytest.raises(ConfigurationError, match=r'running team|nobody|nowhere'):
+        check_plan(orders_in(tmp_path, order))
+
+
+@pytest.mark.slow
+@pytest.mark.ros
+@pytest.mark.team
+def test_a_run_in_pybullet_gives_the_same_metrics(tmp_path):
+    (tmp_path / 'orders.csv').write_text('kind,stops\ngo_to,pick_south\n')
+    fields = {'workload': {'orders': 'orders.csv'}, 'robots': 1, 'duration_s': 1}
+    found = {}
+    for engine in ('virtual', 'pybullet'):
+        plan = read_campaign(written(tmp_path, engine=engine, **fields))
+        outcome = run_job(Job(plan, {}, 0))
+        assert (outcome.status, outcome.metrics['undone']) == (OK, 0), outcome.detail
+        found[engine] = outcome.metrics
+    assert found['pybullet'].keys() == found['virtual'].keys()
+    rates = [one['tasks_per_hour'] for one in found.values()]
+    assert max(rates) < 2 * min(rates)
 
 
 def test_intervals_are_those_of_students_t():

@@ -19,7 +19,7 @@ from typing import Annotated, Any, Literal
 from pydantic import Field, model_validator
 
 from muster import __version__
-from muster.core.types import ConfigurationError, TaskSpec
+from muster.core.types import CONFIRM, ConfigurationError, Step, TaskSpec
 from muster.runtime.files.limits import MAX_ITEMS
 from muster.runtime.files.share import find_config, is_file
 from muster.runtime.files.team_file import FINITE, Team, read_team
@@ -54,7 +54,7 @@ DEFAULT_TEAM = {
     'coordination': {'timing': 'wifi'},
 }
 ORDER_FIELDS = (
-    *('kind', 'priority', 'deadline_is_soft', 'late_cost', 'duration_s', 'duration_spread_s'),
+    *('priority', 'deadline_is_soft', 'late_cost', 'duration_spread_s', 'robot'),
     *('capabilities', 'quantities', 'robots_needed', 'is_critical', 'exclusive', 'retries'),
 )
 Configuration = dict[str, Any]
@@ -231,6 +231,7 @@ def _arrivals(path: Path) -> tuple[dict[str, Any], ...]:
     starts = [one.times.get('earliest_start_s') for one in orders]
     origin = min((one for one in starts if isinstance(one, datetime)), default=None)
     arrivals, mistakes = [], []
+    names: dict[str, str] = {}
     for order in orders:
         spec = order.work.to_spec(0.0)
         times = {'earliest_start_s': spec.earliest_start_s, 'deadline_s': spec.deadline_s}
@@ -242,14 +243,17 @@ def _arrivals(path: Path) -> tuple[dict[str, Any], ...]:
             else:
                 mistakes.append((order.line, 'deadline: is a date; give not_before as one too'))
         at, due = max(times['earliest_start_s'], 0.0), times['deadline_s']
-        if spec.steps or spec.predecessors or spec.starts_with or spec.robot:
-            mistakes.append(
-                (order.line, 'a campaign takes single tasks: no steps, after or robot')
-            )
+        if spec.starts_with or not set(spec.predecessors) <= names.keys():
+            text = 'names a task of a running team; in a campaign, name only earlier rows'
+            mistakes.append((order.line, text))
+        if any(step.kind == CONFIRM for step in spec.steps):
+            mistakes.append((order.line, f'nobody confirms in a campaign; remove {CONFIRM} steps'))
         if due and due <= at:
             mistakes.append((order.line, 'deadline: is not after not_before; postpone it'))
         times = {'at': at, 'deadline_s': due - at if due else 0.0}
-        arrivals.append({'name': f'order-{order.line}', **times, **_fields(spec)})
+        after = [names[one] for one in spec.predecessors if one in names]
+        names[order.key] = f'order-{order.line}'
+        arrivals.append({'name': names[order.key], 'after': after, **times, **_fields(spec)})
     if mistakes:
         raise ConfigurationError(in_words(path, mistakes))
     return tuple(arrivals)
@@ -258,10 +262,19 @@ def _arrivals(path: Path) -> tuple[dict[str, Any], ...]:
 def _fields(spec: TaskSpec) -> dict[str, Any]:
     return {
         **{name: getattr(spec, name) for name in ORDER_FIELDS},
-        'stops': [one.place or [one.pose.x, one.pose.y, one.pose.yaw] for one in spec.stops],
+        **_work(spec),
+        'steps': [_work(step) for step in spec.steps],
         'roles': [
             {'name': one.name, 'capabilities': one.capabilities, 'quantities': one.quantities}
             for one in spec.roles
         ],
-        'parameters': json.loads(spec.parameters or '{}'),
+    }
+
+
+def _work(work: TaskSpec | Step) -> dict[str, Any]:
+    return {
+        'kind': work.kind,
+        'stops': [one.place or [one.pose.x, one.pose.y, one.pose.yaw] for one in work.stops],
+        'duration_s': work.duration_s,
+        'parameters': json.loads(work.parameters or '{}'),
     }

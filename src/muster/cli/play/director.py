@@ -17,7 +17,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TypeAlias
 
-from muster.core.types import RobotId, Submit, TaskId
+from muster.core.types import RequestId, Response, RobotId, Submit, TaskId
 from muster.runtime.files.scenario_file import FOLLOWER, LEADER, RANDOM, Arrival, Fault, Scenario
 
 EARLY = 0.5
@@ -74,6 +74,7 @@ class Scene:
     """Tasks that wait for an award, or in a schedule."""
     executing: Mapping[TaskId, Collection[RobotId]] = field(default_factory=dict)
     """Tasks under way by the ledger, with who is at them."""
+    answers: Mapping[RequestId, Response] = field(default_factory=dict)
 
 
 @dataclass
@@ -116,7 +117,7 @@ class Director:
 
     def step(self, scene: Scene) -> list[Action]:
         """What is due now. A fault whose target does not exist at this moment waits until it
-        does."""
+        does, and a task until its predecessors have been answered."""
         actions: list[Action] = []
         postponed = []
         while self._agenda and self._agenda[0][0] <= scene.now:
@@ -138,7 +139,8 @@ class Director:
 
     def _act(self, due: Arrival | Fault | Restart, scene: Scene, late_s: float) -> Action | None:
         if isinstance(due, Arrival):
-            return Ask(self._submit(due, scene))
+            is_ready = all(self.id_prefix + name in scene.answers for name in due.after)
+            return Ask(self._submit(due, scene)) if is_ready else None
         if isinstance(due, Restart):
             task = self._interrupted.get(due.robot, '')
             is_open = task in scene.unbegun or due.robot in scene.executing.get(task, ())
@@ -157,7 +159,8 @@ class Director:
 
     def _submit(self, arrival: Arrival, scene: Scene) -> Submit:
         if arrival.name not in self._asked:
-            spec = arrival.spec(scene.node_time)
+            ids = {name: scene.answers[self.id_prefix + name].task_id for name in arrival.after}
+            spec = arrival.spec(scene.node_time, ids)
             self._asked[arrival.name] = Submit(self.id_prefix + arrival.name, spec)
         return self._asked[arrival.name]
 

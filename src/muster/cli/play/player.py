@@ -93,6 +93,7 @@ class Player:
             },
             unbegun={task.id for task in tasks if task.state < TaskState.EXECUTING},
             executing=executing,
+            answers=self._desk.answers,
         )
         for action in self._director.step(scene):
             match action:

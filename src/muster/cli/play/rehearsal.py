@@ -188,6 +188,7 @@ class Rehearsal:
             },
             unbegun={task.id for task in tasks} - executing.keys(),
             executing=executing,
+            answers=run.operators.answers,
         )
 
 

@@ -42,7 +42,8 @@ HONOURED: Mapping[str, str] = {
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company',
     'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
-    'again_after_s',
+    'again_after_s steps after robot',
+    'StepEntry': 'kind stops duration_s',
     'RoleEntry': 'name capabilities quantities',
     'Fault': 'at target failure severity duration_s companions lane restart_after_s while_working',
 }
@@ -50,6 +51,7 @@ HONOURED: Mapping[str, str] = {
 
 _NO_PHYSICS = 'bodies have no physics'
 _NO_MODELS = 'no models run'
+_NO_SKILLS = 'no skill is run: a task is its stops and its duration'
 _NO_SERVERS = 'no server is called: a task is its stops and its duration'
 IGNORED: Mapping[str, Mapping[str, str]] = {
     'Team': {
@@ -74,7 +76,8 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'people': 'nobody is in the way of a body',
     },
     'Wall': {'height': 'every wall is in the way'},
-    'Arrival': {'parameters': 'no skill is run: a task is its stops and its duration'},
+    'Arrival': {'parameters': _NO_SKILLS},
+    'StepEntry': {'parameters': _NO_SKILLS},
     'Fault': {'direction': _NO_PHYSICS, 'joints': _NO_PHYSICS, 'sensor': 'bodies have no sensors'},
 }
 """The reason, by model and field."""

@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
@@ -21,7 +21,7 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator, Field, model_validator
 
-from muster.core.types import Pose2D, RobotId, Role, Stop, TaskSpec
+from muster.core.types import MISSION, Pose2D, RobotId, Role, Step, Stop, TaskSpec
 from muster.runtime.faults.failures import Failure, offences
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Amounts, Team, read_team
@@ -74,6 +74,20 @@ class RoleEntry(Strict):
     quantities: Amounts = Field(default_factory=dict)
 
 
+class StepEntry(Strict):
+    """One step of a mission."""
+
+    kind: str
+    stops: tuple[Annotated[StopEntry, BeforeValidator(_as_tuple)], ...] = ()
+    duration_s: float = Field(default=0.0, ge=0)
+    parameters: dict[str, Any] = Field(default_factory=dict)
+
+    def step(self) -> Step:
+        parameters = json.dumps(self.parameters) if self.parameters else ''
+        stops = tuple(map(_stop, self.stops))
+        return Step(kind=self.kind, stops=stops, parameters=parameters, duration_s=self.duration_s)
+
+
 class Arrival(_Timed):
     """A task that somebody asks for."""
 
@@ -82,7 +96,13 @@ class Arrival(_Timed):
     at: Time = Field(ge=0)
     """[s]"""
     kind: str
-    stops: tuple[Annotated[StopEntry, BeforeValidator(_as_tuple)], ...]
+    stops: tuple[Annotated[StopEntry, BeforeValidator(_as_tuple)], ...] = ()
+    steps: tuple[StepEntry, ...] = ()
+    """Of the kind `mission`, in place of stops."""
+    after: tuple[str, ...] = ()
+    """Names of earlier tasks of the scenario that must be done first."""
+    robot: str = ''
+    """The only robot that may do it."""
     priority: int = Field(default=100, ge=0, le=255)
     deadline_s: Time = Field(default=0.0, ge=0)
     """[s] after its arrival; 0 = none."""
@@ -109,11 +129,19 @@ class Arrival(_Timed):
     """[s] after `at` at which the same request is sent again although it may have been answered:
     one task must come of it all the same (invariant I3)."""
 
-    def spec(self, now: float) -> TaskSpec:
-        """What is asked for, when it arrives at node time `now`."""
+    def spec(self, now: float, task_ids: Mapping[str, str] | None = None) -> TaskSpec:
+        """What is asked for, when it arrives at node time `now`.
+
+        Parameters
+        ----------
+        task_ids : of the tasks in `after`, by their names.
+        """
         return TaskSpec(
             kind=self.kind,
             stops=tuple(_stop(entry) for entry in self.stops),
+            steps=tuple(one.step() for one in self.steps),
+            predecessors=tuple((task_ids or {}).get(name) or name for name in self.after),
+            robot=self.robot,
             priority=self.priority,
             deadline_s=now + self.deadline_s if self.deadline_s else 0.0,
             deadline_is_soft=self.deadline_is_soft,
@@ -225,17 +253,24 @@ def read_scenario(path: Path) -> Stage:
 
 
 def _task_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
-    offences = []
+    offences: list[str] = []
+    earlier: set[str] = set()
     for index, task in enumerate(scenario.tasks):
-        skill = team.skills.get(task.kind)
-        if skill is None:
-            known = ', '.join(team.skills)
-            offences.append(f'tasks[{index}].kind is {task.kind!r}, but skills are {known}')
-        elif not skill.stops[0] <= len(task.stops) <= skill.stops[1]:
-            offences.append(
-                f'tasks[{index}].stops has {len(task.stops)}, but {task.kind} takes '
-                f'{skill.stops[0]} to {skill.stops[1]}'
-            )
+        where = f'tasks[{index}]'
+        if task.kind != MISSION:
+            offences += _skill_offences(task, where, team, world)
+        if (task.kind == MISSION) != bool(task.steps) or (task.steps and task.stops):
+            offences.append(f'{where} needs either stops, or steps and the kind {MISSION}')
+        for number, step in enumerate(task.steps):
+            offences += _skill_offences(step, f'{where}.steps[{number}]', team, world)
+        offences += [
+            f'{where}.after names {name!r}, which is no earlier task; move that task up'
+            for name in task.after
+            if name not in earlier
+        ]
+        earlier.add(task.name)
+        if task.robot and task.robot not in (names := [one.name for one in team.robots]):
+            offences.append(f'{where}.robot is {task.robot!r}, but robots are {", ".join(names)}')
         if task.roles and len(task.roles) != task.robots_needed:
             offences.append(
                 f'tasks[{index}].roles has {len(task.roles)}, but robots_needed is '
@@ -248,12 +283,23 @@ def _task_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
             )
         if task.deadline_is_soft and not task.deadline_s:
             offences.append(f'tasks[{index}].deadline_is_soft is true, but it has no deadline_s')
-        offences += [
-            f'tasks[{index}].stops names {stop!r}, which is no place of {world.name}'
-            for stop in task.stops
-            if isinstance(stop, str) and stop not in world.places
-        ]
     return offences
+
+
+def _skill_offences(
+    work: Arrival | StepEntry, where: str, team: Team, world: World
+) -> Iterator[str]:
+    skill = team.skills.get(work.kind)
+    if skill is None:
+        yield f'{where}.kind is {work.kind!r}, but skills are {", ".join(team.skills)}'
+    elif not skill.stops[0] <= len(work.stops) <= skill.stops[1]:
+        yield (
+            f'{where}.stops has {len(work.stops)}, but {work.kind} takes '
+            f'{skill.stops[0]} to {skill.stops[1]}'
+        )
+    for stop in work.stops:
+        if isinstance(stop, str) and stop not in world.places:
+            yield f'{where}.stops names {stop!r}, which is no place of {world.name}'
 
 
 def _fault_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
