@@ -3,7 +3,7 @@
 
 """Federated learning of durations, on tasks walked in PyBullet by G1s and T1s.
 
-Five robots learn from their first tasks and are judged on their later ones; a sixth is the
+Five robots learn from some of their tasks and are judged on the others; a sixth is the
 newcomer. The stated speed is twice the true one. The peers are one fit on all records, a robot
 that learns alone, the same team without a faulty robot, and Flower's FedAvg if it is installed.
 Deadlines and traffic are measured with the real coordinators in virtual time.
@@ -50,8 +50,8 @@ from muster.core.types import TaskState, separation
 KINDS = ('g1', 't1') * 3
 """As `run_errands` makes them."""
 TEAM, FIRST = 5, 5
-FULL = {'learned': 20, 'goals': 300, 'seeds': 3, 'seconds': 300, 'squads': (2, 4, 8)}
-QUICK = {'learned': 2, 'goals': 30, 'seeds': 1, 'seconds': 20, 'squads': (2,)}
+FULL = {'learned': 20, 'goals': 300, 'splits': 10, 'seeds': 3, 'seconds': 300, 'squads': (2, 4, 8)}
+QUICK = {'learned': 2, 'goals': 30, 'splits': 1, 'seeds': 1, 'seconds': 20, 'squads': (2,)}
 TEAMS = {
     'with_learning': {'learning': True},
     'without': {'learning': False},
@@ -145,6 +145,18 @@ def accuracy(records: Records, learned: int) -> dict[str, float]:
         / first_error(Learner(kind), new),
         'poisoned_vs_clean': statistics.fmean(ratios),
         'poisoned_vs_clean_worst': max(ratios),
+    }
+
+
+def over_splits(records: Records, learned: int, splits: int) -> dict[str, float]:
+    """Means over orders of the tasks, the first as walked: one split's ratios scatter by 0.1."""
+    rng = random.Random(0)
+    orders = [records, *([rng.sample(x, len(x)) for x in records] for _ in range(splits - 1))]
+    found = [accuracy(one, learned) for one in orders]
+    means = {name: statistics.fmean(one[name] for one in found) for name in found[0]}
+    return means | {
+        'federated_vs_central_worst': max(one['federated_vs_central'] for one in found),
+        'poisoned_vs_clean_worst': max(one['poisoned_vs_clean_worst'] for one in found),
     }
 
 
@@ -247,7 +259,7 @@ def main() -> None:
     size = QUICK if chosen.quick else FULL
     peer = Peer('one fit on all records, and learning alone', 'in this run')
     report = Report('learning', 'Federated learning', ('figure', 'measured', 'aim'), peer)
-    report.figures.update(accuracy(walked(size['goals']), size['learned']))
+    report.figures.update(over_splits(walked(size['goals']), size['learned'], size['splits']))
     for load, name in itertools.product(LOADS, TEAMS):
         report.figures.update(deadlines(name, load, size['seeds'], size['seconds']))
     for squads in size['squads']:

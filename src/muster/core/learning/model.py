@@ -34,8 +34,8 @@ PRIOR_SD = {
     AREA: 0.2,
     SKILL: 1.5,
     GIVEN: 1.0,
-    TURN_OUT: 0.5,
-    TURN_IN: 0.5,
+    TURN_OUT: 1.5,
+    TURN_IN: 1.5,
     WALK_POWER: 2.0,
     SKILL_POWER: 0.5,
 }

@@ -66,8 +66,6 @@ class Planner:
             learned=self._learned if config.learning else lambda: STATED,
         )
         self._corrections = STATED
-        self._set_out: tuple[Running | None, float] = (None, 0.0)
-        """The attempt under way, and its way [m] when it began."""
         self.team_alone = dataclasses.replace(self.team, can_wait_at=lambda pose: False)
         """Where nobody leads: then no robot goes anywhere before it is time."""
         self.docks = self.team.docks
@@ -247,13 +245,10 @@ class Planner:
         if math.isinf(way):
             way = 0.0
         speed = max(motion.speed * report.speed_factor, 1e-3)
+        joules = way / speed * motion.walking_w + work_j
+        joules += work_s * watts
         left = 1.0 - min(max(running.progress, 0.0), 1.0)
-        # Progress is a share of the whole attempt, so it applies to the way from its start.
-        if self._set_out[0] is not running:
-            self._set_out = running, way
-        walk_s = min(self._set_out[1] * left, way + work_s * (1.0 - left) * speed) / speed
-        joules = walk_s * motion.walking_w + (work_j + work_s * watts) * left
-        return walk_s + work_s * left, joules, poses[-1] if poses else report.pose
+        return (way / speed + work_s) * left, joules * left, poses[-1] if poses else report.pose
 
 
 def work_of(task: Task) -> Work:
