@@ -6,6 +6,7 @@ garbage with."""
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import tempfile
@@ -17,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import msgspec
+import numpy as np
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
 from muster_msgs.msg import Event
 
@@ -69,6 +71,7 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import read_world
 from muster.runtime.inference.ladder_file import read_ladder
+from muster.runtime.rollout.weights_file import read_weights
 from muster.runtime.storage.wal_format import (
     SegmentHeader,
     encode_frame,
@@ -128,6 +131,12 @@ def written(*kinds: Any) -> Callable[[], Iterable[bytes]]:
 
 def file_messages() -> Iterable[bytes]:
     return map(msgspec.msgpack.encode, (Fetch('a' * 64, 0, 9), Data('a' * 64, 0, 9, 1.0, b'x')))
+
+
+def weights() -> Iterable[bytes]:
+    for save in (np.savez, np.savez_compressed):
+        save(archive := io.BytesIO(), np.ones((2, 2), np.float32), np.array(3))
+        yield archive.getvalue()
 
 
 def shipped(folder: str) -> Callable[[], Iterable[bytes]]:
@@ -289,6 +298,7 @@ TARGETS = (
     Target('command', decode_command, (MusterError,), packed(Command), MSGPACK),
     Target('snapshot', Ledger().restore, (MusterError,), packed(LedgerContents), MSGPACK),
     Target('file_message', decode_file_message, (MusterError,), file_messages, MSGPACK),
+    Target('weights', file(read_weights, 'weights.npz'), (MusterError,), weights),
     Target('membership', decode_membership, (MusterError,), packed(Membership), MSGPACK),
     Target('account', decode_account, (MusterError,), packed(Account), MSGPACK),
     Target(
