@@ -7,6 +7,7 @@ import pytest
 
 from muster.core.allocation import kernel
 from muster.core.allocation.account import decode_account
+from muster.core.hierarchy.child.squad import Squad
 from muster.core.types import TaskState
 
 from .floors import Site, hall
@@ -55,3 +56,23 @@ def test_the_plan_of_a_backlog_awards_pending_tasks_and_keeps_schedules_short(tm
         site.until(is_done, 200)
     assert planned
     assert site.run.referee.executions == 16
+
+
+def test_a_squad_names_the_price_that_its_cheapest_robot_would_bid(tmp_path, monkeypatch):
+    prices, compared = Squad.prices, []
+
+    def checked(squad, lots, now):
+        with monkeypatch.context() as patch:
+            patch.setattr(Squad, '_foreseen', lambda *_: [])
+            one_by_one = prices(squad, lots, now)
+        compared.append((prices(squad, lots, now), one_by_one))
+        return one_by_one
+
+    monkeypatch.setattr(Squad, 'prices', checked)
+    site = Site(tmp_path, hall(6, 4), [(2 * x, y) for x in range(3) for y in (0, 6)], squads=2)
+    for _ in range(14):
+        site.submit(f'p{site.rng.randrange(6)}_{site.rng.randrange(4)}', 'p5_3')
+        site.run.agenda.run(site.run.agenda.now + 0.5)
+    assert len(compared) >= 20
+    for together, one_by_one in compared:
+        assert together == pytest.approx(one_by_one, abs=0.02)

@@ -63,8 +63,8 @@ from muster.core.types import Instant, Outcome, Progress, RobotId, TaskId, TaskS
 
 PATIENCE_S = 3.0
 """A task that finds no robot here for so long is given back: another squad may have one."""
-LOOK_S = 0.05
-"""Between looks at what has become of orders."""
+LOOK_S, IDLE_LOOK_S = 0.05, 0.25
+"""Between looks at what has become of orders: while the ledger changes, and otherwise."""
 MOST_NEWS = 100
 MOST_ORDERS_PER_ENTRY = 50
 _ORDERS = 'orders'
@@ -100,7 +100,7 @@ class Agent:
         self._heard_at = -math.inf
         self._asked_at = -math.inf
         self._report_due = -math.inf
-        self._look_due = -math.inf
+        self._looked_at, self._looked_index = -math.inf, 0
         self._wishes = Wishes(unit.replica)
         self._oblivion = Oblivion(unit.replica.ledger)
         self._told: tuple[object, ...] = ()
@@ -191,7 +191,7 @@ class Agent:
             task = ledger.tasks.get(task_id)
             if task is not None and task.progress != progress:
                 self.unit.replica.propose(key, ClearStep(task_id, progress))
-        self._look_due = -math.inf
+        self._looked_at = -math.inf
 
     def sent_elsewhere(self, hint: AskThere, now: Instant) -> None:
         """Another robot leads the group above."""
@@ -240,8 +240,8 @@ class Agent:
         replica = self.unit.replica
         if not replica.is_settled:
             return
-        if now.steady >= self._look_due:
-            self._look_due = now.steady + LOOK_S
+        if now.steady >= self._look_due():
+            self._looked_at, self._looked_index = now.steady, replica.applied_index
             self._give_back(now)
             self._take_up(now)
             self._forget_old_work(now)
@@ -277,7 +277,11 @@ class Agent:
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed."""
-        return min(self._report_due, self._look_due)
+        return min(self._report_due, self._look_due())
+
+    def _look_due(self) -> float:
+        has_changed = self.unit.replica.applied_index != self._looked_index
+        return self._looked_at + (LOOK_S if has_changed else IDLE_LOOK_S)
 
     def _report(self, now: Instant, slowdown: float) -> None:
         period_s = self._above.membership.report_when(slowdown)

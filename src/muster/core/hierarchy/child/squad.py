@@ -5,14 +5,16 @@
 
 from __future__ import annotations
 
+import itertools
 import math
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 import msgspec
 
 from muster.core.allocation import bidder
 from muster.core.allocation.capabilities import unfilled
-from muster.core.allocation.formulation import Circumstances, Work
+from muster.core.allocation.foresight import foresee
+from muster.core.allocation.formulation import Circumstances, Work, formulate
 from muster.core.allocation.messages import Bid, Lot, RobotModel
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
@@ -154,14 +156,39 @@ class Squad:
         works = [Work(lot.task_id, lot.spec) for lot in lots]
         at = Circumstances(now.node, queues=self._replica.ledger.queues())
         offered = {lot.task_id for lot in lots}
-        bids = []
-        for robot in robots:
-            held = [work for work in self._held(robot) if work.task_id not in offered]
-            running = self._planner.running(robot)
-            bids.append(bidder.price(self._planner.team, robot, held, works, at, {}, running))
+        held = {
+            robot.robot: [work for work in self._held(robot) if work.task_id not in offered]
+            for robot in robots
+        }
+        team, running = self._planner.team, self._planner.running
+        bids = self._foreseen(robots, held, works, at) or [
+            bidder.price(team, one, held[one.robot], works, at, {}, running(one)) for one in robots
+        ]
         return tuple(
             _price(lot.spec, [row[place] for row in bids]) for place, lot in enumerate(lots)
         )
+
+    def _foreseen(
+        self,
+        robots: Sequence[RobotModel],
+        held: Mapping[RobotId, Sequence[Work]],
+        lots: Sequence[Work],
+        at: Circumstances,
+    ) -> list[tuple[Bid, ...]]:
+        """All bids from one problem, which is quicker than one for each robot. None where a lot
+        might displace or interrupt a task."""
+        top, team = max((lot.spec.priority for lot in lots), default=0), self._planner.team
+        works = [*itertools.chain(*held.values()), *lots]
+        if (
+            not robots
+            or any(work.size > 1 for work in works)
+            or any(len(some) >= team.auction.schedule_capacity for some in held.values())
+            or any(self._planner.would_interrupt(one, top) for one in robots)
+        ):
+            return []
+        paths = {robot: [work.task_id for work in some] for robot, some in held.items()}
+        stated = formulate(team, robots, paths, {work.task_id: work for work in works}, at)
+        return list(foresee(team, robots, stated, lots).values())
 
     def _is_heard(self, robot: RobotId, now: Instant) -> bool:
         is_present = self._replica.ledger.is_present(robot)
