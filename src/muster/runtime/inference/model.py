@@ -14,7 +14,7 @@ import re
 import threading
 import time
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 
 import numpy as np
@@ -24,6 +24,7 @@ from muster.core.inference.verdict import Values
 from muster.core.types import ConfigurationError
 from muster.runtime.inference.messages import Fault, Load, Loaded, Reply
 from muster.runtime.inference.network import DenseNetwork, load_network
+from muster.runtime.inference.onnx_network import OnnxNetwork
 from muster.runtime.inference.profiling import elements, input_specs, made_up, profile
 
 Fingerprint = tuple[list[bytes], int | None]
@@ -64,6 +65,9 @@ class Model:
 
     def _open(self) -> None:
         load = self._load
+        self._in_place: Callable[[], None] | None = None
+        self._bound: tuple[Sequence[Values], ...] = ()
+        """The arrays of `_in_place`, which only knows their addresses."""
         self._network, self.inputs = load_network(
             load.model, load.sha256, load.providers, load.threads
         )
@@ -114,6 +118,24 @@ class Model:
                 return Reply(time.monotonic(), trouble='there are other things than numbers in it')
         self._largest = max(self._largest, elements(question))
         return Reply(time.monotonic(), values)
+
+    def bind(self, inputs: Sequence[Values], outputs: Sequence[Values]) -> None:
+        """Choose the arrays for `answer_in_place`: those of a call that has succeeded."""
+        self._in_place, self._bound = None, (inputs, outputs)
+        if isinstance(self._network, OnnxNetwork):
+            with suppress(Exception):  # the library's own errors have no common base
+                self._in_place = self._network.bind(inputs, outputs)
+
+    def answer_in_place(self) -> bool:
+        """Compute the bound outputs from the bound inputs, without allocating or copying either.
+        If that returns False, call `answer`, which also finds out whose fault a failure is."""
+        if self._in_place is None:
+            return False
+        try:
+            self._in_place()
+        except Exception:  # the library's own errors have no common base
+            return False
+        return True
 
     def _failure(self, question: Sequence[Values], error: Exception) -> Reply:
         """Decide whose fault an exception is. A network is a function of its input: if it still

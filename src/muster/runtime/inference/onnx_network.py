@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -100,6 +101,25 @@ class OnnxNetwork:
 
     def __call__(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
         return self._run(inputs) if self._guard is None else self._guard(inputs)
+
+    def bind(
+        self, inputs: Sequence[Values], outputs: Sequence[Values]
+    ) -> Callable[[], None] | None:
+        """A call that reads and writes these contiguous arrays in place. The caller must keep them
+        alive. None unless they have the model's input types and its fixed output shapes, and for
+        any provider but the CPU, since a device would get its copy of the inputs only once."""
+        if (
+            self.provider != CPU
+            or [one.dtype for one in inputs] != [dtype for _, dtype in self._inputs]
+            or [one.shape for one in outputs] != [one.shape for one in self.signature.outputs]
+        ):
+            return None
+        binding = self._session.io_binding()
+        for (name, _), one in zip(self._inputs, inputs, strict=True):
+            binding.bind_input(name, 'cpu', 0, one.dtype.type, one.shape, one.ctypes.data)
+        for name, one in zip(self._outputs, outputs, strict=True):
+            binding.bind_output(name, 'cpu', 0, one.dtype.type, one.shape, one.ctypes.data)
+        return partial(self._session.run_with_iobinding, binding, self._quiet)
 
     def _run(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
         feed = {

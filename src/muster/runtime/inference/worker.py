@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pickle
 import socket
+import time
 from dataclasses import replace
 from multiprocessing.connection import Connection
 
@@ -44,16 +45,23 @@ def _answer(
     packets.send(pickle.dumps(loaded))
     question: tuple[Values, ...] = ()
     layout: Layout | None = None
+    is_bound = False
     while packet := packets.recv(PACKET_BYTES):
         if packet != SAME:
-            question = questions.read(pickle.loads(packet))
-        reply = model.answer(question)
-        before, layout = layout, answers.write(reply.values)
-        if layout is before and not reply.trouble:
-            packets.send(SAME + ENDED_AT.pack(reply.ended_at))
+            question, is_bound = questions.read(pickle.loads(packet)), False
+        if is_bound and model.answer_in_place():
+            packets.send(SAME + ENDED_AT.pack(time.monotonic()))
         else:
-            answered: Answered = (reply.ended_at, reply.trouble, int(reply.fault), layout)
-            packets.send(pickle.dumps(answered))
+            reply = model.answer(question)
+            before, layout = layout, answers.write(reply.values)
+            is_same = layout is before and not reply.trouble
+            if is_same:
+                packets.send(SAME + ENDED_AT.pack(reply.ended_at))
+            else:
+                answered: Answered = (reply.ended_at, reply.trouble, int(reply.fault), layout)
+                packets.send(pickle.dumps(answered))
+            if is_bound := is_same and packet == SAME:
+                model.bind(question, answers.read(layout))
         model.look_after()
 
 
