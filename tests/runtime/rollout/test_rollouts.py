@@ -13,6 +13,7 @@ import numpy as np
 import onnx
 import pytest
 from onnx import TensorProto, helper, numpy_helper
+from tiny_models import write_onnx
 
 from muster.core.model_versions import LADDER_FILE, Phase, Stage
 from muster.core.rollout.plans import version_of
@@ -113,6 +114,10 @@ def test_a_bad_version_is_never_acted_on(fleet, tmp_path, make, gate):
 def test_a_file_that_is_no_model_is_refused(fleet, tmp_path):
     file = ladder(tmp_path / 'bad', rung={'model': 'broken.onnx'})
     (tmp_path / 'bad' / 'broken.onnx').write_bytes(b'half a download')
+    with pytest.raises(ConfigurationError, match=r'broken\.onnx is not an ONNX model'):
+        fleet.package(file)
+    graph = 'broken (float[1, 4] x) => (float[1, 2] y) { y = NoSuchOperator(x) }'
+    write_onnx(tmp_path / 'bad' / 'broken.onnx', graph)
     roll_out(fleet, file)
     assert 'broken.onnx' in refusal(fleet)
 

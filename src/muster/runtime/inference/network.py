@@ -139,7 +139,8 @@ class DenseNetwork:
 
 
 def has_weights_beside(data: bytes) -> bool:
-    """Whether an ONNX file names another one that has its weights, as PyTorch writes them."""
+    """False only if an ONNX file has no external weights. It does not parse the file, which would
+    hold up a control loop; `onnx_weights` finds the weights themselves."""
     return b'\n\x08location' in data
 
 

@@ -12,9 +12,9 @@ from typing import Any
 
 import numpy as np
 import onnx
-from onnx.external_data_helper import load_external_data_for_model
 
 from muster.core.types import ConfigurationError
+from muster.runtime.inference.onnx_weights import embed_weights, read_graph, serialised
 
 
 @dataclass(frozen=True)
@@ -40,7 +40,7 @@ class InputSpec:
 
 def read_inputs(path: Path) -> tuple[InputSpec, ...]:
     """The inputs of a model, in its order. Raises ConfigurationError if it is no usable model."""
-    graph = _read_graph(path).graph
+    graph = read_graph(path).graph
     constants = {one.name for one in graph.initializer}
     specs = tuple(_spec(path, one) for one in graph.input if one.name not in constants)
     if not specs:
@@ -54,43 +54,18 @@ def copy_model(source: Path, target: Path, like: Path | None = None) -> None:
     A ladder passes arrays by position. Inputs and outputs that have the same names as those of
     `like` are therefore put in its order.
     """
-    model = _read_graph(source)
-    unchanged = model.SerializeToString()
+    model = read_graph(source)
+    unchanged = serialised(model, source)
     if like is not None:
-        reference = _read_graph(like).graph
+        reference = read_graph(like).graph
         _reorder(model.graph.input, reference.input)
         _reorder(model.graph.output, reference.output)
-    try:
-        load_external_data_for_model(model, str(source.parent))
-    except Exception as error:  # onnx's errors have no common base
-        raise ConfigurationError(
-            f'the external weights of {source} cannot be read: {error}; copy them beside the '
-            'model as regular files'
-        ) from error
-    try:
-        data = model.SerializeToString()
-    except Exception as error:  # which error it is depends on the protobuf backend
-        raise ConfigurationError(
-            f'{source} has more than the 2 GB that fit in one ONNX file; use a smaller model'
-        ) from error
+    embed_weights(model, source)
+    data = serialised(model, source)
     if data == unchanged:
         shutil.copyfile(source, target)
     else:
         target.write_bytes(data)
-
-
-def _read_graph(path: Path) -> onnx.ModelProto:
-    try:
-        model = onnx.load(path, format='protobuf', load_external_data=False)
-    except Exception as error:  # protobuf's and onnx's errors have no common base
-        reason = str(error)
-    else:
-        if model.graph.output:
-            return model
-        reason = 'it has no outputs'
-    raise ConfigurationError(
-        f'{path} is not an ONNX model ({reason}); export it to ONNX, or download it again'
-    )
 
 
 def _spec(path: Path, value: onnx.ValueInfoProto) -> InputSpec:

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
-from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -17,7 +17,6 @@ from muster.core.rollout.plans import DATA_ONLY, MAX_VERSION_BYTES, version_of
 from muster.core.types import ConfigurationError
 from muster.runtime.files.yaml_file import read_yaml
 from muster.runtime.inference.ladder_file import LadderFile, locate, read_ladder
-from muster.runtime.inference.network import has_weights_beside
 from muster.runtime.rollout.store import describe, read_range
 
 DATA_SUFFIXES = ('.onnx', '.npz')
@@ -51,7 +50,8 @@ def make_package(ladder_file: Path, scratch: Path) -> Package:
     Raises
     ------
     ConfigurationError
-        the ladder has a mistake, holds code, is too large, or a model is not the one it asks for.
+        the ladder has a mistake, holds code, is too large, or a model is corrupt or not the one
+        it asks for.
     """
     ladder, models = read_ladder(ladder_file)
     sources: dict[str, Path] = {}
@@ -61,23 +61,20 @@ def make_package(ladder_file: Path, scratch: Path) -> Package:
         named = {'model': model}
         if rung.trained_on:
             named['trained_on'] = locate(ladder_file, rung, 'trained_on', rung.trained_on)
-        for field, path in named.items():
+        for path in named.values():
             _require_data(f'{ladder_file.name}: rung {rung.name!r}', path.name)
-            entry[field] = _add(sources, path, re.sub(r'[^A-Za-z0-9_.-]|^[.-]', '_', path.name))
-        for name in _external_weights(model):
-            if _add(sources, model.parent / name, name) != name:
-                raise ConfigurationError(
-                    f'{model}: two models keep their weights in a file named {name}; export one '
-                    'of them under another name'
-                )
-    described = {name: describe(path, name) for name, path in sources.items()}
-    for rung, entry in zip(ladder.rungs, content['rungs'], strict=True):
-        entry['sha256'] = described[entry['model']][0].sha256
-        if rung.sha256 not in ('', entry['sha256']):
+            _require_size(path)
+        if rung.sha256 and rung.sha256 != (found := describe(model, model.name)[0].sha256):
             raise ConfigurationError(
                 f'{ladder_file.name}: the model of rung {rung.name!r} is corrupt, or not the one '
-                f'that its sha256 names: the file has {entry["sha256"]}'
+                f'that its sha256 names: the file has {found}'
             )
+        for field, path in named.items():
+            name = re.sub(r'[^A-Za-z0-9_.-]|^[.-]', '_', path.name)
+            entry[field] = _add(sources, _in_one_file(path, scratch), name)
+    described = {name: describe(path, name) for name, path in sources.items()}
+    for entry in content['rungs']:
+        entry['sha256'] = described[entry['model']][0].sha256
     sources[LADDER_FILE] = scratch / LADDER_FILE
     sources[LADDER_FILE].write_text(yaml.safe_dump(content), encoding='utf-8')
     described[LADDER_FILE] = describe(sources[LADDER_FILE], LADDER_FILE)
@@ -115,8 +112,7 @@ def _require_data(where: str, name: str) -> None:
         raise ConfigurationError(f'{where}: {name} is no .onnx or .npz file, and {DATA_ONLY}')
 
 
-def _add(sources: dict[str, Path], path: Path, name: str) -> str:
-    """Returns the name of the file in the version: another one where this one is taken."""
+def _require_size(path: Path) -> None:
     try:
         size = path.stat().st_size
     except OSError as error:
@@ -126,22 +122,36 @@ def _add(sources: dict[str, Path], path: Path, name: str) -> str:
             f'{path} has {size / 1e6:,.0f} MB, but a version may have '
             f'{MAX_VERSION_BYTES / 1e6:,.0f}; quantize the model'
         )
+
+
+def _add(sources: dict[str, Path], path: Path, name: str) -> str:
+    """Returns the name of the file in the version: another one where this one is taken."""
     while not sources.setdefault(name, path).samefile(path):
         name = f'_{name}'
     return name
 
 
-def _external_weights(model: Path) -> Iterator[str]:
-    """The files beside an ONNX model that hold its weights."""
-    data = model.read_bytes() if model.suffix == '.onnx' else b''
-    if not has_weights_beside(data):
-        return
-    # A tensor's external data are key-value pairs; the key "location" names the file.
-    found = re.finditer(rb'\n\x08location\x12([\x01-\x7f])', data)
-    for name in dict.fromkeys(data[one.end() : one.end() + one[1][0]] for one in found):
-        text = name.decode(errors='replace').removeprefix('./')
-        if '/' in text:
-            raise ConfigurationError(
-                f'{model} keeps its weights in {text}: export it with them in its own folder'
-            )
-        yield text
+def _in_one_file(model: Path, scratch: Path) -> Path:
+    """The model itself, or a copy with its external weights inside."""
+    if model.suffix != '.onnx':
+        return model
+    try:
+        # Not at the top: robots only receive versions, and need no `onnx` for that.
+        from muster.runtime.inference.onnx_weights import embed_weights, read_graph, serialised
+    except ImportError as error:
+        raise ConfigurationError(
+            f'rolling out {model.name} needs the Python package onnx: pip install onnx'
+        ) from error
+    content = read_graph(model)
+    if not embed_weights(content, model):
+        return model
+    data = serialised(content, model)
+    copy = scratch / f'{hashlib.sha256(data).hexdigest()}.onnx'
+    try:
+        copy.write_bytes(data)
+    except OSError as error:
+        raise ConfigurationError(
+            f'{model.name} cannot be joined with its weights in {scratch}: {error.strerror}; make '
+            'room there, or set TMPDIR'
+        ) from error
+    return copy
