@@ -25,6 +25,7 @@ from corruption import actions, precision
 from corruption import measure as measure_flips
 from harness import Peer, parser, percentile, publish
 from harness import Report as Table
+from ladder_calls import BARE
 from ladder_calls import measure as measure_calls
 from neighbours import neighbour_slowdown_p99
 from pruning import pruned
@@ -93,8 +94,10 @@ def calls(table: Table, name: str, rows: Sequence[int], count: int) -> None:
             table.figures[f'{figure}_ask_ms_p{percent}'] = ours
             table.figures[f'{figure}_plain_ms_p{percent}'] = plain
             table.figures[f'{figure}_overhead_p{percent}'] = ours / plain
-        what = f'{found.rung} in the process that asks, {found.rows} at once'
-        table.row(f'{name}: {what if found.rung else "as shipped"}', _both(found.by_ladder), '')
+        what = {'': 'as shipped', BARE: 'its best model in a bare process'}.get(
+            found.rung, f'{found.rung} in the process that asks, {found.rows} at once'
+        )
+        table.row(f'{name}: {what}', _both(found.by_ladder), '')
         table.row('the same model, called directly', _both(found.plain), '')
 
 

@@ -15,6 +15,7 @@ from tempfile import TemporaryDirectory
 
 import onnx
 import yaml
+from bare_process import bare_process
 from questions import questions
 
 from muster.core.inference.verdict import Values
@@ -23,6 +24,7 @@ from muster.runtime.inference.network import open_network
 from muster.runtime.inference.respondent import Respondent
 
 REST_S = 0.005
+BARE = 'bare'
 
 
 @dataclass(frozen=True)
@@ -30,19 +32,21 @@ class Calls:
     """[ms] that each call took."""
 
     rung: str
-    """Empty for the ladder as it is."""
+    """Empty for the ladder as it is; `BARE` for its best model in a process without a ladder."""
     rows: int
     plain: Sequence[float]
     by_ladder: Sequence[float]
 
 
 def measure(path: Path, count: int, rows: Sequence[int]) -> Iterator[Calls]:
-    """Of the ladder, by its best model; then of a ladder with each model alone, with as many
-    questions at once."""
+    """Of the ladder, by its best model, and of that model in a bare process; then of a ladder with
+    each model alone, with as many questions at once."""
     file, models = read_ladder(path)
     best, _ = open_network(models[0])
     with Respondent(path) as respondent:
-        yield Calls('', 1, *_compare(best, respondent, questions(path), count))
+        yield Calls('', 1, *_compare(best, respondent.ask, questions(path), count))
+    with bare_process(models[0]) as call:
+        yield Calls(BARE, 1, *_compare(best, call, questions(path), count))
     fields = file.model_dump(mode='json', exclude={'rungs'}, exclude_defaults=True)
     seen: set[Path] = set()
     for rung, model in zip(file.rungs, models, strict=True):
@@ -59,13 +63,13 @@ def measure(path: Path, count: int, rows: Sequence[int]) -> Iterator[Calls]:
                 # The same session, so that both find the same in the processor's memory.
                 network = respondent._models[0]._model._network
                 for many in rows:
-                    taken = _compare(network, respondent, questions(path, many), count // 4)
+                    taken = _compare(network, respondent.ask, questions(path, many), count // 4)
                     yield Calls(rung.name, many, *taken)
 
 
 def _compare(
     network: Callable[[tuple[Values, ...]], object],
-    respondent: Respondent,
+    ask: Callable[..., object],
     asked: Sequence[tuple[Values, ...]],
     count: int,
 ) -> tuple[list[float], list[float]]:
@@ -73,7 +77,7 @@ def _compare(
     same for both; and each as often after the other."""
     plain: list[float] = []
     by_ladder: list[float] = []
-    calls = [(lambda one: network(one), plain), (lambda one: respondent.ask(*one), by_ladder)]
+    calls = [(lambda one: network(one), plain), (lambda one: ask(*one), by_ladder)]
     for _, question in zip(range(count), cycle(asked), strict=False):
         for call, taken in calls:
             time.sleep(REST_S)
