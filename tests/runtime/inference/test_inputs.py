@@ -282,3 +282,40 @@ def test_a_rung_runs_on_openvino(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
             text.ask(*np.ones((2, 1, POSITIONS + 1), int))
         assert text.ask(IDS, MASK).values[0].tolist() == HIDDEN
     assert 'CUDA is not installed' in caplog.text
+
+
+@pytest.mark.parametrize(
+    ('outputs', 'layers', 'expected'),
+    [
+        ('float[2] y', 'y = Gather(table, x)', lambda x: [10 * x]),
+        ('int64[2] x, float[3] table', '', lambda x: [x, [0, 10, 20]]),
+        ('int64[2] y, bool[2] z', 'y = Identity(x) z = Cast<to = 9>(x)', lambda x: [x, x > 0]),
+        ('int64[2] y, int64[2] y', 'y = Neg(x)', lambda x: [-x, -x]),
+        ('float[3] table, int64[2] y', 'y = Neg(x)', lambda x: [[0, 10, 20], -x]),
+        ('int64 y', 'y = ReduceSum<keepdims = 0>(x)', lambda x: [x.sum()]),
+        ('int64[1, 2] y', 'y = NonZero(x)', lambda x: [np.nonzero(x)]),  # its shape varies
+    ],
+)
+def test_each_input_of_a_repeated_shape_gets_its_own_output(
+    outputs: str, layers: str, expected, tmp_path: Path
+) -> None:
+    """From the third call on, a model may compute in place on the shared memory."""
+    graph = f'net (int64[2] x) => ({outputs}) {{ {layers} }}'
+    write_onnx(tmp_path / 'net.onnx', graph, table=10 * np.arange(3, dtype=np.float32))
+    inputs = np.array([[1, 2], [2, 1], [1, 1], [2, 2], [0, 2], [1, 2], [2, 1], [1, 1], [0, 0]])
+    with Respondent(write_ladder(tmp_path, 'fixed', 'net.onnx')) as ladder:
+        answers = [ladder.ask(one) for one in inputs]
+    for one, answer in zip(inputs, answers, strict=True):
+        assert [x.tolist() for x in answer.values] == [np.array(x).tolist() for x in expected(one)]
+
+
+def test_a_bad_input_among_many_of_its_shape_is_refused(tmp_path: Path) -> None:
+    graph = 'net (int64[1] x) => (float[1] y) { y = Gather(table, x) }'
+    write_onnx(tmp_path / 'net.onnx', graph, table=10 * np.arange(5, dtype=np.float32))
+    changes: list[Change] = []
+    with Respondent(write_ladder(tmp_path, 'fixed', 'net.onnx'), changes.append) as ladder:
+        for _ in range(2):
+            assert [ladder.ask([n]).values[0].item() for n in range(5)] == [0, 10, 20, 30, 40]
+            with pytest.raises(InputError, match='out of data bounds'):
+                ladder.ask([5])
+    assert not changes

@@ -56,3 +56,20 @@ def test_a_model_that_refuses_some_probes_or_throws_dice_is_not_doubted(
     layers: str, tmp_path: Path
 ) -> None:
     assert Model(Load(write(tmp_path / 'model.onnx', 'float[1] w = {2}', layers))).is_intact()
+
+
+def test_a_bound_model_computes_in_place_until_it_is_loaded_again(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr('muster.runtime.inference.model.RECHECK_S', 0.0)
+    model = Model(Load(write(tmp_path / 'sound.onnx', 'float w = {2}', 'y = Mul(x, w)')))
+    model._network, _ = open_network(
+        write(tmp_path / 'bad.onnx', 'float w = {9}', 'y = Mul(x, w)')
+    )
+    x, y = np.ones((2, 1, 1), np.float32)
+    model.bind([x], [y])
+    x[:] = 3.0
+    assert (model.answer_in_place(), y.item()) == (True, 27.0)
+    model.look_after()
+    assert not model.answer_in_place()
+    assert model.answer([x]).trouble == RELOADED

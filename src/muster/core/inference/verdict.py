@@ -108,10 +108,11 @@ def _are_alike(some: Shapes, others: Shapes, fits: Callable[[int, int], bool]) -
 
 def is_sound(question: Sequence[Values]) -> bool:
     """Whether a question can be put to any model: what is not finite would poison all."""
-    return all(
-        values.dtype.kind != 'f' or math.isfinite(_squares(values)) or np.isfinite(values).all()
-        for values in question
-    )
+    for values in question:
+        is_float = values.dtype.kind == 'f'
+        if is_float and not (_squares(values) < math.inf or np.isfinite(values).all()):
+            return False
+    return True
 
 
 def _squares(values: NDArray[Any]) -> float:

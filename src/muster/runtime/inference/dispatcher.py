@@ -33,6 +33,15 @@ MOST_SLOWNESS = 3.0
 NEWS = 0.1
 """Weight of the newest call in a rung's measured time."""
 
+WANTED = 'wanted'
+"""State of an open call whose reply will be judged."""
+REPLAYED = 'replayed'
+"""The same for a call that repeats an earlier input."""
+GIVEN_UP = 'given up'
+"""It was late, which has been held against its rung."""
+OVERRUN = 'overrun'
+"""Nobody waits for it either, but its rung is busy through no fault of its own."""
+
 
 class Dispatcher:
     """For one thread at a time."""
@@ -54,12 +63,9 @@ class Dispatcher:
         has_own = any(isinstance(one.model, OwnModel) for one in rungs)
         self._reserve_s = RESERVE * file.deadline_s if has_own else 0.0
         """At the end of the deadline, for a model that answers in this process."""
-        self._given_up: set[int] = set()
-        """Rungs for whose answers nobody waits any more."""
-        self._overrun: set[int] = set()
-        """Those of them that are busy through no fault of their own."""
-        self._replayed: set[int] = set()
-        """Rungs whose open call is `_sample`."""
+        self._open: dict[int, str] = {}
+        """The state of each call whose reply has not been heard, by rung."""
+        self._early = {place for place, one in enumerate(rungs) if one.may_start_early}
         self._is_sent = False
         """The rung in charge has the current input already."""
         self._sample: Arrays = ()
@@ -68,17 +74,15 @@ class Dispatcher:
     def admit(self, inputs: Arrays) -> bool:
         """Whether an input is finite; if so, `serve` must follow. A network in another process
         starts on it during the check, which takes a while for an image."""
+        if self._open:
+            self._hear_trials()
         rung = self._governor.rung
-        one = self._rungs[rung] if rung < len(self._rungs) else None
-        if one is not None and one.may_start_early and one.model.is_ready():
-            self._put(rung, inputs)
-            self._is_sent = True
+        self._is_sent = rung in self._early and self._put(rung, inputs)
         if is_sound(inputs):
             return True
         if self._is_sent:
             self._is_sent = False
-            self._given_up.add(rung)
-            self._overrun.add(rung)
+            self._open[rung] = OVERRUN
         return False
 
     def serve(self, inputs: Arrays, until: float) -> tuple[Arrays, int | None]:
@@ -95,8 +99,7 @@ class Dispatcher:
         InputError
             the models cannot take the input.
         """
-        size = elements(inputs)
-        detour = None if self._is_sent else self._detour(size)
+        detour = None if self._is_sent else self._detour(elements(inputs))
         outputs: Arrays = ()
         if detour is not None:
             reply, took_s = self._call(detour, inputs, until)
@@ -109,24 +112,22 @@ class Dispatcher:
         if outputs and not self._sample:
             self._sample = tuple(one.copy() for one in inputs)
         if self._governor.rung:
-            self._try_better(inputs, size)
+            self._try_better(inputs)
         return outputs, detour
 
-    def hear_trials(self) -> None:
+    def _hear_trials(self) -> None:
         """Take in the replies for which nobody waits."""
-        for rung, one in enumerate(self._rungs):
-            if one.model.call is not None:
+        for rung in sorted(self._open):
+            if self._rungs[rung].model.call is not None:
                 self._hear(rung, time.monotonic())
 
     def replay(self) -> float:
         """Advance trials while there is no traffic. Returns the seconds that this call costs."""
         governor = self._governor
-        self.hear_trials()
+        self._hear_trials()
         rung = governor.trial(time.monotonic())
         if rung is not None:
-            if self._rungs[rung].model.is_ready():
-                self._put(rung, self._sample)
-                self._replayed.add(rung)
+            self._put(rung, self._sample, REPLAYED)
             return self._rungs[rung].measured_s
         if governor.is_safe or not governor.is_held_back():
             return 0.0
@@ -156,7 +157,7 @@ class Dispatcher:
         in_charge = self._governor.rung
         if self._governor.is_safe:
             return None
-        if in_charge not in self._overrun:
+        if self._open.get(in_charge) != OVERRUN:
             if not self._is_large(in_charge, size):
                 return None
             is_known = size <= self._rungs[in_charge].largest_served
@@ -165,7 +166,6 @@ class Dispatcher:
         usable = range(in_charge, len(self._rungs))
         for rung in usable:
             if self._fits(rung, size) and self._rungs[rung].model.is_ready():
-                self._overrun.discard(rung)
                 return rung
         fastest = min(usable, key=lambda rung: self._rungs[rung].expected_s(size))
         least_s = self._rungs[fastest].expected_s(size) * min(self._governor.slowness, 1.0)
@@ -179,20 +179,19 @@ class Dispatcher:
     def _call(self, rung: int, inputs: Arrays, until: float) -> tuple[Reply | None, float]:
         """A call outside the governor's choice, and its time. Being late is no failure here."""
         model = self._rungs[rung].model
-        if rung in self._overrun and model.call is not None:
+        if self._open.get(rung) == OVERRUN and model.call is not None:
             self._hear(rung, until)
-        if not model.is_ready():
+        if not self._put(rung, inputs):
             return None, 0.0
-        self._put(rung, inputs)
         call = model.call
         assert call is not None
         reply = model.reply(until)
         if reply is not None:
+            del self._open[rung]
             return reply, reply.ended_at - call.sent_at
         took_s = time.monotonic() - call.sent_at
         self._governor.observe(rung, took_s, self._rungs[rung].scale(elements(inputs)))
-        self._given_up.add(rung)
-        self._overrun.add(rung)
+        self._open[rung] = OVERRUN
         return None, took_s
 
     def _answer(self, inputs: Arrays, until: float) -> Arrays:
@@ -206,9 +205,7 @@ class Dispatcher:
                 found = self._answer_here(asked, model, inputs, until)
                 if found:
                     return found
-            elif self._is_sent or model.is_ready():
-                if not self._is_sent:
-                    self._put(asked, inputs)
+            elif self._is_sent or self._put(asked, inputs):
                 self._is_sent = False
                 heard = self._wait(asked, until - self._reserve_s)
                 if heard is not None and (found := self._accept(asked, inputs, *heard, until)):
@@ -231,53 +228,52 @@ class Dispatcher:
         reply = model.answer(self._rungs[rung].to_model(inputs))
         return self._accept(rung, inputs, reply, reply.ended_at - began_at, until)
 
-    def _try_better(self, inputs: Arrays, size: int) -> None:
+    def _try_better(self, inputs: Arrays) -> None:
         """Put the question to the rung on trial, which answers while nobody waits."""
         rung = self._governor.trial(time.monotonic())
-        if rung is not None and self._fits(rung, size) and self._rungs[rung].model.is_ready():
+        if rung is not None and self._fits(rung, elements(inputs)):
             self._put(rung, inputs)
 
-    def _put(self, rung: int, inputs: Arrays) -> None:
-        self._given_up.discard(rung)
-        self._overrun.discard(rung)
-        self._replayed.discard(rung)
+    def _put(self, rung: int, inputs: Arrays, state: str = WANTED) -> bool:
+        """Open a call, unless the rung is busy or still loading."""
         one = self._rungs[rung]
+        if not one.model.is_ready():
+            return False
         one.model.ask(one.to_model(inputs), 2.0 * self._deadline_s)
+        self._open[rung] = state
+        return True
 
     def _wait(self, rung: int, until: float) -> tuple[Reply, float] | None:
         """The reply to a rung's open call and its time, if it comes in time and is wanted."""
         model = self._rungs[rung].model
         call = model.call
         assert call is not None
+        is_wanted = self._open[rung] in (WANTED, REPLAYED)
         reply = model.reply(until)
         if reply is None:
             waited_s = time.monotonic() - call.sent_at
             # Asked in the place of another, it may have had too little time.
-            if rung not in self._given_up and waited_s >= self._deadline_s - self._reserve_s:
-                self._given_up.add(rung)
+            if is_wanted and waited_s >= self._deadline_s - self._reserve_s:
+                self._open[rung] = GIVEN_UP
                 self._record(rung, call.question, waited_s, LATE)
             return None
         took_s = reply.ended_at - call.sent_at
-        if rung in self._overrun:
-            self._overrun.remove(rung)
-            if reply.trouble and reply.fault == Fault.MODEL:
-                self._record(rung, call.question, took_s, reply.trouble)
-        if rung in self._given_up:
-            self._given_up.remove(rung)
-            return None
-        return reply, took_s
+        if self._open.pop(rung) == OVERRUN and reply.trouble and reply.fault == Fault.MODEL:
+            self._record(rung, call.question, took_s, reply.trouble)
+        return (reply, took_s) if is_wanted else None
 
     def _hear(self, rung: int, until: float) -> None:
         """Judge a call whose outputs nobody uses."""
         call = self._rungs[rung].model.call
         assert call is not None
+        is_replayed = self._open[rung] == REPLAYED
         heard = self._wait(rung, until)
         if heard is None:
             return
         reply, took_s = heard
         if reply.fault == Fault.INPUT or (reply.fault == Fault.UNKNOWN and self._governor.is_safe):
             return
-        if rung in self._replayed:
+        if is_replayed:
             flaw = reply.trouble or self._examiner.out_of_bounds(reply.values)
         else:
             flaw = self._flaw(rung, call.question, reply)
@@ -327,7 +323,8 @@ class Dispatcher:
         one, size = self._rungs[rung], elements(inputs)
         if not flaw:
             one.measured_s += (NEWS if one.largest_served else 1.0) * (took_s - one.measured_s)
-            one.largest_served = max(one.largest_served, size)
+            if size > one.largest_served:
+                one.largest_served = size
             if took_s > self._deadline_s and self._is_large(rung, size):
                 self._governor.observe(rung, took_s, one.scale(size))
                 return

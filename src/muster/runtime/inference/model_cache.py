@@ -38,6 +38,8 @@ class ModelCache:
         self._processes: dict[tuple[Key, int], ModelProcess] = {}
         self._own: WeakValueDictionary[Key, Model] = WeakValueDictionary()
         self._rooms: list[float] = []
+        self.has_bounds = True
+        """Whether there is not room for everything."""
         self._lock = threading.Lock()
         self.hits = Hits()
         """Of ladders that needed a model which they had not, or not for a second."""
@@ -74,15 +76,12 @@ class ModelCache:
     def add_room(self, room_bytes: float) -> None:
         """For the processes of all ladders; ``inf``: they may take what they like."""
         self._rooms.append(room_bytes)
+        self.has_bounds = math.inf not in self._rooms
 
     def remove_room(self, room_bytes: float) -> None:
         """Of a ladder that is closed."""
         self._rooms.remove(room_bytes)
-
-    @property
-    def has_bounds(self) -> bool:
-        """Whether there is not room for everything."""
-        return not math.isinf(sum(self._rooms))
+        self.has_bounds = math.inf not in self._rooms
 
     def make_room(self) -> None:
         """End the processes that were not needed for longest, if all take too much memory. One

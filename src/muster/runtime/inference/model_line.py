@@ -26,7 +26,7 @@ WORKER = 'muster.runtime.inference.worker'
 
 
 class ModelLine:
-    """Starts the process. What hears or asks raises EOFError or OSError once that has ended."""
+    """Starts the process. `hear` raises EOFError or OSError once that has ended."""
 
     def __init__(self, load: Load) -> None:
         self._questions, self._answers = SharedArrays(), SharedArrays()
@@ -52,7 +52,10 @@ class ModelLine:
     def ask(self, question: tuple[Values, ...]) -> None:
         """Only when it owes no answer."""
         before, self._asked = self._asked, self._questions.write(question)
-        self._packets.send(SAME if self._asked is before else pickle.dumps(self._asked))
+        try:
+            self._packets.send(SAME if self._asked is before else pickle.dumps(self._asked))
+        except OSError:
+            return  # `hear` notices, too
 
     def hear(self, within_s: float) -> Loaded | Reply | None:
         """What the process says next; None if that takes longer."""
@@ -61,8 +64,8 @@ class ModelLine:
         packet = self._packets.recv(PACKET_BYTES)
         if not packet:
             raise EOFError
-        if packet.startswith(SAME):
-            values = tuple([one.copy() for one in self._answers.read(self._answered)])
+        if packet[0] == SAME[0]:
+            values = tuple([one.copy() for one in self._answers.arrays])
             return Reply(ENDED_AT.unpack_from(packet, 1)[0], values)
         message: Loaded | Answered = pickle.loads(packet)
         if isinstance(message, Loaded):

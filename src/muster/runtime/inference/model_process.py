@@ -6,7 +6,6 @@ the old one has died or hangs. Several ladders may ask it."""
 
 from __future__ import annotations
 
-import contextlib
 import logging
 import threading
 import time
@@ -31,7 +30,7 @@ RESTART_S = 2.0
 _log = logging.getLogger(__name__)
 
 
-@dataclass
+@dataclass(slots=True)
 class Call:
     """A question that the model has not answered."""
 
@@ -136,7 +135,7 @@ class ModelProcess:
 
     def ask(self, question: tuple[Values, ...], patience_s: float = 0.0) -> Call:
         """Have a question answered, after those that were put before. Only while it `is_ready`."""
-        call = Call(question, time.monotonic(), patience_s=patience_s)
+        call = Call(question, time.monotonic(), None, patience_s)
         if self.is_resting or self._loaded is None:  # by another thread, since `is_ready`
             call.reply = Reply(call.sent_at, trouble='its process ended')
             return call
@@ -166,7 +165,7 @@ class ModelProcess:
         except (EOFError, OSError):
             self._replace(self._trouble or 'its process ended')
             return True
-        if isinstance(message, Loaded) and message.trouble:
+        if type(message) is Loaded and message.trouble:
             self._trouble = message.trouble
             self._replace(message.trouble)
             return True
@@ -179,17 +178,16 @@ class ModelProcess:
         return False
 
     def _take(self, message: Loaded | Reply) -> None:
-        if isinstance(message, Loaded):
+        if isinstance(message, Reply):
+            self._calls.popleft().reply = message
+            if self._calls:
+                self._send(self._calls[0])
+        else:
             self._loaded, self._trouble = message, ''
-            return
-        self._calls.popleft().reply = message
-        if self._calls:
-            self._send(self._calls[0])
 
     def _send(self, call: Call) -> None:
         call.sent_at = time.monotonic()
-        with contextlib.suppress(OSError):  # `hear` notices, too
-            self._line.ask(call.question)
+        self._line.ask(call.question)
 
     def _replace(self, trouble: str) -> None:
         """Have a new process started; the old one owes nothing any more."""

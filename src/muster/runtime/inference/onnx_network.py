@@ -108,8 +108,10 @@ class OnnxNetwork:
         """A call that reads and writes these contiguous arrays in place. The caller must keep them
         alive. None unless they have the model's input types and its fixed output shapes, and for
         any provider but the CPU, since a device would get its copy of the inputs only once."""
+        names = [name for name, _ in self._inputs] + self._outputs
         if (
             self.provider != CPU
+            or len(set(names)) < len(names)  # an input that is passed through would not be written
             or [one.dtype for one in inputs] != [dtype for _, dtype in self._inputs]
             or [one.shape for one in outputs] != [one.shape for one in self.signature.outputs]
         ):

@@ -35,7 +35,10 @@ all rows together, which changes them a little."""
 
 def elements(inputs: Sequence[Values]) -> int:
     """The size of a request."""
-    return sum([one.size for one in inputs])
+    count = 0
+    for one in inputs:
+        count += one.size
+    return count
 
 
 def input_specs(network: Network, shapes: Shapes) -> tuple[TensorSpec, ...]:

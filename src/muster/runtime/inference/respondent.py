@@ -14,9 +14,7 @@ from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
-from typing import Any, cast
 
-import numpy as np
 import psutil
 from numpy.typing import ArrayLike
 
@@ -39,6 +37,7 @@ from muster.runtime.inference.loaded_rungs import LoadedRung, load_rungs, mismat
 from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.model_process import Seat
 from muster.runtime.inference.priority import is_ordinary, take_priority
+from muster.runtime.inference.shared_arrays import Forms, forms_of, have_forms
 
 IDLE_S = 0.25
 """[s] without a request after which a demoted ladder runs its trials by itself."""
@@ -168,7 +167,7 @@ class Respondent:
         self._asked_at = 0.0
         self._last: tuple[float, Shapes, tuple[Values, ...]] = (0.0, (), ())
         """The last good output, with its time and the shapes of its input."""
-        self._fitting: list[tuple[np.dtype[Any], tuple[int, ...]]] | None = None
+        self._fitting: Forms | None = None
         """Types and shapes of the last question that all models can take."""
         self.prioritise_thread()
 
@@ -250,7 +249,7 @@ class Respondent:
             a ValueError: the models cannot take these arrays. None is blamed for it.
         """
         values = self.read(*question, **named)
-        if not self.memory.is_used:
+        if not self.file.reuse_s:
             return self.ask_models(values)
         remembered = self.recall(values)
         if remembered is not None:
@@ -283,16 +282,15 @@ class Respondent:
 
     def read(self, /, *question: ArrayLike, **named: ArrayLike) -> tuple[Values, ...]:
         """A question as models take it; InputError like `ask`. Any thread may call it."""
-        forms = [(one.dtype, one.shape) if type(one) is np.ndarray else None for one in question]
-        if forms == self._fitting and not named:
-            return cast('tuple[Values, ...]', question)
+        if not named and have_forms(question, self._fitting):
+            return question  # type: ignore[return-value]
         specs = self._signature.inputs
         values = tuple(map(converted, in_order(specs, question, named), specs))
         values = in_rows(values, self._rungs[0].inputs)
         for problem in filter(None, (misfit(values, one.inputs) for one in self._rungs)):
             raise InputError(f'{", ".join(one.name for one in specs)}: {problem}')
         check_axes(values, specs)
-        self._fitting = [(one.dtype, one.shape) for one in values]
+        self._fitting = forms_of(values)
         return values
 
     def predicted_s(self, elements: int) -> float:
@@ -330,7 +328,6 @@ class Respondent:
 
     def _serve(self, values: tuple[Values, ...], until: float) -> Answer:
         governor = self.governor
-        self._dispatcher.hear_trials()
         if not self._dispatcher.admit(values):
             if self.file.last_good_s:
                 self._tell(governor.suspend(time.monotonic()))
@@ -350,7 +347,7 @@ class Respondent:
         if self.file.last_good_s:
             self._last = time.monotonic(), tuple([one.shape for one in values]), found
         rung = self._rungs[governor.rung if detour is None else detour].rung
-        return Answer(found, rung.name, rung.speed_factor, names=self._names)
+        return Answer(found, rung.name, rung.speed_factor, False, self._names)
 
     def _stand_in(self, values: tuple[Values, ...], reason: str) -> Answer:
         """The last good output if the ladder asks for that, or else the safe answer."""

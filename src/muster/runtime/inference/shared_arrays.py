@@ -19,6 +19,23 @@ Layout = tuple[tuple[str, tuple[int, ...]], ...]
 """Type and shape of each array. Whoever reads must have heard it from who wrote."""
 ALIGNED = 64
 """[bytes] Each array begins at a multiple of it."""
+Forms = list[tuple[np.dtype[Any], tuple[int, ...]]]
+"""A layout within one process."""
+
+
+def forms_of(arrays: Sequence[NDArray[Any]]) -> Forms:
+    """The type and shape of each array."""
+    return [(one.dtype, one.shape) for one in arrays]
+
+
+def have_forms(arrays: Sequence[object], forms: Forms | None) -> bool:
+    """Whether these are plain arrays of just those types and shapes."""
+    found = []
+    for one in arrays:
+        if type(one) is not np.ndarray:
+            return False
+        found.append((one.dtype, one.shape))
+    return found == forms
 
 
 class SharedArrays:
@@ -34,8 +51,9 @@ class SharedArrays:
             descriptor = os.memfd_create('muster')
         self._file = os.fdopen(descriptor, 'r+b', buffering=0)
         self._layout: Layout = ()
-        self._forms: list[tuple[np.dtype[Any], tuple[int, ...]]] = []
-        self._places: list[NDArray[Any]] = []
+        self._forms: Forms = []
+        self.arrays: tuple[NDArray[Any], ...] = ()
+        """Views of the memory, in the layout that was last written or read."""
 
     @property
     def descriptor(self) -> int:
@@ -49,18 +67,18 @@ class SharedArrays:
     def write(self, arrays: Sequence[NDArray[Any]]) -> Layout:
         """Leave arrays of numbers where the other process finds them. While their layout stays
         the same, the same object is returned."""
-        forms = [(one.dtype, one.shape) for one in arrays]
-        if forms != self._forms:
+        if not have_forms(arrays, self._forms):
+            forms = forms_of(arrays)
             self._lay_out(tuple((kind.str, shape) for kind, shape in forms))
             self._forms = forms
-        for place, one in zip(self._places, arrays, strict=True):
-            place[...] = one
+        for number, one in enumerate(arrays):
+            self.arrays[number][...] = one
         return self._layout
 
     def read(self, layout: Layout) -> tuple[NDArray[Any], ...]:
         """What was written, until something else is."""
         self._lay_out(layout)
-        return tuple(self._places)
+        return self.arrays
 
     def _lay_out(self, layout: Layout) -> None:
         if layout == self._layout:
@@ -73,8 +91,8 @@ class SharedArrays:
         if os.fstat(self.descriptor).st_size < end:
             self._file.truncate(end)
         memory = mmap.mmap(self.descriptor, end) if end else bytearray()
-        self._places = [
+        self.arrays = tuple(
             np.ndarray(shape, kind, memory, begin)
             for (kind, shape), begin in zip(layout, begins, strict=True)
-        ]
+        )
         self._layout = layout
