@@ -27,7 +27,9 @@ from tiny_models import (
 
 from muster.core.inference.governor import SAFE, Change
 from muster.core.inference.signature import InputError
+from muster.runtime.inference.indices import check_indices, table_sizes
 from muster.runtime.inference.ladder_file import read_ladder
+from muster.runtime.inference.network import open_network
 from muster.runtime.inference.respondent import Respondent
 from muster.runtime.inference.stale_outputs import StaleOutputGuard
 
@@ -270,6 +272,31 @@ def test_a_provider_that_repeats_its_last_output_on_failure_is_caught() -> None:
             guarded([np.array([100])])
 
 
+def test_indices_are_checked_as_the_cpu_provider_checks_them(tmp_path: Path) -> None:
+    graph = """net (int64[2] a, int32[2] b, int64[2] c) => (float[2, 3] x, float[5, 2] y,
+        float[2, 3] z, float[2] v) {
+        x = Gather(table, a)
+        wide = Cast<to = 7>(b)
+        y = Gather<axis = -1>(table, wide)
+        short = Constant<value = float[2] {1, 2}>()
+        v = Gather(short, wide)
+        clipped = Min(c, one)
+        z = Gather(table, clipped)
+    }"""
+    weights = {'table': np.ones((5, 3), np.float32), 'one': np.array(1)}
+    model = write_onnx(tmp_path / 'net.onnx', graph, **weights)
+    assert table_sizes(model.read_bytes()) == {'a': 5, 'b': 2}
+    network, _ = open_network(model)
+    for index in (-5, 4):
+        network([np.array([0, index]), np.zeros(2), np.full(2, 99)])
+        check_indices('a', np.array([0, index]), 5)
+    for index in (-6, 5):
+        with pytest.raises(Exception, match='out of data bounds'):
+            network([np.array([0, index]), np.zeros(2), np.zeros(2)])
+        with pytest.raises(InputError, match=f'a has the index {index}'):
+            check_indices('a', np.array([0, index]), 5)
+
+
 @pytest.mark.skipif(not OPENVINO, reason='ONNXRUNTIME_OPENVINO names no installation')
 def test_a_rung_runs_on_openvino(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog) -> None:
     monkeypatch.setenv('PYTHONPATH', os.environ['ONNXRUNTIME_OPENVINO'], prepend=os.pathsep)
@@ -280,6 +307,8 @@ def test_a_rung_runs_on_openvino(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
         assert text.ask(IDS, MASK).values[0].tolist() == HIDDEN
         with pytest.raises(InputError):
             text.ask(*np.ones((2, 1, POSITIONS + 1), int))
+        with pytest.raises(InputError, match=f'ids has the index {VOCABULARY}'):
+            text.ask([[1, VOCABULARY, 3]], MASK)
         assert text.ask(IDS, MASK).values[0].tolist() == HIDDEN
     assert 'CUDA is not installed' in caplog.text
 

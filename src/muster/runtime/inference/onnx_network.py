@@ -15,6 +15,7 @@ import numpy as np
 from muster.core.inference.signature import Signature, TensorSpec
 from muster.core.inference.verdict import Values
 from muster.core.types import ConfigurationError
+from muster.runtime.inference.indices import check_indices, table_sizes
 from muster.runtime.inference.stale_outputs import StaleOutputGuard
 
 BESIDE = 'session.model_external_initializers_file_folder_path'
@@ -92,6 +93,17 @@ class OnnxNetwork:
         self._outputs = [one.name for one in self.signature.outputs]
         self._quiet = onnxruntime.RunOptions()
         self._quiet.log_severity_level = FATAL
+        self._tables: list[tuple[int, int]] = []
+        """Inputs that index a table, with its rows. Only the CPU provider checks them itself."""
+        if self.provider != CPU:
+            try:
+                sizes = table_sizes(data)
+            except ImportError:
+                sizes = {}
+                missing = f'{name}: indices are not checked without onnx: pip install onnx'
+                self.warning = '. '.join(filter(None, (self.warning, missing)))
+            inputs = enumerate(self.signature.inputs)
+            self._tables = [(place, sizes[one.name]) for place, one in inputs if one.name in sizes]
         is_openvino = any(_short(one) == 'openvino' for one in active)
         self._guard = StaleOutputGuard(self._run) if is_openvino else None
 
@@ -100,6 +112,8 @@ class OnnxNetwork:
         return self
 
     def __call__(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
+        for place, rows in self._tables:
+            check_indices(self._inputs[place][0], inputs[place], rows)
         return self._run(inputs) if self._guard is None else self._guard(inputs)
 
     def bind(
