@@ -7,11 +7,17 @@ from __future__ import annotations
 
 import shutil
 import subprocess
+import sys
 from pathlib import Path
 
+import numpy as np
 import pytest
-from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
+from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec, Tensor
+from muster_msgs.srv import Infer
+from tiny_models import write_ladder
 from wire import Body, RobotProcesses, Wire
+
+from muster.ros.base import qos
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 RELEASE = '866afaf9'
@@ -102,3 +108,34 @@ def test_a_team_is_upgraded_one_robot_at_a_time_and_then_survives_a_wiped_disk(
     assert [one.is_active for one in wire.alerts if one.code == 'log_replaced'] == [True, False]
     work(wire, 'wiped')
     assert done(wire) == {'before', 'wiped', *(f'after {robot}' for robot in ALL)}
+
+
+def test_robots_of_both_releases_forward_inference_to_each_other(
+    wire: Wire, old: str, start, tmp_path: Path
+) -> None:
+    """Each has a ladder that the other lacks."""
+    for robot, other, prelude, factor in (('r1', 'r2', old, 2.0), ('r2', 'r1', '', 3.0)):
+        layer = {'weight_0': np.float32([[factor]]), 'bias_0': np.float32([0.0])}
+        np.savez(tmp_path / f'{robot}.npz', **layer)
+        ladder = write_ladder(
+            tmp_path, robot, {'name': 'a', 'model': f'{robot}.npz', 'in_process': True}
+        )
+        program = f'{prelude}\nfrom muster.ros.inference_process import main\nmain()'
+        options = '--robot', robot, '--ladder', ladder, '--share-with', other
+        start(Path(sys.executable).name, '-c', program, *options)
+
+    def ask(robot: str, ladder: str, *values: float) -> Infer.Response:
+        request = Infer.Request(ladder=ladder, inputs=[Tensor(values=values)], within_s=5.0)
+        future = clients[robot].call_async(request)
+        wire.until(future.done, 'an answer')
+        return future.result()
+
+    clients = {
+        robot: wire.node.create_client(Infer, f'/{robot}/infer', qos_profile=qos.REQUESTS)
+        for robot in ('r1', 'r2')
+    }
+    wire.until(lambda: all(one.service_is_ready() for one in clients.values()), 'both nodes')
+    wire.until(lambda: ask('r1', 'r2', 1.0).outputs and ask('r2', 'r1', 1.0).outputs, 'discovery')
+    assert list(ask('r2', 'r1', 5.0).outputs[0].values) == [10.0]
+    assert list(ask('r1', 'r2', 5.0).outputs[0].values) == [15.0]
+    assert ask('r2', 'r1', 1.0, 2.0).reason.startswith('inputs: ')

@@ -38,7 +38,7 @@ from muster.ros.inference.model_desk import ModelDesk
 from muster.ros.inference.model_exchange import ModelExchange
 from muster.ros.inference.model_news import ModelNews
 from muster.ros.inference.model_parts import ask_parts
-from muster.ros.inference.tensors import arguments, as_array, as_tensor, from_named, to_named
+from muster.ros.inference.tensors import arguments, as_float32, with_types
 from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.inference.model_cache import ModelCache
 from muster.runtime.inference.respondent import BAD_INPUT, Respondent
@@ -173,34 +173,29 @@ class InferenceNode(BaseLifecycleNode):
 
     async def _infer(self, request: Infer.Request, response: Infer.Response) -> Infer.Response:
         """The service of float32 tensors. Without `within_s`, a request may wait for any time."""
-        typed = InferTensors.Request()
-        _copy_fields(request, typed, but='inputs')
         try:
-            typed.inputs = [to_named('', as_array(one)) for one in request.inputs]
+            typed = with_types(request, InferTensors.Request(), 'inputs')
         except ValueError as error:
             response.reason = f'{BAD_INPUT}{error}'
             return response
-        answer = await self._serve(typed, is_patient=True)
-        _copy_fields(answer, response, but='outputs')
-        response.outputs = [as_tensor(from_named(one)) for one in answer.outputs]
-        return response
+        return as_float32(await self._serve(typed, is_untyped=True), response, 'outputs')
 
     async def _infer_tensors(
         self, request: InferTensors.Request, response: InferTensors.Response
     ) -> InferTensors.Response:
-        response = await self._serve(request, is_patient=False)
+        response = await self._serve(request, is_untyped=False)
         response.is_safe = not response.outputs
         return response
 
     async def _serve(
-        self, request: InferTensors.Request, is_patient: bool
+        self, request: InferTensors.Request, is_untyped: bool
     ) -> InferTensors.Response:
         came_at = steady_now()
         if not request.within_s >= 0.0:
             return InferTensors.Response(
                 reason=f'within_s is {request.within_s}, but must be 0 or more'
             )
-        answer = partial(self._answer, is_patient=is_patient)
+        answer = partial(self._answer, is_untyped=is_untyped)
         recipe = read_recipe(request.ladder)
         if recipe == ((request.ladder,),):
             response = await answer(request)
@@ -215,13 +210,13 @@ class InferenceNode(BaseLifecycleNode):
         return response
 
     async def _answer(
-        self, request: InferTensors.Request, is_patient: bool
+        self, request: InferTensors.Request, is_untyped: bool
     ) -> InferTensors.Response:
         response = InferTensors.Response()
         desk = self._desks.get(request.ladder)
         if desk is None:
             if self._colleagues and not request.asked_by:
-                return await self._answer_elsewhere(request)
+                return await self._answer_elsewhere(request, is_untyped)
             known = ', '.join(sorted(self._desks))
             response.reason = f'no ladder {request.ladder!r} here; there is: {known}'
             return response
@@ -238,13 +233,17 @@ class InferenceNode(BaseLifecycleNode):
             return response
         exchange = self._exchanges.get(request.ladder)
         if exchange is not None and not request.asked_by:
-            response = await exchange.answer(request, request.within_s or file.deadline_s)
+            response = await exchange.answer(
+                request, request.within_s or file.deadline_s, is_untyped
+            )
             response.speed_factor = response.speed_factor if file.limits_speed else 1.0
             return response
-        within_s = request.within_s or (math.inf if is_patient else file.deadline_s)
+        within_s = request.within_s or (math.inf if is_untyped else file.deadline_s)
         return await desk.answer(request, inputs, within_s)
 
-    async def _answer_elsewhere(self, request: InferTensors.Request) -> InferTensors.Response:
+    async def _answer_elsewhere(
+        self, request: InferTensors.Request, is_untyped: bool
+    ) -> InferTensors.Response:
         """By a ladder that only colleagues may have."""
         exchange = self._exchanges.get(request.ladder)
         if exchange is None:
@@ -253,7 +252,7 @@ class InferenceNode(BaseLifecycleNode):
                     reason=f'{MOST_LADDERS} ladders are asked for already'
                 )
             exchange = self._share(request.ladder, self._colleagues)
-        answer = await exchange.answer(request, request.within_s or ELSEWHERE_S)
+        answer = await exchange.answer(request, request.within_s or ELSEWHERE_S, is_untyped)
         if answer.is_safe and not answer.reason.startswith(BAD_INPUT):
             others = ', '.join(self._colleagues)
             answer.reason = f'no ladder {request.ladder!r} here, and no answer from {others}'
@@ -282,13 +281,6 @@ class InferenceNode(BaseLifecycleNode):
         if self._cache is not None:
             message.status.append(_models(self._robot, self._cache))
         qos.try_publish(self._diagnostics, message)
-
-
-def _copy_fields(source: Any, target: Any, but: str) -> None:
-    """Between the messages of `Infer` and `InferTensors`, which differ only in their tensors."""
-    for field in source.get_fields_and_field_types():
-        if field != but:
-            setattr(target, field, getattr(source, field))
 
 
 def _models(robot: str, cache: ModelCache) -> DiagnosticStatus:

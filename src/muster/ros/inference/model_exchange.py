@@ -4,7 +4,8 @@
 """Has a robot's questions answered by whichever robot of some is likely to be in time.
 
 Who is asked, and what is done about slow answers, is decided by `muster.core.inference.sharing`.
-All robots are asked by the same service; the one that asks may be among them.
+Robots are asked by `infer_tensors`; the one that asks may be among them. A robot of release 0.1.0
+has only `infer`, and gets the requests that came by that service, which lose nothing on the way.
 """
 
 from __future__ import annotations
@@ -13,9 +14,10 @@ import math
 from collections import Counter
 from collections.abc import Iterable
 from functools import partial
+from typing import Any
 
 from muster_msgs.msg import NamedTensor
-from muster_msgs.srv import InferTensors
+from muster_msgs.srv import Infer, InferTensors
 from rclpy.client import Client
 from rclpy.node import Node
 from rclpy.task import Future
@@ -28,6 +30,7 @@ from muster.ros.base import names, qos
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.faults.simulated_radio import SimulatedRadio
+from muster.ros.inference.tensors import as_float32, with_types
 from muster.runtime.inference.respondent import BAD_INPUT
 
 TICK_S = 0.002
@@ -66,13 +69,22 @@ class ModelExchange:
             )
             for one in robots
         }
+        self._untyped_clients: dict[RobotId, Client[Infer.Request, Infer.Response]] = {
+            one: node.create_client(
+                Infer, names.of_team(node, f'/{one}/{names.INFER}'), qos_profile=qos.REQUESTS
+            )
+            for one in self._clients
+            if one != robot
+        }
         self._caller = Caller(self._clients, terms)
         self._requests: dict[int, InferTensors.Request] = {}
         """Of this robot, by number, while they are open."""
+        self._untyped: set[int] = set()
+        """Those of them that `infer` can carry."""
         self._settled: dict[int, Future[InferTensors.Response]] = {}
         """Where their answers are awaited."""
         self._answers: dict[int, InferTensors.Response] = {}
-        self._pending: dict[tuple[int, RobotId], Future[InferTensors.Response] | None] = {}
+        self._pending: dict[tuple[int, RobotId], tuple[Client[Any, Any], Future[Any]] | None] = {}
         """Answers that are awaited; None until the question is through the radio."""
         self._timer = steady_timer(node, TICK_S, self._tick)
         self._timer.cancel()
@@ -82,17 +94,20 @@ class ModelExchange:
         self._node.destroy_timer(self._timer)
         for settled in self._settled.values():
             settled.set_result(InferTensors.Response(is_safe=True, rung=SAFE))
-        for client in self._clients.values():
+        for client in (*self._clients.values(), *self._untyped_clients.values()):
             self._node.destroy_client(client)
 
     async def answer(
-        self, request: InferTensors.Request, within_s: float
+        self, request: InferTensors.Request, within_s: float, is_untyped: bool = False
     ) -> InferTensors.Response:
-        """To a question of this robot; the safe answer when nobody is in time."""
+        """To a question of this robot; the safe answer when nobody is in time. `is_untyped`: its
+        caller takes the outputs as float32, by position."""
         number, deeds = self._caller.put(within_s, steady_now())
         settled: Future[InferTensors.Response] = Future()
         self._settled[number] = settled
         self._requests[number] = request
+        if is_untyped and all(one.dtype == 'float32' for one in request.inputs):
+            self._untyped.add(number)
         self._perform(deeds)
         answer = await settled
         assert answer is not None
@@ -111,6 +126,7 @@ class ModelExchange:
                 case Settled(number, robot):
                     self.answered_by[robot] += 1
                     del self._requests[number]
+                    self._untyped.discard(number)
                     nobody = InferTensors.Response(is_safe=True, rung=SAFE, reason=NOBODY)
                     self._settled.pop(number).set_result(self._answers.pop(number, nobody))
         is_idle = math.isinf(self._caller.due_at)
@@ -120,32 +136,41 @@ class ModelExchange:
             self._timer.reset()
 
     def _put(self, number: int, robot: RobotId, within_s: float) -> None:
-        client, request = self._clients[robot], self._requests[number]
+        client: Client[Any, Any] = self._clients[robot]
+        request = self._requests[number]
+        if number in self._untyped and not client.service_is_ready():
+            client = self._untyped_clients.get(robot, client)
         if not client.service_is_ready():
             self._perform(self._caller.hear(number, robot, None, steady_now()))
             return
         passed_on = InferTensors.Request(ladder=request.ladder, inputs=request.inputs)
         passed_on.within_s, passed_on.asked_by, passed_on.number = within_s, self._robot, number
         self._pending[number, robot] = None
-        self._radio.carry(robot, _size(request.inputs), partial(self._send, robot, passed_on))
+        send = partial(self._send, robot, client, passed_on)
+        self._radio.carry(robot, _size(request.inputs), send)
 
-    def _send(self, robot: RobotId, request: InferTensors.Request) -> None:
+    def _send(
+        self, robot: RobotId, client: Client[Any, Any], request: InferTensors.Request
+    ) -> None:
         if (request.number, robot) in self._pending:
-            future = self._clients[robot].call_async(request)
-            self._pending[request.number, robot] = future
+            future = _call(client, request)
+            self._pending[request.number, robot] = client, future
             future.add_done_callback(partial(self._receive, request.number, robot))
 
     def _withdraw(self, number: int, robot: RobotId) -> None:
-        client, future = self._clients[robot], self._pending.pop((number, robot))
-        if future is None:
+        pending = self._pending.pop((number, robot))
+        if pending is None:
             return
+        client, future = pending
         client.remove_pending_request(future)
         word = InferTensors.Request(ladder=self._requests[number].ladder, is_withdrawn=True)
         word.asked_by, word.number = self._robot, number
         self._radio.carry(robot, 0, partial(_say, client, word))
 
-    def _receive(self, number: int, robot: RobotId, future: Future[InferTensors.Response]) -> None:
+    def _receive(self, number: int, robot: RobotId, future: Future[Any]) -> None:
         if (response := future.result()) is not None:
+            if isinstance(response, Infer.Response):
+                response = _typed(response)
             hear = partial(self._hear, number, robot, response)
             self._radio.carry(robot, _size(response.outputs), hear)
 
@@ -161,11 +186,22 @@ class ModelExchange:
         self._perform(self._caller.hear(number, robot, told, steady_now()))
 
 
-def _say(
-    client: Client[InferTensors.Request, InferTensors.Response], word: InferTensors.Request
-) -> None:
+def _say(client: Client[Any, Any], word: InferTensors.Request) -> None:
     if client.service_is_ready():
-        client.call_async(word)
+        _call(client, word)
+
+
+def _call(client: Client[Any, Any], request: InferTensors.Request) -> Future[Any]:
+    if client.srv_type is Infer:
+        return client.call_async(as_float32(request, Infer.Request(), 'inputs'))
+    return client.call_async(request)
+
+
+def _typed(response: Infer.Response) -> InferTensors.Response:
+    try:
+        return with_types(response, InferTensors.Response(), 'outputs')
+    except ValueError as error:
+        return InferTensors.Response(is_safe=True, reason=f'malformed outputs: {error}')
 
 
 def _size(tensors: Iterable[NamedTensor]) -> int:

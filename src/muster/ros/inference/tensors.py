@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 from array import array
 from collections.abc import Iterable
+from typing import Any, TypeVar
 
 import numpy as np
 from muster_msgs.msg import NamedTensor, Tensor
@@ -20,6 +21,8 @@ DTYPES = (
     *('bool', 'int8', 'int16', 'int32', 'int64', 'uint8', 'uint16', 'uint32', 'uint64'),
     *('float16', 'float32', 'float64'),
 )
+
+Message = TypeVar('Message')
 
 
 def to_named(name: str, values: ArrayLike) -> NamedTensor:
@@ -73,3 +76,22 @@ def as_tensor(values: Values) -> Tensor:
     """In one piece: given anything but an `array`, the message takes number after number."""
     numbers = array('f', values.astype(np.float32, copy=False).tobytes())
     return Tensor(shape=list(values.shape), values=numbers)
+
+
+def with_types(source: Any, target: Message, tensors: str) -> Message:
+    """Fill a request or response of `InferTensors` from one of `Infer`, whose field `tensors` is
+    the only one that differs. Raises ValueError like `as_array`."""
+    typed = [to_named('', as_array(one)) for one in getattr(source, tensors)]
+    return _filled(source, target, {tensors: typed})
+
+
+def as_float32(source: Any, target: Message, tensors: str) -> Message:
+    """The reverse of `with_types`. Names are lost, and values are rounded."""
+    untyped = [as_tensor(from_named(one)) for one in getattr(source, tensors)]
+    return _filled(source, target, {tensors: untyped})
+
+
+def _filled(source: Any, target: Message, changed: dict[str, object]) -> Message:
+    for field in source.get_fields_and_field_types():
+        setattr(target, field, changed.get(field, getattr(source, field)))
+    return target
