@@ -60,6 +60,7 @@ def contents(folder: Path) -> dict[Path, bytes | None]:
     return {one: one.read_bytes() if one.is_file() else None for one in folder.rglob('*')}
 
 
+@pytest.mark.slow
 def test_the_folder_runs_as_a_ladder_without_the_original_files(folder: Path) -> None:
     write_model(folder / 'small.onnx', idle_layers=0, inputs='bx')
     result = build('--smaller', 'small.onnx', '--deadline', '5s', '--json')
@@ -85,6 +86,7 @@ def test_the_folder_runs_as_a_ladder_without_the_original_files(folder: Path) ->
         np.testing.assert_allclose(ladder.ask(X, B).values[0], X @ WEIGHTS - B, atol=1e-4)
 
 
+@pytest.mark.slow
 def test_the_users_metric_decides_and_force_replaces_only_the_ladders_files(folder: Path) -> None:
     Path('own.py').write_text(
         'def exact(outputs, reference, samples):\n'
@@ -109,7 +111,9 @@ def test_the_users_metric_decides_and_force_replaces_only_the_ladders_files(fold
         ('full.onnx', (), 'external weights'),
         ('My Net.onnx', ('--smaller', 'narrow.onnx'), 'the same inputs'),
         ('My Net.onnx', ('--metric', 'best'), 'choose agreement'),
-        ('My Net.onnx', ('--metric', 'accuracy'), "needs 'labels'"),
+        pytest.param(
+            'My Net.onnx', ('--metric', 'accuracy'), "needs 'labels'", marks=pytest.mark.slow
+        ),
         ('My Net.onnx', ('--name', 'My Net'), 'my_net'),
         ('My Net.onnx', ('--deadline', '2', '--period', '1'), 'at most --period'),
     ],
