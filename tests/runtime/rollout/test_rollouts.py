@@ -296,3 +296,14 @@ def test_a_package_is_a_ladder_of_its_own_with_models_of_one_name_kept_apart(fle
             shutil.copy(package.paths[one.sha256], package.ladder_file.parent / one.name)
     with Respondent(package.ladder_file) as respondent:
         assert [rung.name for rung in respondent.governor.ladder.rungs] == ['only', 'small']
+
+
+def test_requests_that_no_model_served_have_no_latency(tmp_path):
+    with Fleet(tmp_path, ladder(tmp_path / 'own'), {'a': 'x'}) as fleet:
+        robot = fleet.robots['a']
+        assert robot.ask(np.full((1, 4), np.nan)).is_safe
+        robot.ladder._versions._store(np.inf)
+        assert robot.folder.read_status('walk').status.latency_s == 0.0
+        work(robot)
+        robot.ladder._versions._store(np.inf)
+        assert robot.folder.read_status('walk').status.latency_s > 0.0

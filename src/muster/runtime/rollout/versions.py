@@ -133,7 +133,7 @@ class VersionManager:
         took_s: float,
     ) -> None:
         """A request was served. While the other version is busy, only the newest is kept."""
-        if took_s:
+        if isinstance(result, Answer) and not result.is_old:  # a safe answer runs no model
             self._latencies.append(took_s)
         if self._trial is None:
             served.rejected = served.respondent.governor.rejected
