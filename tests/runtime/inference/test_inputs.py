@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import signal
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -348,3 +349,16 @@ def test_a_bad_input_among_many_of_its_shape_is_refused(tmp_path: Path) -> None:
             with pytest.raises(InputError, match='out of data bounds'):
                 ladder.ask([5])
     assert not changes
+
+
+def test_one_late_output_after_a_pause_leaves_the_last_rung_in_charge(tmp_path: Path) -> None:
+    (tmp_path / 'only.py').write_text(SLEEPER.format(seconds='question[0][0, 0].item()', mark=0))
+    file = write_ladder(tmp_path, 'rare', own('only.py'), period_s=0.2, deadline_s=0.2)
+    with Respondent(file) as rare:
+        assert not rare.ask([0.0]).is_safe
+        asked_at = time.monotonic()
+        wait_until(lambda: time.monotonic() > asked_at + 0.5)
+        rare.ask([0.25])
+        assert 'took' in rare.governor.flaws[0]
+        assert rare.ask([0.0]).rung == 'only'
+        assert [rare.ask([0.25]).rung for _ in range(3)][-1] == SAFE

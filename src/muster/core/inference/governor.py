@@ -28,6 +28,8 @@ SAFE = 'safe answer'
 """Name of what is below the last rung."""
 LATE = 'it did not answer in time'
 """The flaw of a call that was given up."""
+PAUSE_PERIODS = 1.5
+"""Without a request, from which on the caller has paused."""
 
 
 @dataclass(frozen=True)
@@ -86,6 +88,8 @@ class Governor:
         """What is in charge has not yet had a question from its beginning."""
         self._good_at = now
         """Time of the last good answer that the caller used; answers on trial do not count."""
+        self._was_good = True
+        """The last request had a good answer."""
         self._power_w = math.inf
         self._on_trial = -1
         self._trials_passed = 0
@@ -154,12 +158,19 @@ class Governor:
         if flaw:
             return self._failed(now, flaw)
         self._good_at = now
-        self._is_new = False
+        self._is_new, self._was_good = False, True
         if now > self._changed_at + self._patience[rung]:
             self._patience[rung] = self._caution.patience_s
         if self._expected_s(rung) > self._caution.most_of_deadline * self.ladder.deadline_s:
             return self._fall(now, f'the computer is {self.slowness:.3g} times slower than usual')
         return None
+
+    def begin_request(self, now: float) -> None:
+        """For callers that may pause, and to which no old answer is repeated: a pause after a good
+        answer is no time without answers, so one failure after it does not end all of them."""
+        if self._was_good and now > self._good_at + PAUSE_PERIODS * self.ladder.period_s:
+            self._good_at = now
+        self._was_good = False
 
     def may_repeat(self, now: float) -> bool:
         """Whether the last good answer may stand in for one that is missing."""

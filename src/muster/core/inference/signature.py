@@ -82,7 +82,9 @@ def in_order(
             raise InputError(f'there is no input {name!r}; {expected}')
     free = [name for name in names if name not in named]
     if len(positional) < len(free):
-        raise InputError(f'{", ".join(free[len(positional) :])} is missing; {expected}')
+        missing = free[len(positional) :]
+        verb = 'is' if len(missing) == 1 else 'are'
+        raise InputError(f'{", ".join(missing)} {verb} missing; {expected}')
     if len(positional) > len(free):
         raise InputError(f'{len(positional) + len(named)} tensors were given, but {expected}')
     given = {**named, **dict(zip(free, positional, strict=True))}

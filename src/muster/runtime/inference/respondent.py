@@ -328,6 +328,8 @@ class Respondent:
 
     def _serve(self, values: tuple[Values, ...], until: float) -> Answer:
         governor = self.governor
+        if self.file.last_good_s is None:
+            governor.begin_request(time.monotonic())
         if not self._dispatcher.admit(values):
             if self.file.last_good_s:
                 self._tell(governor.suspend(time.monotonic()))
@@ -337,7 +339,9 @@ class Respondent:
         found, detour = self._dispatcher.serve(values, until)
         if not found:
             if detour is not None:
-                return self._stand_in(values, 'no output in time, because of a large input')
+                return self._stand_in(
+                    values, 'no output in time: a large input, or a busy computer'
+                )
             self._tell(governor.lapse(time.monotonic()))
             flaws = zip(governor.ladder.rungs, governor.flaws, strict=True)
             why = '; '.join(f'{rung.name}: {flaw}' for rung, flaw in flaws if flaw)
