@@ -94,8 +94,10 @@ class ModelExchange:
         self._node.destroy_timer(self._timer)
         for settled in self._settled.values():
             settled.set_result(InferTensors.Response(is_safe=True, rung=SAFE))
-        for client in (*self._clients.values(), *self._untyped_clients.values()):
+        for client in self._clients.values():
             self._node.destroy_client(client)
+        for untyped in self._untyped_clients.values():
+            self._node.destroy_client(untyped)
 
     async def answer(
         self, request: InferTensors.Request, within_s: float, is_untyped: bool = False
