@@ -8,6 +8,7 @@ from __future__ import annotations
 import itertools
 import json
 import subprocess
+import time
 from pathlib import Path
 
 import numpy as np
@@ -36,6 +37,8 @@ def test_callers_get_a_good_version_without_a_gap_and_never_a_bad_one(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], start, tmp_path: Path
 ) -> None:
     own, clients = version(tmp_path / 'own', 10), {}
+    with robots.team_file.open('a') as file:
+        file.write('coordination: {timing: wifi}\n')
     for robot in bodies:
         robots.start(robot)
     for robot in ROBOTS:
@@ -48,7 +51,7 @@ def test_callers_get_a_good_version_without_a_gap_and_never_a_bad_one(
     """That each robot's callers have seen, in order and without repetitions."""
     numbers = itertools.count(1)
 
-    def work() -> list[float]:
+    def work() -> None:
         for robot, seen in factors.items():
             x = np.float32([next(numbers)])
             request = InferTensors.Request(ladder='scale', inputs=[to_named('x', x)])
@@ -57,11 +60,14 @@ def test_callers_get_a_good_version_without_a_gap_and_never_a_bad_one(
             assert future.result().outputs, future.result().reason
             factor = (from_named(future.result().outputs[0]) / x).item()
             seen += [] if seen[-1:] == [factor] else [factor]
-        return [seen[-1] for seen in factors.values()]
 
     def muster_model(*words: str | Path) -> tuple[int, dict]:
         process = start('muster', 'model', *words, '--json', stdout=subprocess.PIPE)
-        wire.until(lambda: work() and process.poll() is not None, f'{words[0]} ends', 120.0)
+        deadline = time.monotonic() + 120.0
+        while wire.stays(lambda: process.poll() is None, 0.05):
+            assert time.monotonic() < deadline, words
+            work()
+        work()
         return process.returncode, json.loads(process.stdout.read())
 
     status, good = muster_model('rollout', version(tmp_path / 'good', 11), *QUICK)
