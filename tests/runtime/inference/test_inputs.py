@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import signal
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -27,7 +28,9 @@ from tiny_models import (
 
 from muster.core.inference.governor import SAFE, Change
 from muster.core.inference.signature import InputError
+from muster.runtime.inference.indices import check_indices, table_sizes
 from muster.runtime.inference.ladder_file import read_ladder
+from muster.runtime.inference.network import open_network
 from muster.runtime.inference.respondent import Respondent
 from muster.runtime.inference.stale_outputs import StaleOutputGuard
 
@@ -270,6 +273,31 @@ def test_a_provider_that_repeats_its_last_output_on_failure_is_caught() -> None:
             guarded([np.array([100])])
 
 
+def test_indices_are_checked_as_the_cpu_provider_checks_them(tmp_path: Path) -> None:
+    graph = """net (int64[2] a, int32[2] b, int64[2] c) => (float[2, 3] x, float[5, 2] y,
+        float[2, 3] z, float[2] v) {
+        x = Gather(table, a)
+        wide = Cast<to = 7>(b)
+        y = Gather<axis = -1>(table, wide)
+        short = Constant<value = float[2] {1, 2}>()
+        v = Gather(short, wide)
+        clipped = Min(c, one)
+        z = Gather(table, clipped)
+    }"""
+    weights = {'table': np.ones((5, 3), np.float32), 'one': np.array(1)}
+    model = write_onnx(tmp_path / 'net.onnx', graph, **weights)
+    assert table_sizes(model.read_bytes()) == {'a': 5, 'b': 2}
+    network, _ = open_network(model)
+    for index in (-5, 4):
+        network([np.array([0, index]), np.zeros(2), np.full(2, 99)])
+        check_indices('a', np.array([0, index]), 5)
+    for index in (-6, 5):
+        with pytest.raises(Exception, match='out of data bounds'):
+            network([np.array([0, index]), np.zeros(2), np.zeros(2)])
+        with pytest.raises(InputError, match=f'a has the index {index}'):
+            check_indices('a', np.array([0, index]), 5)
+
+
 @pytest.mark.skipif(not OPENVINO, reason='ONNXRUNTIME_OPENVINO names no installation')
 def test_a_rung_runs_on_openvino(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog) -> None:
     monkeypatch.setenv('PYTHONPATH', os.environ['ONNXRUNTIME_OPENVINO'], prepend=os.pathsep)
@@ -280,5 +308,57 @@ def test_a_rung_runs_on_openvino(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
         assert text.ask(IDS, MASK).values[0].tolist() == HIDDEN
         with pytest.raises(InputError):
             text.ask(*np.ones((2, 1, POSITIONS + 1), int))
+        with pytest.raises(InputError, match=f'ids has the index {VOCABULARY}'):
+            text.ask([[1, VOCABULARY, 3]], MASK)
         assert text.ask(IDS, MASK).values[0].tolist() == HIDDEN
     assert 'CUDA is not installed' in caplog.text
+
+
+@pytest.mark.parametrize(
+    ('outputs', 'layers', 'expected'),
+    [
+        ('float[2] y', 'y = Gather(table, x)', lambda x: [10 * x]),
+        ('int64[2] x, float[3] table', '', lambda x: [x, [0, 10, 20]]),
+        ('int64[2] y, bool[2] z', 'y = Identity(x) z = Cast<to = 9>(x)', lambda x: [x, x > 0]),
+        ('int64[2] y, int64[2] y', 'y = Neg(x)', lambda x: [-x, -x]),
+        ('float[3] table, int64[2] y', 'y = Neg(x)', lambda x: [[0, 10, 20], -x]),
+        ('int64 y', 'y = ReduceSum<keepdims = 0>(x)', lambda x: [x.sum()]),
+        ('int64[1, 2] y', 'y = NonZero(x)', lambda x: [np.nonzero(x)]),  # its shape varies
+    ],
+)
+def test_each_input_of_a_repeated_shape_gets_its_own_output(
+    outputs: str, layers: str, expected, tmp_path: Path
+) -> None:
+    """From the third call on, a model may compute in place on the shared memory."""
+    graph = f'net (int64[2] x) => ({outputs}) {{ {layers} }}'
+    write_onnx(tmp_path / 'net.onnx', graph, table=10 * np.arange(3, dtype=np.float32))
+    inputs = np.array([[1, 2], [2, 1], [1, 1], [2, 2], [0, 2], [1, 2], [2, 1], [1, 1], [0, 0]])
+    with Respondent(write_ladder(tmp_path, 'fixed', 'net.onnx')) as ladder:
+        answers = [ladder.ask(one) for one in inputs]
+    for one, answer in zip(inputs, answers, strict=True):
+        assert [x.tolist() for x in answer.values] == [np.array(x).tolist() for x in expected(one)]
+
+
+def test_a_bad_input_among_many_of_its_shape_is_refused(tmp_path: Path) -> None:
+    graph = 'net (int64[1] x) => (float[1] y) { y = Gather(table, x) }'
+    write_onnx(tmp_path / 'net.onnx', graph, table=10 * np.arange(5, dtype=np.float32))
+    changes: list[Change] = []
+    with Respondent(write_ladder(tmp_path, 'fixed', 'net.onnx'), changes.append) as ladder:
+        for _ in range(2):
+            assert [ladder.ask([n]).values[0].item() for n in range(5)] == [0, 10, 20, 30, 40]
+            with pytest.raises(InputError, match='out of data bounds'):
+                ladder.ask([5])
+    assert not changes
+
+
+def test_one_late_output_after_a_pause_leaves_the_last_rung_in_charge(tmp_path: Path) -> None:
+    (tmp_path / 'only.py').write_text(SLEEPER.format(seconds='question[0][0, 0].item()', mark=0))
+    file = write_ladder(tmp_path, 'rare', own('only.py'), period_s=0.2, deadline_s=0.2)
+    with Respondent(file) as rare:
+        assert not rare.ask([0.0]).is_safe
+        asked_at = time.monotonic()
+        wait_until(lambda: time.monotonic() > asked_at + 0.5)
+        rare.ask([0.25])
+        assert 'took' in rare.governor.flaws[0]
+        assert rare.ask([0.0]).rung == 'only'
+        assert [rare.ask([0.25]).rung for _ in range(3)][-1] == SAFE
