@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,7 @@ import numpy as np
 from muster.core.inference.signature import Signature, TensorSpec
 from muster.core.inference.verdict import Values
 from muster.core.types import ConfigurationError
+from muster.runtime.inference.indices import check_indices, table_sizes
 from muster.runtime.inference.stale_outputs import StaleOutputGuard
 
 BESIDE = 'session.model_external_initializers_file_folder_path'
@@ -91,6 +93,17 @@ class OnnxNetwork:
         self._outputs = [one.name for one in self.signature.outputs]
         self._quiet = onnxruntime.RunOptions()
         self._quiet.log_severity_level = FATAL
+        self._tables: list[tuple[int, int]] = []
+        """Inputs that index a table, with its rows. Only the CPU provider checks them itself."""
+        if self.provider != CPU:
+            try:
+                sizes = table_sizes(data)
+            except ImportError:
+                sizes = {}
+                missing = f'{name}: indices are not checked without onnx: pip install onnx'
+                self.warning = '. '.join(filter(None, (self.warning, missing)))
+            inputs = enumerate(self.signature.inputs)
+            self._tables = [(place, sizes[one.name]) for place, one in inputs if one.name in sizes]
         is_openvino = any(_short(one) == 'openvino' for one in active)
         self._guard = StaleOutputGuard(self._run) if is_openvino else None
 
@@ -99,7 +112,30 @@ class OnnxNetwork:
         return self
 
     def __call__(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
+        for place, rows in self._tables:
+            check_indices(self._inputs[place][0], inputs[place], rows)
         return self._run(inputs) if self._guard is None else self._guard(inputs)
+
+    def bind(
+        self, inputs: Sequence[Values], outputs: Sequence[Values]
+    ) -> Callable[[], None] | None:
+        """A call that reads and writes these contiguous arrays in place. The caller must keep them
+        alive. None unless they have the model's input types and its fixed output shapes, and for
+        any provider but the CPU, since a device would get its copy of the inputs only once."""
+        names = [name for name, _ in self._inputs] + self._outputs
+        if (
+            self.provider != CPU
+            or len(set(names)) < len(names)  # an input that is passed through would not be written
+            or [one.dtype for one in inputs] != [dtype for _, dtype in self._inputs]
+            or [one.shape for one in outputs] != [one.shape for one in self.signature.outputs]
+        ):
+            return None
+        binding = self._session.io_binding()
+        for (name, _), one in zip(self._inputs, inputs, strict=True):
+            binding.bind_input(name, 'cpu', 0, one.dtype.type, one.shape, one.ctypes.data)
+        for name, one in zip(self._outputs, outputs, strict=True):
+            binding.bind_output(name, 'cpu', 0, one.dtype.type, one.shape, one.ctypes.data)
+        return partial(self._session.run_with_iobinding, binding, self._quiet)
 
     def _run(self, inputs: Sequence[Values]) -> tuple[Values, ...]:
         feed = {
