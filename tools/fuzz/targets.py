@@ -69,9 +69,9 @@ from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import share_folder
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.text_file import InputWarning
+from muster.runtime.files.weights_file import read_weights
 from muster.runtime.files.world_file import read_world
 from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.rollout.weights_file import read_weights
 from muster.runtime.storage.wal_format import (
     SegmentHeader,
     encode_frame,

@@ -13,8 +13,8 @@ import yaml
 from google.protobuf.message import DecodeError
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.weights_file import read_weights
 from muster.runtime.inference.ladder_file import locate, read_ladder
-from muster.runtime.rollout.weights_file import read_weights
 
 
 def trained_ladder(

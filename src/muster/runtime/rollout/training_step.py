@@ -29,9 +29,9 @@ from muster.core.learning.own_models import (
 )
 from muster.core.model_versions import ModelFile
 from muster.core.types import ConfigurationError, StorageError
+from muster.runtime.files.weights_file import read_weights
 from muster.runtime.rollout.store import describe
 from muster.runtime.rollout.trainer import ENTRY_POINT_GROUP
-from muster.runtime.rollout.weights_file import read_weights
 
 
 class WeightFiles:
