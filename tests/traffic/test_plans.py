@@ -8,7 +8,7 @@ import pytest
 from muster.core.allocation import kernel
 from muster.core.allocation.account import decode_account
 from muster.core.hierarchy.child.squad import Squad
-from muster.core.types import TaskState
+from muster.core.types import Stop, Submit, TaskSpec, TaskState
 
 from .floors import Site, hall
 
@@ -76,3 +76,13 @@ def test_a_squad_names_the_price_that_its_cheapest_robot_would_bid(tmp_path, mon
     assert len(compared) >= 20
     for together, one_by_one in compared:
         assert together == pytest.approx(one_by_one, abs=0.02)
+
+
+def test_the_first_task_of_a_batch_waits_for_those_that_are_not_committed_yet(tmp_path):
+    site = Site(tmp_path, hall(6, 4), [(2 * x, y) for x in range(3) for y in (0, 6)], squads=2)
+    run, spec = site.run, TaskSpec(kind='go_to', stops=(Stop(place='p5_3'),))
+    for number in range(20):
+        run.robots[run.leader].request(Submit(f'q{number}', spec))
+    run.agenda.run(run.agenda.now + 0.25)
+    assert site.ended(TaskState.PENDING) == 20
+    site.until(lambda: site.ended(TaskState.PENDING) == 0, 5)

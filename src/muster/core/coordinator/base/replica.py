@@ -473,6 +473,10 @@ class Replica:
         """Proposed by this leader in this term, and not applied yet."""
         return key in self._under_way
 
+    def count_under_way(self, prefix: str) -> int:
+        """Likewise, how many whose keys begin so."""
+        return sum(key.startswith(prefix) for key in self._under_way)
+
     def flush(self, now: float) -> bool:
         """Propose, persist, send and apply all that is due; returns whether anything was."""
         if not self.is_awake:

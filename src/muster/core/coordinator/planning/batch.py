@@ -38,10 +38,11 @@ class BatchWindow:
         self._length_s = length_s
         self._opened_at = -math.inf
 
-    def is_open(self, tasks: Iterable[Task], now: Instant) -> bool:
-        """Whether to wait; the window opens if `tasks` hold a batch."""
+    def is_open(self, tasks: Iterable[Task], now: Instant, arriving: int = 0) -> bool:
+        """Whether to wait; the window opens if `tasks` hold a batch, with so many that are not
+        committed yet."""
         if now.steady - self._opened_at >= QUIET_S:
             fresh = sum(now.node - task.submitted_at < BATCH_S for task in tasks)
-            if fresh >= BATCH_TASKS:
+            if fresh + arriving >= BATCH_TASKS:
                 self._opened_at = now.steady
         return now.steady - self._opened_at < self._length_s

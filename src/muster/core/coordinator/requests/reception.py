@@ -60,6 +60,8 @@ AT_ONCE = 64
 a thousand is not heard meanwhile; somebody else is elected, and finds the same thousand."""
 TURN_S = 0.02
 """[s] from one turn to the next, at least."""
+REQUEST_KEY = 'request '
+"""Begins the key of a request's proposal."""
 STARTING_S = 20.0
 """[s] after its election for which a leader waits for the other robots' features, before it
 refuses requests that need them."""
@@ -138,7 +140,7 @@ class Reception:
             self._consider(request, now)
 
     def _consider(self, request: Request, now: Instant) -> None:
-        key = f'request {request.request_id}'
+        key = REQUEST_KEY + request.request_id
         if self._replica.is_under_way(key):
             return
         reason = self._reason(request, now)

@@ -26,6 +26,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.planning.backlog_plan import is_loose
 from muster.core.coordinator.planning.batch import BatchWindow
+from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.hierarchy.base.summary import guess
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.hierarchy.parent.order_book import as_ordered
@@ -124,7 +125,9 @@ class Dealer:
         if not self._ledger.waiting_tasks():
             self._next_at = math.inf
             return
-        if self._batch.is_open(self._ledger.waiting_tasks(), now) or self._plan.holds_up(now):
+        arriving = self._replica.count_under_way(REQUEST_KEY)
+        is_gathering = self._batch.is_open(self._ledger.waiting_tasks(), now, arriving)
+        if is_gathering or self._plan.holds_up(now):
             self.wake()
             return
         self._given_back = {
