@@ -88,7 +88,9 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
 
     install_learner(tmp_path, CLIENT, monkeypatch)
     text = robots.team_file.read_text().replace('[walk]}\nskills', '[walk, grip]}\nskills')
-    robots.team_file.write_text(f'{text}motion: {{speed: {STATED}}}\ntrains: [grip]\n')
+    robots.team_file.write_text(
+        f'{text}learning: true\nmotion: {{speed: {STATED}}}\ntrains: [grip]\n'
+    )
     for robot in ALL:
         robots.start(robot, prelude=SHORT_ROUNDS)
     wire.until(lambda: wire.team and sum(one.is_fit for one in wire.team.robots) == 3, 'all fit')

@@ -43,8 +43,7 @@ class LearningTeam:
             }
             for n in range(robots)
         ]
-        contents = {'team': 't', 'world': 'w.yaml', 'robots': entries}
-        contents |= {} if learning else {'learning': False}
+        contents = {'team': 't', 'world': 'w.yaml', 'robots': entries, 'learning': learning}
         contents |= {'skills': {'go_to': {}}, 'motion': {'speed': SPEED}, **more}
         (folder / 'w.yaml').write_text(yaml.safe_dump(world))
         (folder / 't.yaml').write_text(yaml.safe_dump(contents))
