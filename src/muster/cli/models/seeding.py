@@ -138,7 +138,7 @@ def _fetched(models: Models, rollout: RolloutSummary) -> str:
     if rollout.stage is not Stage.TRANSFER or not shares:
         return ''
     tenths = int(10 * min(shares))
-    return f', {10 * tenths} % of {decimal(rollout.size)} on all {len(shares)} robots'
+    return f', {10 * tenths} % of {decimal(rollout.size)} on every robot'
 
 
 def _once(say: Callable[[str], None]) -> Callable[[str], None]:
