@@ -53,7 +53,9 @@ def test_a_squad_that_is_too_large_is_split_while_all_work(limits: SizeLimits) -
     run = team(1, 12, 2)
     result = run.run()
     assert result.violation == ''
-    assert result.bites['squads split'] == 2
+    # A split waits for work that needs the whole squad, which may be the run's last task.
+    run.agenda.run(run.agenda.now + limits.resize_after_s)
+    assert run.bites['squads split'] == 2
     assert {squad: len(robots) for squad, robots in squads(run).items()} == {
         'squad_1': 3,
         'squad_1_S2': 3,
