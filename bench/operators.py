@@ -36,6 +36,7 @@ from muster_sim.worlds.warehouse import warehouse
 
 PERIOD_S = 0.2
 QUICK_S = 5.0
+FIRST_FRAME_S = 60.0
 ESTOP_ROUNDS = 10
 CHROMIUM = shutil.which('chromium')
 AIMS = {
@@ -99,7 +100,10 @@ def measured(seconds: float, robots: int, tasks: int) -> dict[str, float]:
         meter = page.context.new_cdp_session(page)
         meter.send('Performance.enable', {'timeDomain': 'threadTicks'})
         ends_at = time.monotonic() + seconds
-        while time.monotonic() < ends_at:
+        # On a busy computer, a short run may be over before the page has shown anything.
+        while time.monotonic() < ends_at or not page.evaluate('probe.ways.length'):
+            if time.monotonic() > ends_at + FIRST_FRAME_S:
+                raise RuntimeError(f'the page showed nothing of {robots} robots')
             team.step(PERIOD_S)
             while team.records:
                 document.hear(team.records.popleft())
@@ -108,7 +112,8 @@ def measured(seconds: float, robots: int, tasks: int) -> dict[str, float]:
             writing_ms.append(1000 * (time.thread_time() - began))
             # The page writes the name of the team: its probe sees when.
             stage.show({**shown, 'team': {**shown['team'], 'name': str(1000 * time.time())}})
-            page.wait_for_timeout(1000 * PERIOD_S - writing_ms[-1])
+            page.wait_for_timeout(max(0.0, 1000 * PERIOD_S - writing_ms[-1]))
+        seconds += time.monotonic() - ends_at
         frames, ways, received = page.evaluate('[probe.frames, probe.ways, probe.bytes]')
         used = {
             one['name']: one['value'] for one in meter.send('Performance.getMetrics')['metrics']
