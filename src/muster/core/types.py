@@ -95,14 +95,22 @@ def _lost_on_the_way(kind: type[_Sparse]) -> tuple[tuple[str, object], ...]:
     return tuple(one for one in fields if isinstance(one[1], (float, _Sparse)))
 
 
+_NO_YAW = 0.0
+
+
 class Pose2D(_Sparse, frozen=True):
     """Where something stands in the map frame (REP-103: metres, radians, counter-clockwise)."""
 
     x: float
     y: float
-    yaw: float = 0.0
+    yaw: float = _NO_YAW
     level: str = ''
     """The floor of a building; empty means the first, or the only one."""
+
+    def __post_init__(self) -> None:
+        """As in the base class, but quicker: poses are made all the time."""
+        if self.yaw == 0.0:
+            force_setattr(self, 'yaw', _NO_YAW)
 
 
 LEVEL_MARK = '@'

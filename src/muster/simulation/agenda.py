@@ -23,7 +23,9 @@ class Agenda:
     def at(self, time: float, action: Callable[[], None]) -> None:
         """Perform an action at a time; in the past means now."""
         self._entered += 1
-        heapq.heappush(self._entries, (max(time, self.now), self._entered, action))
+        heapq.heappush(
+            self._entries, (time if time > self.now else self.now, self._entered, action)
+        )
 
     def after(self, delay: float, action: Callable[[], None]) -> None:
         self.at(self.now + delay, action)

@@ -31,7 +31,7 @@ class Clock:
     """How it ran until then."""
 
     def read(self, virtual: float) -> Instant:
-        return Instant(self.steady(virtual), NODE_TIME_S + virtual + self.skew_s)
+        return Instant(self.offset_s + self.rate * virtual, NODE_TIME_S + virtual + self.skew_s)
 
     def steady(self, virtual: float) -> float:
         return self.offset_s + self.rate * virtual

@@ -53,7 +53,8 @@ class Network:
         size_bytes: int = 0,
     ) -> None:
         """Deliver once, twice or never, after some time."""
-        if self.is_cut(sender, recipient):
+        can_be_cut = self.partitions or self.deaf_links or self.out_of_reach
+        if can_be_cut and self.is_cut(sender, recipient):
             return
         rng = self._rng
         delay = rng.uniform(*LATENCY_S)
@@ -85,7 +86,7 @@ class Network:
     def _deliver(self, delay: float, deliver: Callable[[], None]) -> None:
         if delay > LATENCY_S[1]:
             self._late_until = max(self._late_until, self._agenda.now + delay)
-        self._agenda.after(delay, deliver)
+        self._agenda.at(self._agenda.now + delay, deliver)
 
     def is_cut(self, sender: RobotId, recipient: RobotId) -> bool:
         """Whether messages that way are lost now."""

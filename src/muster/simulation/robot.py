@@ -112,6 +112,8 @@ class SimulatedRobot:
     """Envelopes since the process started."""
     sent_bytes: int = 0
     _alarm: float = 0.0
+    _due: float = 0.0
+    """Steady time for which the machine last asked for a tick."""
     _lives: int = 0
     _backlog: list[Event] = field(default_factory=list)
     _keyring: Keyring | None = None
@@ -137,10 +139,10 @@ class SimulatedRobot:
     @property
     def takes_part(self) -> bool:
         """The process runs, its disk keeps what it promises, and the others believe it."""
-        has_left = self.host is not None and self.host.coordinator.replica.has_left
-        is_broken = self.disks[''].is_broken
-        is_out = self.is_stalled or is_broken or has_left or self.is_shut_out
-        return self.is_up and not (is_out or self.has_lost_log)
+        if self.host is None or self.host.coordinator.replica.has_left:
+            return False
+        is_out = self.is_stalled or self.disks[''].is_broken or self.is_shut_out
+        return not (is_out or self.has_lost_log)
 
     def now(self) -> Instant:
         return self.clock.read(self.shared.agenda.now)
@@ -267,7 +269,7 @@ class SimulatedRobot:
             self._backlog.append(event)
             return
         try:
-            self._perform(self.host.step(event, self.now()))
+            self._perform(self.host.step(event, self.clock.read(self.shared.agenda.now)))
         except StrangerError:
             self.shared.bites['strangers not believed'] += 1
         self._set_alarm()
@@ -288,12 +290,24 @@ class SimulatedRobot:
         machine = self.applicant or self.host
         if machine is None:
             return
-        now = self.shared.agenda.now
-        due = max(self.clock.when(machine.next_tick()), now + 0.001)
-        if self._alarm <= now or due < self._alarm - 1e-9:
-            self._alarm = due
-            life = self._lives
-            self.shared.agenda.at(due, lambda: self._tick(life) if self._alarm == due else None)
+        self._due = machine.next_tick()
+        now, due = self.shared.agenda.now, self.clock.when(self._due)
+        if self._alarm <= now or (due < self._alarm - 1e-9 and now + 0.001 < self._alarm - 1e-9):
+            self._arm(max(due, now + 0.001))
+
+    def _arm(self, at: float) -> None:
+        self._alarm = at
+        self.shared.agenda.at(at, partial(self._ring, self._lives, at))
+
+    def _ring(self, life: int, at: float) -> None:
+        """As on a robot, there is no tick for something that has been done meanwhile."""
+        if self._alarm != at:
+            return
+        due = self.clock.when(self._due)
+        if due > at + 1e-9:
+            self._arm(due)
+        else:
+            self._tick(life)
 
     # What it does
 
@@ -326,7 +340,7 @@ class SimulatedRobot:
                     self._search(effect)
                 case Warn(code='files_differ' | 'unknown_work' as code, is_active=True):
                     self.shared.bites[f'alerts: {code}'] += 1
-        self.shared.referee.observe(self.name)
+        self.shared.referee.observe(self.config.me)
 
     def _search(self, effect: Search) -> None:
         """Search for a fixed number of steps, and be done when the time for it is over. Compiled
@@ -355,12 +369,13 @@ class SimulatedRobot:
         self.sent += 1
         self.shared.sent += 1
         self.shared.referee.sends(me)
-        incarnation = self.host.coordinator.incarnation if self.host is not None else 0
+        replica = self.host.coordinator.replica if self.host is not None else None
+        incarnation = replica.incarnation if replica else 0
         envelope = EnvelopeReceived(
             me, incarnation, self.sent, effect.kind, effect.payload, effect.group
         )
         cover = Cover(
-            version_to_send(self.host.coordinator.ledger.enabled if self.host else 0),
+            version_to_send(replica.ledger.enabled if replica else 0),
             self.config.team,
             me,
             effect.recipient,

@@ -10,11 +10,13 @@ import math
 import pytest
 
 from muster.core.coordinator.base.effects import Send
+from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.post import MOST_BYTES, Post
 from muster.core.coordinator.base.talk import Talk
-from muster.core.coordinator.base.wire import encode_message, pack, unpack
+from muster.core.coordinator.base.wire import decode_message, encode_message, pack, unpack
 from muster.core.membership.messages import Grant
+from muster.core.raft import Append
 from muster.core.raft.messages import AppendReply
 from muster.core.types import ProtocolError
 
@@ -57,7 +59,7 @@ def test_envelopes_do_not_grow_beyond_what_the_transport_likes() -> None:
     post = Post(Talk())
     sizes = (MOST_BYTES // 2, MOST_BYTES // 2, 1, 2 * MOST_BYTES, 5)
     for size in sizes:
-        post.add('r2', 'raft.append', bytes(size), 0.0)
+        post.add('r2', ('raft.append', bytes(size)), 0.0)
     envelopes = [unpack(one.kind, one.payload) for one in post.collect(0.0)]
     assert [len(letters) for letters in envelopes] == [2, 1, 1, 1]
     assert [len(payload) for letters in envelopes for _, payload in letters] == list(sizes)
@@ -84,15 +86,41 @@ def test_both_ends_count_the_same() -> None:
         assert heard.received_bytes == sum(one.sent_bytes for one in told) > 0
 
 
-def test_answers_to_signs_of_life_wait_for_company() -> None:
+def test_a_heartbeat_takes_the_newest_answer_to_the_leader_with_it() -> None:
     team = team_at_work(3)
-    follower = team[team.others(team.leader)[0]]
-    before = len(follower.asked_for(Send))
+    leader, name = team[team.leader], team.others(team.leader)[0]
+    before = len(leader.asked_for(Send)), len(team[name].asked_for(Send))
     team.run(2.0)
-    envelopes = follower.asked_for(Send)[before:]
-    answers = sum(one.kind.count('raft.append_reply') for one in envelopes)
-    assert answers >= 15, 'the leader says ten times a second that it lives'
-    assert len(envelopes) <= 12
+    heard = [one for one in leader.asked_for(Send)[before[0] :] if one.recipient == name]
+    envelopes = [one for one in team[name].asked_for(Send)[before[1] :] if one.recipient != name]
+    assert sum(one.kind.count('raft.append') for one in heard) >= 15
+    assert 9 <= len(envelopes) <= 11
+    for envelope in envelopes:
+        kinds = envelope.kind.split('+')
+        assert kinds.count('raft.append_reply') == kinds.count('team.heartbeat') == 1
+    assert team.now - leader.machine.replica.raft.answered_at(name) <= 0.35
+
+
+def test_an_answer_to_an_older_sign_of_life_does_not_replace_a_newer_one() -> None:
+    team = team_at_work(3)
+    name = team.others(team.leader)[0]
+    raft = team[name].machine.replica.raft
+    before = len(team[name].asked_for(Send))
+    for round in (10_001, 10_002, 10_000):
+        append = Append(
+            term=raft.term,
+            prev_index=raft.log.last_index,
+            prev_term=raft.log.last_term,
+            commit_index=raft.commit_index,
+            round=round,
+        )
+        team.step(name, EnvelopeReceived(team.leader, 1, 1, *encode_message(append)))
+    team.now += 0.25
+    team.tick(name)
+    sent = team[name].asked_for(Send)[before:]
+    letters = [letter for one in sent for letter in unpack(one.kind, one.payload)]
+    answers = [decode_message(*one) for one in letters if one[0] == 'raft.append_reply']
+    assert [one.round for one in answers] == [10_002, 10_000]
 
 
 def test_what_a_commit_waits_for_does_not_wait() -> None:

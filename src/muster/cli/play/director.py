@@ -115,6 +115,10 @@ class Director:
         """Everything has been asked, broken and started again."""
         return not self._agenda and not self._awaited
 
+    def is_due(self, now: float) -> bool:
+        """Whether `step` may have something to do."""
+        return bool(self._agenda) and self._agenda[0][0] <= now
+
     def step(self, scene: Scene) -> list[Action]:
         """What is due now. A fault whose target does not exist at this moment waits until it
         does, and a task until its predecessors have been answered."""

@@ -142,9 +142,9 @@ class Rehearsal:
             self._ready_at = run.agenda.now
             run.seconds += self._ready_at
             run.note('the team is ready: the times of the scenario count from here')
-        if self._director.is_over:
-            return
         now = run.agenda.now - self._ready_at
+        if not self._director.is_due(now):
+            return
         for action in self._director.step(self._scene(now)):
             match action:
                 case Ask(submit=submit):

@@ -91,6 +91,9 @@ def shortfall(
     """
     lost = report.lost_capabilities if report is not None else ()
     limits = report.limits if report is not None else {}
+    asks_more = role is not None or spec.capabilities or spec.quantities or skill.needs
+    if not (asks_more or lost) and all(map(has.__contains__, skill.requires)):
+        return ()
     lacks = [
         Lack(LackCode.LOST if name in has else LackCode.NEVER, name)
         for name in sorted(_capabilities(spec, skill, role))
@@ -116,6 +119,8 @@ def unfilled(able: ArrayLike) -> tuple[int, ...]:
     table: NDArray[np.int8] = np.atleast_2d(np.asarray(able, dtype=np.int8))
     if not table.size:
         return tuple(range(len(table)))
+    if len(table) == 1:
+        return () if table.any() else (0,)
     robots: Sequence[int] = scipy.sparse.csgraph.maximum_bipartite_matching(
         scipy.sparse.csr_array(table), perm_type='column'
     )

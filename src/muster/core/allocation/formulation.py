@@ -14,6 +14,7 @@ import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from operator import attrgetter
 
 import msgspec
 import numpy as np
@@ -286,7 +287,7 @@ def _of_robots(
     team: TeamProfile, robots: Sequence[RobotModel], places: _Places, now: Circumstances
 ) -> dict[str, object]:
     motions = [team.motion_of(one.robot).at(one.report.pace) for one in robots]
-    numbers = [[getattr(motion, name) for name in _OF_MOTION] for motion in motions]
+    numbers = list(map(attrgetter(*_OF_MOTION), motions))
     speed, walking_w, idle_w, battery_j, battery_reserve, charge_w = (
         np.array(numbers, dtype=np.float64).reshape(len(robots), len(_OF_MOTION)).T
     )
@@ -306,7 +307,7 @@ def _of_robots(
         'dock': [places.number(pose) for pose in docks.values()],
         'dock_free': np.array(
             [
-                _queue_s(team, now.queues.get(dock, ()), one.robot, lacks)
+                _queue_s(team, now.queues[dock], one.robot, lacks) if dock in now.queues else 0.0
                 for one in robots
                 for dock in docks
             ],
@@ -440,6 +441,8 @@ def _of_pairs(
     eligible[:, is_held & (holder < 0)] = False
     for column, (task_id, _) in enumerate(slots):
         work = works[task_id]
+        if not (work.failed_on or work.avoid or work.group):
+            continue
         for robot in filter(row_of.__contains__, work.failed_on):
             private[row_of[robot], column] += SECOND_CHANCE_COST
         for robot in filter(row_of.__contains__, set(work.avoid)):

@@ -187,9 +187,11 @@ def _shaped(name: str, value: ArrayLike, sizes: dict[str, int]) -> object:
     axes = _SHAPES.get(name)
     if axes is None:
         return np.ascontiguousarray(array)
-    shape = tuple(sizes[axis] for axis in axes)
+    shape = tuple(map(sizes.__getitem__, axes))
     if array.shape == shape:
         return np.ascontiguousarray(array)
+    if not array.ndim:
+        return np.full(shape, array)
     try:
         return np.ascontiguousarray(np.broadcast_to(array, shape))
     except ValueError:

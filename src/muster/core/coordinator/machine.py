@@ -114,6 +114,9 @@ NO_LEADER_S = 5.0
 """Without a leader for this long, operators are alerted."""
 WORK_S = 0.15
 """[s] after which any tick looks through the robot's work, though nothing has asked for that."""
+_ABOUT_NAMES = frozenset((Namesake, RollCall, JoinAsked))
+_NOT_ABOUT_WORK = frozenset((Append, AppendReply, Ping, Ask, Ack, Nack, Heartbeat, Grant))
+"""Regular messages: they concern the robot's own work only if they bring news."""
 
 
 class Coordinator:
@@ -160,8 +163,9 @@ class Coordinator:
         self.time.read(now)
         self._outbox = Outbox(config.me)
         self._conditions = RouteConditions()
+        self._lanes_basis: tuple[object, ...] = ()
         self._history = HistoryRecorder()
-        self._replica = Replica(
+        self.replica = self._replica = Replica(
             config.raft,
             records,
             rng,
@@ -171,6 +175,9 @@ class Coordinator:
             written=written,
             features=config.features,
         )
+        """For invariant checkers."""
+        self.ledger: Ledger = self._replica.ledger
+        """This robot's copy, to be read only."""
         self._roster = Roster(config, self._replica.ledger)
         self._accord = Accord(terms, self._replica.ledger, self._outbox)
         self.file_check = FileCheck(config, self._replica.ledger, self._outbox)
@@ -192,6 +199,8 @@ class Coordinator:
         self._known: tuple[object, ...] = ()
         """Of ledger and leader, when the robot's work was last looked through."""
         self._worked_at = -math.inf
+        self._work_due = math.inf
+        """When that is next needed; -inf after an event that concerns it."""
         self._led_by_anyone_at = now.steady
         self._alarm = ''
         """What operators were told when nobody led."""
@@ -215,16 +224,6 @@ class Coordinator:
         return self._revision + self._lookout.revision
 
     @property
-    def ledger(self) -> Ledger:
-        """This robot's copy, to be read only."""
-        return self._replica.ledger
-
-    @property
-    def replica(self) -> Replica:
-        """For invariant checkers."""
-        return self._replica
-
-    @property
     def is_outdated(self) -> bool:
         """It had left before it was started, and has only now been told."""
         return self._replica.has_parted and not self._has_been_led
@@ -232,7 +231,8 @@ class Coordinator:
     @property
     def watch(self) -> Watch | None:
         """What a leader knows of the robots; None unless this robot leads."""
-        return self._leadership.watch if self._leadership is not None else None
+        term = self._role.term
+        return term.watch if term is not None else None
 
     @property
     def own_blockers(self) -> tuple[Blocker, ...]:
@@ -276,7 +276,7 @@ class Coordinator:
 
     def has_lease(self, now: float) -> bool:
         """Whether the robot may do exclusive work."""
-        return self._performer.lease.remaining(now) > 0
+        return now < self._performer.lease.expires_at()
 
     @property
     def peers(self) -> frozenset[RobotId]:
@@ -298,52 +298,16 @@ class Coordinator:
             the envelope is not one that a correct peer sends; it has changed nothing. Count it.
         """
         now = self.time.read(now)
-        match event:
-            case EnvelopeReceived():
-                self._on_envelope(event, now)
-            case Persisted(sequence=sequence):
-                self._replica.persisted(sequence, now.steady)
-            case BodySensed(report=report, whereabouts=whereabouts, cargo=cargo):
-                if trouble := self._name_watch.trouble:
-                    report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
-                if (rollouts := self.ledger.rollouts).number:
-                    self._models.body_sensed(report.has_fallen, rollouts)
-                    report = msgspec.structs.replace(report, models=self._models.reports(rollouts))
-                if self._learning is not None:
-                    self._learning.sensed(report)
-                    report = msgspec.structs.replace(report, pace=self._learning.pace)
-                self._performer.sensed(report, whereabouts)
-                if cargo is not None:
-                    self._performer.carried(*cargo)
-                self._position_alert.sensed(report, now.steady)
-            case SkillProgressed():
-                self._performer.progressed(event)
-            case ModelsSensed(statuses=statuses):
-                self._models.sensed(statuses)
-            case RecordsRead(memory=memory):
-                if self._learning is not None:
-                    self._learning.recall(memory)
-            case ModelTrained(training=training, result=result) if training.fits:
-                if self._leadership is not None:
-                    self._leadership.averaged(training, result)
-            case ModelTrained():
-                if self._learning is not None:
-                    self._learning.training.ended(event, now.node)
-            case SkillEnded():
-                has_failed = event.outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
-                if has_failed and not event.is_impossible:
-                    self._models.task_failed(self.ledger.rollouts)
-                if self._learning is not None:
-                    self._learning.ended(event, now)
-                self._performer.ended(event, now.steady)
-            case RequestReceived(request=request):
-                self._role.requested(request, self._replica, now)
-            case SearchEnded():
-                if self._leadership is not None:
-                    self._leadership.searched(event, now)
-            case StorageFailed(reason=reason):
-                self._replica.leave('storage_failed', f'{reason}; mend the disk')
-        return self._finish(concerns_work=not _concerns_others(event))
+        if isinstance(event, EnvelopeReceived):
+            self._on_envelope(event, now)
+        elif isinstance(event, Persisted):
+            self._replica.persisted(event.sequence, now.steady)
+        elif isinstance(event, RequestReceived):
+            self._role.requested(event.request, self._replica, now)
+        else:
+            self._work_due = -math.inf
+            self._on_own_event(event, now)
+        return self._finish()
 
     def tick(self, now: Instant) -> tuple[Effect, ...]:
         """Let time pass. Early and repeated calls do no harm."""
@@ -356,8 +320,9 @@ class Coordinator:
         self._watch_for_leader(now)
         if self._leader:
             self.file_check.tick(now.steady)
-        is_due = now.steady >= min(self._performer.next_tick(), self._worked_at + WORK_S)
-        return self._finish(concerns_work=is_due)
+        if now.steady >= self._worked_at + WORK_S:
+            self._work_due = -math.inf
+        return self._finish()
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
@@ -367,9 +332,8 @@ class Coordinator:
             return min(self.time.now.steady + patience_s, self._performer.next_tick())
         return min(
             self._replica.next_tick(),
-            self._performer.next_tick(),
-            self._role.next_tick(self._leader),
-            self._lookout.next_tick(),
+            self._work_due,
+            self._role.next_tick(self._leader) if self._leader else self._lookout.next_tick(),
             self._outbox.next_due(),
         )
 
@@ -398,7 +362,8 @@ class Coordinator:
         network has too much to carry. A leader's own answers never queue: it goes by those of its
         robots too."""
         own = self._performer.heartbeats.congestion.slowdown
-        return max(own, self._leadership.slowdown) if self._leadership is not None else own
+        term = self._role.term
+        return term.slowdown if term is not None and term.slowdown > own else own
 
     @property
     def namesake(self) -> str:
@@ -435,19 +400,60 @@ class Coordinator:
 
     # Events
 
+    def _on_own_event(self, event: Event, now: Instant) -> None:
+        match event:
+            case BodySensed(report=report, whereabouts=whereabouts, cargo=cargo):
+                if trouble := self._name_watch.trouble:
+                    report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
+                if (rollouts := self.ledger.rollouts).number:
+                    self._models.body_sensed(report.has_fallen, rollouts)
+                    report = msgspec.structs.replace(report, models=self._models.reports(rollouts))
+                if self._learning is not None:
+                    self._learning.sensed(report)
+                    report = msgspec.structs.replace(report, pace=self._learning.pace)
+                self._performer.sensed(report, whereabouts)
+                if cargo is not None:
+                    self._performer.carried(*cargo)
+                self._position_alert.sensed(report, now.steady)
+            case SkillProgressed():
+                self._performer.progressed(event)
+            case ModelsSensed(statuses=statuses):
+                self._models.sensed(statuses)
+            case RecordsRead(memory=memory):
+                if self._learning is not None:
+                    self._learning.recall(memory)
+            case ModelTrained(training=training, result=result) if training.fits:
+                if self._leadership is not None:
+                    self._leadership.averaged(training, result)
+            case ModelTrained():
+                if self._learning is not None:
+                    self._learning.training.ended(event, now.node)
+            case SkillEnded():
+                has_failed = event.outcome in (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
+                if has_failed and not event.is_impossible:
+                    self._models.task_failed(self.ledger.rollouts)
+                if self._learning is not None:
+                    self._learning.ended(event, now)
+                self._performer.ended(event, now.steady)
+            case SearchEnded():
+                if self._leadership is not None:
+                    self._leadership.searched(event, now)
+            case StorageFailed(reason=reason):
+                self._replica.leave('storage_failed', f'{reason}; mend the disk')
+
     def _on_envelope(self, event: EnvelopeReceived, now: Instant) -> None:
         letters = unpack(event.kind, event.payload)
         messages = [decode_message(kind, payload) for kind, payload in letters]
-        calls = [message for message in messages if type(message) is Namesake]
-        for call in calls:
-            if event.sender in (self.config.me, self._leader) or self._replica.doubt is not None:
-                self._name_watch.heard(call)
-            elif self._leadership is not None:
-                self._leadership.asked_for_namesake(event.sender, call, now)
-        if not self._replica.is_awake or len(calls) == len(messages):
+        kinds = set(map(type, messages))
+        if not _ABOUT_NAMES.isdisjoint(kinds):
+            self._hear_namesakes(event.sender, messages, now)
+            if self._replica.is_awake and event.sender != self.config.me:
+                self._hear_stranger(event.sender, event.incarnation, messages, now)
+            if kinds == {Namesake}:
+                self._work_due = -math.inf
+                return
+        if not self._replica.is_awake:
             return
-        if event.sender != self.config.me:
-            self._hear_stranger(event.sender, event.incarnation, messages, now)
         if not self._is_peer(event.sender):
             self._doubt(event.sender, messages)
             return
@@ -456,10 +462,23 @@ class Coordinator:
                 self._leadership.asked_who_belongs(event.sender, event.incarnation)
             return
         self._lookout.heard(event.sender, event.incarnation, now.steady)
-        for (kind, payload), message in zip(letters, messages, strict=True):
-            self._outbox.talk.heard(kind, len(payload))
+        if not kinds <= _NOT_ABOUT_WORK:
+            self._work_due = -math.inf
+        self._outbox.talk.heard(letters)
+        for message in messages:
             self._deliver(event.sender, event.incarnation, message, now)
         self._lives[event.sender] = event.incarnation
+
+    def _hear_namesakes(
+        self, sender: RobotId, messages: Sequence[PeerMessage], now: Instant
+    ) -> None:
+        for call in messages:
+            if not isinstance(call, Namesake):
+                continue
+            if sender in (self.config.me, self._leader) or self._replica.doubt is not None:
+                self._name_watch.heard(call)
+            elif self._leadership is not None:
+                self._leadership.asked_for_namesake(sender, call, now)
 
     def _is_peer(self, robot: RobotId) -> bool:
         """Also those who have the log, before and after the ledger names them."""
@@ -496,27 +515,30 @@ class Coordinator:
         """The newest incarnation that was heard, or that the ledger knows: a robot whose memory
         was wiped counts from 1 again, and knows nothing of what it has promised."""
         known = self.ledger.roster.get(robot)
-        return max(self._lives.get(robot, 0), known.incarnation if known else 0)
+        heard = self._lives.get(robot, 0)
+        return known.incarnation if known and known.incarnation > heard else heard
 
     def _deliver(
         self, sender: RobotId, incarnation: int, message: PeerMessage, now: Instant
     ) -> None:
-        leadership = self._leadership
+        leadership = self._role.term
         match message:
             case Append() | AppendReply():  # most frequent, so tried first
                 self._on_raft(sender, message, now)
-            case Ping() | Ask() | Ack() | Nack():
-                self._lookout.deliver(sender, incarnation, message, now.steady)
             case Heartbeat():
                 if leadership is not None:
                     leadership.heard(sender, incarnation, message, now)
             case Grant():
                 if sender == self._leader:
+                    if self._performer.awaits_grant:
+                        self._work_due = -math.inf
                     is_mine = self._performer.granted(message, now.steady)
                     if is_mine and sender != self.config.me:
                         self.time.told(SQUAD, message.at, message.heard_at)
                         at = message.leader_in_way_at
                         self._leader_in_way = {} if at is None else {sender: at}
+            case Ping() | Ask() | Ack() | Nack():
+                self._lookout.deliver(sender, incarnation, message, now.steady)
             case Call():
                 if sender == self._leader:
                     self._performer.bidding.called(message)
@@ -567,7 +589,8 @@ class Coordinator:
             self._replica.step(sender, message, now.steady)
         elif self._replica.doubt is not None and isinstance(message, Append):
             self._outbox.send(sender, Namesake(self.began_at))
-        self._note_leader(now)
+        if self._replica.leader != self._leader:
+            self._note_leader(now)
 
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self._revision += 1
@@ -580,6 +603,10 @@ class Coordinator:
 
     def _follow_lanes(self) -> None:
         """Have bids and the body's routes honour the ledger's closed and blocked lanes."""
+        basis = (self.ledger.closed_lanes, self.ledger.blockers, self.ledger.crowding)
+        if basis == self._lanes_basis:
+            return
+        self._lanes_basis = basis
         delays = expected_delays(self.config.aisles, self.ledger.crowding)
         conditions = RouteConditions(self.ledger.closed_lanes, self.ledger.blockers, delays)
         if conditions != self._conditions:
@@ -600,35 +627,43 @@ class Coordinator:
 
     # The end of a step
 
-    def _finish(self, concerns_work: bool = True) -> tuple[Effect, ...]:
+    def _finish(self) -> tuple[Effect, ...]:
         """Follow up until nothing is left to do, then hand out the effects.
 
         Most messages of consensus change nothing for the robot's own work: it is looked through
         when they do, and when it is time.
         """
-        replica, is_busy = self._replica, True
+        replica, state, is_busy = self._replica, self._replica.raft.state, True
         while is_busy:
             now = self.time.now
-            self._note_leader(now)
+            if replica.leader != self._leader:
+                self._note_leader(now)
             if self._role.term is not None:
                 self._role.term.tick(now)
             is_busy = replica.flush(now.steady)
-            known = (replica.applied_index, replica.raft.term, replica.leader)
+            known = (replica.applied_index, state.term, state.leader, replica.is_awake)
             if known != self._known:
                 self._known = known
                 self._follow_lanes()
                 self._accord.look()
-                concerns_work = True
-            if concerns_work:
-                concerns_work, self._worked_at = False, now.steady
-                self._performer.tick(now)
-                if self._learning is not None:
-                    state = self._performer.state
-                    self._learning.tick(state.running, state.report, self._leader, now)
-            for message in self._outbox.take_own():
-                is_busy = concerns_work = True
-                self._deliver(self.config.me, self.incarnation, message, now)
+                self._work_due = -math.inf
+            if now.steady >= self._work_due:
+                self._work(now)
+            if self._outbox.has_own:
+                is_busy = True
+                for message in self._outbox.take_own():
+                    if type(message) not in _NOT_ABOUT_WORK:
+                        self._work_due = -math.inf
+                    self._deliver(self.config.me, replica.incarnation, message, now)
         return self._outbox.drain(now.steady)
+
+    def _work(self, now: Instant) -> None:
+        self._performer.tick(now)
+        if self._learning is not None:
+            state = self._performer.state
+            self._learning.tick(state.running, state.report, self._leader, now)
+        self._worked_at = now.steady
+        self._work_due = self._performer.next_tick()
 
     def _begin_term(self) -> Leadership:
         return Leadership(
@@ -643,13 +678,13 @@ class Coordinator:
         )
 
     def _note_leader(self, now: Instant) -> None:
+        """Another robot leads, or nobody."""
         replica = self._replica
         self._role.follow(replica, now)
-        if replica.leader != self._leader:
-            self._has_been_led = True
-            self._tell_of_leader(self._leader, replica.leader)
-            self._leader = replica.leader
-            self._revision += 1
+        self._has_been_led = True
+        self._tell_of_leader(self._leader, replica.leader)
+        self._leader = replica.leader
+        self._revision += 1
 
     def _tell_of_leader(self, before: RobotId, after: RobotId) -> None:
         term = self._replica.raft.term
@@ -677,6 +712,8 @@ class Coordinator:
     def _watch_for_leader(self, now: Instant) -> None:
         if self._leader:
             self._led_by_anyone_at = now.steady
+            if not self._alarm:
+                return
         has_left = self._replica.has_left
         is_missing = not has_left and now.steady - self._led_by_anyone_at > NO_LEADER_S
         if is_missing and now.steady >= self._roll_call_due:
@@ -695,11 +732,3 @@ class Coordinator:
         text = f'no leader: {quorum} of the {size} robots must be able to talk to each other'
         missing = [robot for robot in membership.voters if not self._lookout.answers(robot)]
         return f'{text}; nothing is heard of {", ".join(missing)}' if missing else text
-
-
-def _concerns_others(event: Event) -> bool:
-    """It is for the ledger, or about who lives, and concerns the robot's own work only if that
-    brings news."""
-    if isinstance(event, EnvelopeReceived):
-        return event.kind.startswith(('raft.', 'swim.'))
-    return isinstance(event, Persisted | RequestReceived)

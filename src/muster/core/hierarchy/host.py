@@ -11,6 +11,7 @@ it adds nothing to the coordinator.
 
 from __future__ import annotations
 
+import math
 import random
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -65,6 +66,8 @@ from muster.core.membership.units import (
     UnitGrant,
     UnitReport,
 )
+from muster.core.membership.watch import Watch
+from muster.core.raft.messages import Append, AppendReply
 from muster.core.types import (
     GroupId,
     Instant,
@@ -76,6 +79,8 @@ from muster.core.types import (
 
 FROM_UNITS = (UnitReport, Prices, HomeAsked)
 """What leaders of units say, and their robots: any of them, also one that joined later."""
+POLL_S = 0.05
+"""After so long, any event lets the leader of a group above look at its timers."""
 
 
 @dataclass
@@ -119,13 +124,17 @@ class Host:
         self._lives: dict[RobotId, int] = {}
         above = groups_above(config.me, groups)
         self._floors = tuple(_Floor(group, Outbox(config.me, group.name)) for group in above)
+        self._floor_named = {floor.group.name: floor for floor in self._floors}
         self._squads = squads_in(groups)
         self.stations: dict[GroupId, Station] = {}
         """This robot's seats in groups above."""
         own = tuple(records.get('', ()))
         if not above:
-            self._only = Coordinator(config, own, rng, now, time=self.time)
+            self._note_machines(Coordinator(config, own, rng, now, time=self.time))
             return
+        self._floors_due = self._poll_due = -math.inf
+        self._led: tuple[Watch, int] | None = None
+        """The term and the ledger index of the squad that this robot led when the floors ran."""
         floor = self._floors[0]
         self._residence = Residence(
             config,
@@ -139,28 +148,21 @@ class Host:
             now,
             self.time,
         )
+        self._note_machines(self._residence.coordinator)
         for floor in self._floors:
             log = tuple(records.get(floor.group.name, ()))
             if log or config.me in floor.group.seats:
                 self._sit_down(floor, log, now)
 
-    @property
-    def coordinator(self) -> Coordinator:
+    def _note_machines(self, coordinator: Coordinator) -> None:
+        self.coordinator = coordinator
         """Of the squad to which the robot belongs."""
-        return self._residence.coordinator if self._floors else self._only
-
-    @property
-    def squad(self) -> GroupId:
+        self.squad = self._residence.squad if self._floors else self.config.profile.squad
         """To which the robot belongs: that of the team file, or one that has taken it in."""
-        return self._residence.squad if self._floors else self.config.profile.squad
-
-    @property
-    def replicas(self) -> dict[GroupId, Replica]:
-        """Its copy of each ledger that it keeps, by the name of the squad or group."""
-        replicas = {self.squad: self.coordinator.replica}
-        for name, station in self.stations.items():
-            replicas[name] = station.replica
-        return replicas
+        above = {name: station.replica for name, station in self.stations.items()}
+        self.replicas: Mapping[GroupId, Replica] = {self.squad: coordinator.replica, **above}
+        """Its copy of each ledger that it keeps, by the name of the squad or group. Replaced
+        when that changes."""
 
     # What drivers call
 
@@ -179,50 +181,38 @@ class Host:
         """Take one event; ProtocolError when it is an envelope that no correct peer sends."""
         if not self._floors:
             return self.coordinator.step(event, now)
-        own, now = now, self.time.read(now)
-        effects = self._residence.leave_if_due(own)
-        match event:
-            case EnvelopeReceived() if not self._residence.concerns(event):
-                self._on_envelope(event, now)
-            case Persisted(sequence=sequence, group=group) if group:
-                self.stations[group].replica.persisted(sequence, now.steady)
-            case StorageFailed(reason=reason, group=group) if group:
-                leave = self.stations[group].replica.leave
-                leave('storage_failed', f'{group}: {reason}; mend the disk')
-            case SearchEnded(group=group) if group:
-                if (directorate := self.stations[group].directorate) is not None:
-                    directorate.searched(event, now)
-            case ModelTrained(training=training, result=result) if training.group:
-                if (directorate := self.stations[training.group].directorate) is not None:
-                    directorate.averaged(training, result)
-            case RequestReceived(request=request):
-                station = self._floors[-1].station
-                if station is not None:
-                    station.requested(request, now)
-            case _:
-                effects += self._residence.step(event, own)
-        return self._finish(effects, own)
+        residence = self._residence
+        effects = residence.leave_if_due(now) if residence.orphan.beginning else []
+        if isinstance(event, EnvelopeReceived):
+            is_for_squad = residence.concerns(event)
+        else:
+            is_for_squad = not self._step_above(event, self.time.read(now))
+        if is_for_squad:
+            effects += residence.step(event, now)
+        else:
+            self._floors_due = -math.inf
+            if isinstance(event, EnvelopeReceived):
+                self._on_envelope(event, self.time.read(now))
+        return self._finish(effects, now)
 
     def tick(self, now: Instant) -> tuple[Effect, ...]:
         """Let time pass. Early and repeated calls do no harm."""
         if not self._floors:
             return self.coordinator.tick(now)
         effects = self._residence.leave_if_due(now)
-        self.coordinator.file_check.ledgers_above = [one.ledger for one in self.stations.values()]
-        return self._finish(effects + self._residence.tick(now), now)
+        is_for_floors = now.steady >= self._floors_due and self.coordinator.replica.is_awake
+        if not is_for_floors or now.steady >= self._residence.next_tick(now.steady):
+            above = [one.ledger for one in self.stations.values()]
+            self.coordinator.file_check.ledgers_above = above
+            effects += self._residence.tick(now)
+        return self._finish(effects, now)
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
         if not self._floors:
             return self.coordinator.next_tick()
         due = self._residence.next_tick(self.time.now.steady)
-        for floor in self._floors:
-            due = min(due, floor.outbox.next_due())
-            if floor.agent is not None:
-                due = min(due, floor.agent.next_tick())
-            if floor.station is not None and floor.station.replica.is_awake:
-                due = min(due, floor.station.next_tick())
-        return due
+        return due if due < self._floors_due else self._floors_due
 
     @property
     def peers(self) -> frozenset[RobotId]:
@@ -336,6 +326,28 @@ class Host:
 
     # Within
 
+    def _step_above(self, event: Event, now: Instant) -> bool:
+        """Take an event that is no envelope; False if it is for the squad."""
+        match event:
+            case Persisted(sequence=sequence, group=group) if group:
+                self.stations[group].replica.persisted(sequence, now.steady)
+            case StorageFailed(reason=reason, group=group) if group:
+                leave = self.stations[group].replica.leave
+                leave('storage_failed', f'{group}: {reason}; mend the disk')
+            case SearchEnded(group=group) if group:
+                if (directorate := self.stations[group].directorate) is not None:
+                    directorate.searched(event, now)
+            case ModelTrained(training=training, result=result) if training.group:
+                if (directorate := self.stations[training.group].directorate) is not None:
+                    directorate.averaged(training, result)
+            case RequestReceived(request=request):
+                station = self._floors[-1].station
+                if station is not None:
+                    station.requested(request, now)
+            case _:
+                return False
+        return True
+
     def _sit_down(self, floor: _Floor, records: Iterable[bytes], now: Instant) -> Station:
         """Take this robot's seat in a group above."""
         place = self._floors.index(floor)
@@ -352,6 +364,7 @@ class Host:
             self.time,
         )
         self.stations[floor.group.name] = station
+        self._note_machines(self.coordinator)
         return station
 
     def _may_act(self, above: _Floor | None, now: float) -> bool:
@@ -377,7 +390,7 @@ class Host:
         return seats
 
     def _on_envelope(self, event: EnvelopeReceived, now: Instant) -> None:
-        floor = next((one for one in self._floors if one.group.name == event.group), None)
+        floor = self._floor_named.get(event.group)
         if not event.group or origin_of(event.group) in self._squads:
             squad = self._residence.squad_named(event)
             if squad == self._residence.former:
@@ -390,21 +403,23 @@ class Host:
         if event.sender == self.config.me:
             raise ProtocolError(f'{event.sender!r} is this robot itself')
         if (
-            not all(isinstance(message, FROM_UNITS) for message in messages)
-            and event.sender not in floor.group.robots
+            event.sender not in floor.group.robots
+            and not all(isinstance(message, FROM_UNITS) for message in messages)
             and event.sender not in self._seats_of(floor)
         ):
             raise StrangerError(f'{event.sender!r} has no seat in {event.group!r}')
         if event.incarnation < self._lives.get(event.sender, 0):
             return
         self._lives[event.sender] = event.incarnation
-        for (kind, payload), message in zip(letters, messages, strict=True):
-            floor.outbox.talk.heard(kind, len(payload))
+        floor.outbox.talk.heard(letters)
+        for message in messages:
             self._deliver(floor, event.sender, message, now)
 
     def _deliver(self, floor: _Floor, sender: RobotId, message: PeerMessage, now: Instant) -> None:
         agent = floor.agent
         match message:
+            case Append() | AppendReply() if floor.station is not None:  # most frequent
+                floor.station.deliver(sender, message, now)
             case UnitGrant():
                 if agent is not None:
                     agent.granted(sender, message, now)
@@ -432,14 +447,36 @@ class Host:
 
     def _finish(self, effects: list[Effect], own: Instant) -> tuple[Effect, ...]:
         """Follow up until nobody on this robot has anything to say to another."""
-        coordinator = self._residence.coordinator
-        effects += self._residence.orphan.tick(coordinator, own)
-        first = self._floors[0]
-        if self.stations or coordinator.watch is not None or first.agent or first.outbox.has_own:
-            self._run_floors(coordinator, effects, own)
-        for floor in self._floors:
-            effects += floor.outbox.drain(own.steady)
+        residence = self._residence
+        coordinator, orphan = residence.coordinator, residence.orphan
+        if coordinator is not self.coordinator:
+            self._note_machines(coordinator)
+        effects += orphan.tick(coordinator, own)
+        watch = coordinator.watch
+        led = (watch, coordinator.replica.applied_index) if watch is not None else None
+        is_calm = coordinator.replica.is_awake and not orphan.is_seeking
+        is_due = own.steady >= self._floors_due or own.steady >= self._poll_due
+        if is_due or led != self._led or not is_calm:
+            first = self._floors[0]
+            if self.stations or watch is not None or first.agent or first.outbox.has_own:
+                self._run_floors(coordinator, effects, own)
+            self._led = led
+            self._drain_floors(effects, own.steady)
         return tuple(effects)
+
+    def _drain_floors(self, effects: list[Effect], now: float) -> None:
+        """Take the floors' effects, and note when they are to run again if nothing happens."""
+        due = self._poll_due = math.inf
+        for floor in self._floors:
+            effects += floor.outbox.drain(now)
+            due = min(due, floor.outbox.next_due())
+            if floor.agent is not None:
+                due = min(due, floor.agent.next_tick())
+            if floor.station is not None and floor.station.replica.is_awake:
+                due = min(due, floor.station.next_tick())
+                if floor.station.directorate is not None:
+                    self._poll_due = now + POLL_S
+        self._floors_due = due
 
     def _run_floors(self, coordinator: Coordinator, effects: list[Effect], own: Instant) -> None:
         """For a robot that leads its squad, or has a seat above it."""

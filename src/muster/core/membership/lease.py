@@ -35,6 +35,8 @@ class AuthorityLease:
 
     def applied(self, applied_index: int) -> None:
         """The ledger has been applied up to `applied_index`."""
+        if not self._waiting:
+            return
         still_waiting = []
         for grant in self._waiting:
             if grant.commit_index > applied_index:

@@ -106,7 +106,8 @@ class Watch:
 
     def is_alive(self, robot: RobotId, now: float) -> bool:
         """Heard within the detection time."""
-        return robot in self._sightings and self.silence(robot, now) <= self._config.detection_s
+        seen = self._sightings.get(robot)
+        return seen is not None and now - seen.heard_at <= self._config.detection_s
 
     def may_be_released(self, robot: RobotId, now: float, least_s: float = 0.0) -> bool:
         """Whether the robot's authority has certainly ended, whoever gave it.

@@ -76,6 +76,8 @@ class RaftConfig:
     def heartbeat_when(self, slowdown: float) -> float:
         """Between heartbeats while the network has too much to carry: so many times longer, as far
         as followers wait for the next but one."""
+        if slowdown == 1.0:
+            return self.heartbeat_s
         return max(self.heartbeat_s, min(self.heartbeat_s * slowdown, 0.4 * self.election_min_s))
 
     @property

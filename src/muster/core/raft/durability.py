@@ -124,4 +124,6 @@ class Durability:
 
     def has_news(self, hard: HardState) -> bool:
         """Whether anything was decided that is not being written."""
-        return bool(self._entries) or self._checkpoint is not None or hard != self._written
+        if self._entries or self._checkpoint is not None:
+            return True
+        return hard is not self._written and hard != self._written

@@ -85,7 +85,7 @@ class Elections:
         self.be_patient(now)
         state = self._state
         state.enter(RaftRole.CANDIDATE, '', cause, term=state.term + 1)
-        state.voted_for = state.config.me
+        state.vote_for(state.config.me)
         self.stood += 1
         self._ballot = {}
         self.others_until = self.leaderless_since
@@ -145,7 +145,7 @@ class Elections:
         if request.is_poll:
             self._give_way(sender, request, now)
         else:
-            state.voted_for = sender
+            state.vote_for(sender)
             self.be_patient(now)
         reply = VoteReply(
             term=request.term,

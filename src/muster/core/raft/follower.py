@@ -67,11 +67,11 @@ class Follower:
         elif state.log.term_at(prev_index) != message.prev_term:
             self.refuse(sender, message)
             return
-        fresh = state.log.merge(entries, state.commit_index)
-        if fresh:
+        if entries and (fresh := state.log.merge(entries, state.commit_index)):
             state.durability.replaced(fresh)
         last_new = prev_index + len(entries)
-        state.commit(min(message.commit_index, last_new))
+        if message.commit_index > state.commit_index:
+            state.commit(min(message.commit_index, last_new))
         if message.entries:
             state.promise(sender, self._acceptance(message.round, last_new))
         else:

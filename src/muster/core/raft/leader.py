@@ -12,6 +12,7 @@ from __future__ import annotations
 import math
 from collections import OrderedDict, deque
 from collections.abc import Callable, Collection, Sequence
+from operator import attrgetter
 
 from muster.core.raft.log import encode_membership
 from muster.core.raft.membership import Membership
@@ -31,6 +32,8 @@ from muster.core.raft.state import MemberState
 from muster.core.types import MusterError, RobotId
 
 ROUNDS_REMEMBERED = 4096
+_ANSWERED_AT, _ANSWERED_ROUND = attrgetter('answered_at'), attrgetter('answered_round')
+_MATCH_INDEX = attrgetter('match_index')
 
 
 class MembershipRefusedError(MusterError):
@@ -61,6 +64,8 @@ class Leader:
         """When those followers are to learn of the newest commit who have not yet."""
         self._awaited_index = state.log.last_index
         """Of the newest entry that followers wait to see committed."""
+        self._first_index = state.log.last_index + 1
+        """Of this term."""
         self._state = state
         self._log = state.log
         self._commit_times = commit_times
@@ -81,7 +86,7 @@ class Leader:
 
         No other leader can have been elected before that moment.
         """
-        return self._quorum_of(lambda one: one.answered_at, now)
+        return self._quorum_of(_ANSWERED_AT, now)
 
     def has_lease(self, now: float) -> bool:
         """Whether no other leader can have been elected until now, by clocks that drift no more
@@ -98,18 +103,12 @@ class Leader:
     @property
     def is_settled(self) -> bool:
         """An entry of this term is committed: the commit index is now everyone's (section 6.4)."""
-        return self._log.term_at(self._state.commit_index) == self._state.term
+        return self._state.commit_index >= self._first_index
 
     def _quorum_of(self, value: Callable[[Progress], float], mine: float) -> float:
-        return self._log.membership.reached_by_quorum(
-            lambda robot: (
-                mine
-                if robot == self._state.config.me
-                else value(self._progress[robot])
-                if robot in self._progress
-                else -math.inf
-            )
-        )
+        values = {robot: value(progress) for robot, progress in self._progress.items()}
+        values[self._state.config.me] = mine
+        return self._log.membership.reached_by_quorum(values.__getitem__)
 
     # Replication
 
@@ -141,7 +140,7 @@ class Leader:
     @property
     def next_due(self) -> float:
         """Steady time at which `attend` is next needed."""
-        return min(self._heartbeat_due, self._notice_due)
+        return self._heartbeat_due if self._heartbeat_due < self._notice_due else self._notice_due
 
     def attend(self, now: float, early_s: float) -> None:
         """Send what is due: a heartbeat to everybody, perhaps a little early, or news of a commit
@@ -173,7 +172,7 @@ class Leader:
         self._open_round(now)
         for peer, progress in self._progress.items():
             is_supplied = False
-            if not self._is_silent(progress, now):
+            if self._lacks_entries(progress) and not self._is_silent(progress, now):
                 progress.is_waiting = False
                 is_supplied = self._supply(peer, progress)
             if not is_supplied:
@@ -192,9 +191,11 @@ class Leader:
         else:
             agreed = self._log.last_not_after(reply.hint_index, reply.hint_term)
             progress.refuse(reply.prev_index, agreed + 1)
-        self._open_round(now)
-        self._supply(sender, progress)
-        self._maybe_hand_over()
+        if self._lacks_entries(progress):
+            self._open_round(now)
+            self._supply(sender, progress)
+        if self.transfer_to:
+            self._maybe_hand_over()
 
     def on_snapshot_reply(self, sender: RobotId, reply: SnapshotReply, now: float) -> None:
         progress = self._answered(sender, reply.round)
@@ -215,8 +216,10 @@ class Leader:
         if progress is None:
             return None
         sent_at = self._round_sent_at.get(round, -math.inf)
-        progress.answered_at = max(progress.answered_at, sent_at)
-        progress.answered_round = max(progress.answered_round, min(round, self._round))
+        if sent_at > progress.answered_at:
+            progress.answered_at = sent_at
+        if round > progress.answered_round:
+            progress.answered_round = min(round, self._round)
         return progress
 
     def _supply(self, peer: RobotId, progress: Progress) -> bool:
@@ -236,6 +239,10 @@ class Leader:
             self._send_entries(peer, progress)
             is_supplied = True
         return is_supplied
+
+    def _lacks_entries(self, progress: Progress) -> bool:
+        """False for a follower to which the whole log has been streamed."""
+        return progress.next_index <= self._log.last_index or progress.pace is not Pace.STREAM
 
     def _is_silent(self, progress: Progress, now: float) -> bool:
         """Nothing but signs of life is sent to a follower that has not answered for long."""
@@ -311,7 +318,9 @@ class Leader:
         can still be replaced, and becomes committed along with a newer one.
         """
         state = self._state
-        index = int(self._quorum_of(lambda one: one.match_index, state.durability.index))
+        if state.commit_index >= self._log.last_index:
+            return False
+        index = int(self._quorum_of(_MATCH_INDEX, state.durability.index))
         if index <= state.commit_index or self._log.term_at(index) != state.term:
             return False
         is_awaited = state.commit_index < self._awaited_index
@@ -477,7 +486,7 @@ class Leader:
         """Reads whose leader was still the leader after they were asked."""
         if self._reads.is_empty or not self.is_settled:
             return []
-        return self._reads.confirmed(self._quorum_of(lambda one: one.answered_round, math.inf))
+        return self._reads.confirmed(self._quorum_of(_ANSWERED_ROUND, math.inf))
 
     def give_up_reads(self) -> list[PendingRead]:
         return self._reads.give_up()

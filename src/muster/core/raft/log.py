@@ -53,10 +53,6 @@ class Log:
         return self._sizes[-1] - self._sizes[0]
 
     @property
-    def last_index(self) -> int:
-        return self.base_index + len(self._entries)
-
-    @property
     def last_term(self) -> int:
         return self._entries[-1].term if self._entries else self._base_term
 
@@ -119,6 +115,7 @@ class Log:
             if entry.kind is EntryKind.MEMBERSHIP:
                 self._memberships.append((entry.index, decode_membership(entry.data)))
         self._entries.extend(entries)
+        self.last_index += len(entries)
 
     def merge(self, entries: Sequence[Entry], committed: int) -> tuple[Entry, ...]:
         """Take a leader's entries; returns those that were new here.
@@ -163,7 +160,7 @@ class Log:
             self._begin_at(snapshot)
 
     def _begin_at(self, snapshot: Snapshot) -> None:
-        self.base_index = snapshot.index
+        self.base_index = self.last_index = snapshot.index
         self._base_term = snapshot.term
         self._entries: list[Entry] = []
         self._sizes = [0]
@@ -182,5 +179,6 @@ class Log:
     def _truncate(self, index: int) -> None:
         del self._entries[index - self.base_index - 1 :]
         del self._sizes[index - self.base_index :]
+        self.last_index = self.base_index + len(self._entries)
         while self._memberships[-1][0] >= index and len(self._memberships) > 1:
             self._memberships.pop()

@@ -32,6 +32,8 @@ class Membership(msgspec.Struct, frozen=True):
     @property
     def everyone(self) -> tuple[RobotId, ...]:
         """All who receive the log, each once."""
+        if not (self.outgoing or self.learners):
+            return self.voters
         return tuple(dict.fromkeys((*self.voters, *self.outgoing, *self.learners)))
 
     @property
@@ -44,9 +46,10 @@ class Membership(msgspec.Struct, frozen=True):
 
     def has_quorum(self, robots: Collection[RobotId]) -> bool:
         """Whether these robots decide: a majority of every set of voters is among them."""
-        return all(
-            2 * sum(robot in robots for robot in voters) > len(voters) for voters in self._sets()
-        )
+        for voters in self._sets():
+            if 2 * sum(map(robots.__contains__, voters)) <= len(voters):
+                return False
+        return True
 
     def lost_quorum(self, robots: Collection[RobotId]) -> bool:
         """Whether no majority is left when these robots have refused."""
@@ -57,10 +60,11 @@ class Membership(msgspec.Struct, frozen=True):
 
     def reached_by_quorum(self, value_of: Callable[[RobotId], float]) -> float:
         """The greatest value that a majority of every set of voters has reached."""
-        return min(
-            sorted(map(value_of, voters), reverse=True)[len(voters) // 2]
-            for voters in self._sets()
-        )
+        reached = sorted(map(value_of, self.voters))[(len(self.voters) - 1) // 2]
+        if self.outgoing:
+            before = sorted(map(value_of, self.outgoing))[(len(self.outgoing) - 1) // 2]
+            return min(reached, before)
+        return reached
 
     def joint_towards(self, voters: Iterable[RobotId], learners: Iterable[RobotId]) -> Membership:
         """The membership in between this one and another."""

@@ -25,6 +25,7 @@ from muster.core.raft.membership import Membership
 from muster.core.raft.messages import (
     Append,
     AppendReply,
+    Entry,
     EntryKind,
     HardState,
     Message,
@@ -76,7 +77,8 @@ class RaftNode:
     ) -> None:
         hard, log = restore(records, config)
         self.stepped_down_because = ''
-        self._state = MemberState(config, hard, log)
+        self.state = self._state = MemberState(config, hard, log)
+        """To be read only, where the properties below would be called too often."""
         self._elections = Elections(self._state, rng, now)
         self._following = Follower(self._state)
         self._leading: Leader | None = None
@@ -128,7 +130,7 @@ class RaftNode:
     @property
     def membership(self) -> Membership:
         """Of the group, as this member knows it."""
-        return self.log.membership
+        return self._state.log.membership
 
     @property
     def elections(self) -> int:
@@ -253,7 +255,7 @@ class RaftNode:
             no correct member sends this; nothing was changed.
         """
         self._now = now
-        if sender in ('', self.config.me):
+        if not sender or sender == self._state.config.me:
             raise ProtocolError(f'{sender!r} is not another member of this group')
         match message:
             case Append():
@@ -313,12 +315,14 @@ class RaftNode:
         snapshot, self._snapshot_out = self._snapshot_out, None
         if snapshot is not None:
             self._handed_out = snapshot.index
-        sequence, records, is_checkpoint = state.durability.take(state.hard, self.log, self._now)
+        sequence, records, is_checkpoint = state.durability.take(state.hard, state.log, self._now)
         messages, state.outbox = tuple(state.outbox), []
         changes, state.changes = tuple(state.changes), []
         reads, self._reads_out = tuple(self._reads_out), []
-        committed = tuple(self.log.slice(self._handed_out + 1, self.commit_index + 1))
-        self._handed_out = self.commit_index
+        committed: tuple[Entry, ...] = ()
+        if self._handed_out < state.commit_index:
+            committed = tuple(state.log.slice(self._handed_out + 1, state.commit_index + 1))
+        self._handed_out = state.commit_index
         return Ready(
             records, sequence, is_checkpoint, messages, snapshot, committed, reads, changes
         )
@@ -504,7 +508,7 @@ class RaftNode:
 
     def _on_append(self, sender: RobotId, message: Append, now: float) -> None:
         self._following.check(sender, message)
-        if message.term < self.term:
+        if message.term < self._state.term:
             # The sender leads no more, or this member's term ran ahead alone: either way it must
             # learn of it.
             self._following.refuse(sender, message)
@@ -520,7 +524,10 @@ class RaftNode:
         self._snapshot_out = self._following.take_chunk(sender, chunk) or self._snapshot_out
 
     def _hear_leader(self, sender: RobotId, term: int, now: float) -> None:
-        self._follow(term, sender, now, f'{sender} leads term {term}')
+        if term == self._state.term and sender == self._state.leader:
+            self._elections.be_patient(now)
+        else:
+            self._follow(term, sender, now, f'{sender} leads term {term}')
         self._elections.leader_heard(now)
 
     # Leading
@@ -534,9 +541,9 @@ class RaftNode:
 
     def _leading_in(self, term: int, sender: RobotId, now: float) -> Leader | None:
         """This member as the leader that an answer is meant for."""
-        if term > self.term:
+        if term > self._state.term:
             self._follow(term, '', now, f'{sender} is at a newer term')
-        return self._leading if term == self.term else None
+        return self._leading if term == self._state.term else None
 
     def _lead_on(self, leading: Leader, now: float, early_s: float) -> None:
         heard_at = max(leading.quorum_heard_at(now), leading.elected_at)
@@ -552,12 +559,13 @@ class RaftNode:
         leading = self._leading
         if leading is None:
             return
+        committed = self._state.commit_index
         while leading.advance_commit(self._now):
             if leading.settle_membership(self._now):
                 leading.replicate(self._now)
         for read in leading.reads_proven():
             self._answer(read)
-        if leading.has_left():
+        if self._state.commit_index != committed and leading.has_left():
             leading.call_successor(self._now)
             self._follow(self.term, '', self._now, 'it is no voter of the group any more')
 

@@ -71,8 +71,10 @@ class Progress:
         while self._inflight and self._inflight[0][0] <= match_index:
             self._inflight_bytes -= self._inflight.popleft()[1]
         is_news = match_index > self.match_index
-        self.match_index = max(self.match_index, match_index)
-        self.next_index = max(self.next_index, self.match_index + 1)
+        if is_news:
+            self.match_index = match_index
+        if self.next_index <= self.match_index:
+            self.next_index = self.match_index + 1
         is_installed = self.snapshot is not None and match_index >= self.snapshot.index
         if self.pace is Pace.PROBE or is_installed:
             self._enter(Pace.STREAM)

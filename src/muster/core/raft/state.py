@@ -31,7 +31,8 @@ class MemberState:
         self.durability = Durability(hard, log.last_index)
         self.term = hard.term
         self.voted_for = hard.voted_for
-        self._restored = hard
+        self.hard = hard
+        """Term and vote as they are to be written."""
         self.role = RaftRole.FOLLOWER
         self.leader: RobotId = ''
         self.commit_index = log.snapshot.index
@@ -42,12 +43,6 @@ class MemberState:
         """Not told yet."""
 
     @property
-    def hard(self) -> HardState:
-        return HardState(
-            self.term, self.voted_for, self._restored.forgot_until, self._restored.forgot_index
-        )
-
-    @property
     def is_forgetful(self) -> bool:
         """It may have made promises that it does not know, and that still count.
 
@@ -56,7 +51,7 @@ class MemberState:
         that, or will never be committed. A member that takes the name of one that was removed
         needs no more than the log up to the removal: nobody counts on that one any longer.
         """
-        return self._restored.is_forgetful(self.log.last_term, self.log.last_index)
+        return self.hard.is_forgetful(self.log.last_term, self.log.last_index)
 
     @property
     def may_stand(self) -> bool:
@@ -72,18 +67,24 @@ class MemberState:
         before = (self.term, self.role, self.leader)
         if term > self.term:
             self.term = term
-            self.voted_for = ''
+            self.vote_for('')
         self.role = role
         self.leader = leader
         if (self.term, role, leader) != before:
             self.changes.append(StateChange(self.term, role, leader, cause))
 
+    def vote_for(self, robot: RobotId) -> None:
+        """In the present term."""
+        self.voted_for = robot
+        self.hard = HardState(self.term, robot, self.hard.forgot_until, self.hard.forgot_index)
+
     def forget(self) -> None:
         """Count all promises up to the present term as lost."""
-        self._restored = HardState(self.term, '', forgot_until=self.term)
+        self.hard = HardState(self.term, self.voted_for, forgot_until=self.term)
 
     def commit(self, index: int) -> None:
-        self.commit_index = max(self.commit_index, index)
+        if index > self.commit_index:
+            self.commit_index = index
 
     def send(self, peer: RobotId, message: Message) -> None:
         self.outbox.append((peer, message))

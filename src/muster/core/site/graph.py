@@ -62,9 +62,10 @@ class LaneGraph:
         alone = np.setdiff1d(np.arange(len(xy), dtype=np.int32), ends)
         self.ends: Ints = np.concatenate((ends, np.stack((alone, alone), axis=1)))
         """(segments, 2)"""
-        self._start = xy[self.ends[:, 0]]
-        self._vector = xy[self.ends[:, 1]] - self._start
-        self.lengths = np.maximum(_norms(self._vector), SAME_M)
+        start = xy[self.ends[:, 0]]
+        vector = xy[self.ends[:, 1]] - start
+        self.lengths = np.maximum(_norms(vector), SAME_M)
+        self._segments = np.column_stack((start, vector, self.lengths))
         self._low = np.ascontiguousarray(xy[self.ends].min(axis=1).T)
         self._high = np.ascontiguousarray(xy[self.ends].max(axis=1).T)
         levels = [self.level_of(pose) for pose in self.poses]
@@ -122,16 +123,16 @@ class LaneGraph:
 
     def project(self, pose: Pose2D, segments: NDArray[np.intp]) -> list[Projection]:
         """Projections on the given segments, in their order."""
-        start, vector = self._start[segments], self._vector[segments]
-        length, point = self.lengths[segments], np.array((pose.x, pose.y))
-        share = np.clip(((point - start) * vector).sum(axis=1) / length**2, 0.0, 1.0)
-        feet = start + share[:, None] * vector
-        level = self.level_of(pose)
-        columns = (_norms(feet - point), segments, share * length, feet)
-        return [
-            Projection(offset, segment, along, Pose2D(x, y, 0.0, level))
-            for offset, segment, along, (x, y) in zip(*(c.tolist() for c in columns), strict=True)
-        ]
+        level, found = self.level_of(pose), []
+        rows = self._segments[segments].tolist()
+        for segment, (x, y, dx, dy, length) in zip(segments.tolist(), rows, strict=True):
+            share = ((pose.x - x) * dx + (pose.y - y) * dy) / (length * length)
+            share = 0.0 if share < 0.0 else 1.0 if share > 1.0 else share
+            foot = Pose2D(x + share * dx, y + share * dy, 0.0, level)
+            off_x, off_y = foot.x - pose.x, foot.y - pose.y
+            offset = math.sqrt(off_x * off_x + off_y * off_y)
+            found.append(Projection(offset, segment, share * length, foot))
+        return found
 
     def _factors(self) -> Floats:
         factors = np.ones((len(self.ends), 2))

@@ -147,16 +147,13 @@ class Roadmap:
     def matrix(self, poses: Sequence[Pose2D]) -> Floats:
         """(n, n) [m] from each pose (row) to each pose (column), as `distance` has them."""
         found = np.full((len(poses), len(poses)), math.inf)
-        arrivals = [self._access.links(pose, is_start=False) for pose in poses]
-        columns = [n for n, links in enumerate(arrivals) if links]
-        places = np.array([link.place for links in arrivals for link in links], dtype=np.intp)
-        costs = np.array([link.cost for links in arrivals for link in links])
-        firsts = np.cumsum([0, *(len(arrivals[n]) for n in columns)])[:-1]
-        for n, pose in enumerate(poses if columns else ()):
-            links = self._access.links(pose, is_start=True)
-            rows = [link.cost + self._row(link.place)[places] for link in links]
-            if rows:
-                found[n, columns] = np.minimum.reduceat(np.minimum.reduce(rows) + costs, firsts)
+        rows, firsts, places, costs = self._links_of(poses, is_start=True)
+        columns, first_ends, ends, end_costs = self._links_of(poses, is_start=False)
+        if rows and columns:
+            at_ends = np.array(ends, dtype=np.intp)
+            table = np.array([self._row(place)[at_ends] for place in places])
+            table = np.minimum.reduceat(np.array(costs)[:, None] + table, firsts) + end_costs
+            found[np.array(rows)[:, None], columns] = np.minimum.reduceat(table, first_ends, 1)
         for a, b in self._neighbouring(poses):
             if self._graph.gap(poses[a], poses[b]) < SAME_M:
                 found[a, b] = 0.0
@@ -164,7 +161,9 @@ class Roadmap:
                 found[a, b] = min(found[a, b], self._access.direct(poses[a], poses[b])[0])
         np.fill_diagonal(found, 0.0)
         squeezed = (found >= BLOCKED_M) & np.isfinite(found)
-        found[squeezed] = found[squeezed] % BLOCKED_M + found[squeezed] // BLOCKED_M * SQUEEZE_M
+        if squeezed.any():
+            costs_there = found[squeezed]
+            found[squeezed] = costs_there % BLOCKED_M + costs_there // BLOCKED_M * SQUEEZE_M
         return found
 
     def route(self, start: Pose2D, goal: Pose2D) -> tuple[Pose2D, ...]:
@@ -238,6 +237,21 @@ class Roadmap:
             )
             self._extra = extra
 
+    def _links_of(
+        self, poses: Sequence[Pose2D], is_start: bool
+    ) -> tuple[list[int], list[int], list[int], list[float]]:
+        """The poses that have links and the index of each one's first, then the places and costs
+        of all links."""
+        linked: list[int] = []
+        firsts: list[int] = []
+        links: list[Link] = []
+        for n, pose in enumerate(poses):
+            if own := self._access.links(pose, is_start):
+                linked.append(n)
+                firsts.append(len(links))
+                links += own
+        return linked, firsts, [one.place for one in links], [one.cost for one in links]
+
     def _row(self, place: int) -> Floats:
         self.rows_computed += not self._paths.knows(place)
         return self._paths.row(place)
@@ -269,6 +283,8 @@ class Roadmap:
         """Pairs of different poses between which a route may pass no place."""
         graph = self._graph
         free = [n for n, pose in enumerate(poses) if graph.key(pose) not in graph.place_at]
+        if not free:
+            return set()
         groups: dict[int, list[int]] = {}
         for n in free:
             for spot in self._access.spots(poses[n]):

@@ -98,11 +98,9 @@ class ProgressReferee:
     def _could_decide(self, group: Iterable[SimulatedRobot]) -> bool:
         """By all that any of them knows of who votes."""
         names = {robot.name for robot in group}
-        return all(
-            robot.coordinator is not None
-            and robot.coordinator.replica.raft.membership.has_quorum(names)
-            for robot in group
-        )
+        hosts = [robot.host for robot in group]
+        known = {host and host.coordinator.replica.raft.membership for host in hosts}
+        return all(one is not None and one.has_quorum(names) for one in known)
 
     def _groups(self) -> list[list[SimulatedRobot]]:
         """Robots that can talk to each other; none unless all is well with network and disks."""
@@ -111,6 +109,9 @@ class ProgressReferee:
         is_slow = any(disk.sync_s for robot in robots for disk in robot.disks.values())
         if not network.is_calm or network.deaf_links or is_slow or self._shared.edited_files:
             return []
+        if not network.partitions:
+            everybody = [robot for robot in robots if robot.takes_part]
+            return [everybody] if everybody else []
         sides: dict[tuple[bool, ...], list[SimulatedRobot]] = {}
         for robot in robots:
             if robot.takes_part:
@@ -194,8 +195,8 @@ def _has_brought_its_clock(robot: SimulatedRobot) -> bool:
     machine = robot.coordinator
     return (
         machine is not None
+        and machine.replica.incarnation > 1
         and machine.replica.is_leader
-        and machine.incarnation > 1
         and machine.time.of(robot.now()) == robot.now()
     )
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict, deque
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 from typing import NoReturn
@@ -58,6 +58,8 @@ class _Group:
     digests: dict[int, bytes] = field(default_factory=dict)
     applied: dict[RobotId, int] = field(default_factory=dict)
     """As far as each robot had its copy of the ledger when it was last looked at."""
+    seen: dict[RobotId, tuple[object, ...]] = field(default_factory=dict)
+    """Each robot's state in Raft then: while that stays, there is nothing new to judge."""
 
 
 class Referee:
@@ -70,6 +72,7 @@ class Referee:
         self._agenda = agenda
         self._hosts: dict[RobotId, Host] = {}
         self._groups: dict[GroupId, _Group] = {}
+        self._noted: dict[RobotId, Mapping[GroupId, Replica]] = {}
         self._executing: dict[TaskId, dict[RobotId, StartTask]] = {}
         self._executed_by: dict[TaskId, RobotId] = {}
         self.together = 0
@@ -90,7 +93,7 @@ class Referee:
         self._note_replicas(robot, host)
 
     def crashed(self, robot: RobotId) -> None:
-        del self._hosts[robot]
+        del self._hosts[robot], self._noted[robot]
         for group in self._groups.values():
             if group.replicas.pop(robot, None) is not None:
                 group.agreement.crashed(robot)
@@ -151,27 +154,39 @@ class Referee:
         host = self._hosts.get(robot)
         if host is None:
             return
-        for name, replica in self._note_replicas(robot, host).items():
-            group = self._groups[name]
+        if host.replicas is not self._noted[robot]:
+            self._note_replicas(robot, host)
+        for name, replica in host.replicas.items():
+            state, group = replica.raft.state, self._groups[name]
+            seen = (
+                state.term,
+                state.leader,
+                state.commit_index,
+                state.log.last_index,
+                replica.applied_index,
+            )
+            if seen == group.seen.get(robot):
+                continue
+            group.seen[robot] = seen
             for entry in group.agreement.observe(robot):
                 self._check_awards(name, entry, replica.ledger)
             if replica.applied_index > group.applied[robot]:
                 group.applied[robot] = replica.applied_index
                 self._check_ledger(robot, group, replica)
 
-    def _note_replicas(self, robot: RobotId, host: Host) -> dict[GroupId, Replica]:
+    def _note_replicas(self, robot: RobotId, host: Host) -> None:
         """The ledgers that a robot keeps; it may come to keep that of another group while its
         process runs."""
-        replicas = host.replicas
-        for name, replica in replicas.items():
+        self._noted[robot] = host.replicas
+        for name, replica in host.replicas.items():
             group = self._groups.get(name)
             if group is None:
                 agreement = Agreement(partial(self._fail, 'I5', of=name))
                 group = self._groups[name] = _Group(agreement)
             if group.replicas.get(robot) is not replica:
                 group.replicas[robot], group.applied[robot] = replica, 0
+                group.seen.pop(robot, None)
                 group.agreement.booted(robot, replica.raft)
-        return replicas
 
     # Judging
 

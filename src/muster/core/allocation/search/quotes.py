@@ -66,7 +66,9 @@ def quotes_of_all(
     problem: Problem, paths: Mapping[int, Sequence[int]], tasks: Sequence[int], tab: Tables
 ) -> dict[int, list[Quote]]:
     """What `quotes` says for each of these robots, with its path."""
-    before = {r: evaluate_path(problem, r, path, tab=tab) for r, path in paths.items()}
+    before = {r: evaluate_path(problem, r, path, tab=tab) for r, path in paths.items() if path}
+    if idle := [r for r, path in paths.items() if not path]:
+        before |= dict.fromkeys(idle, evaluate_path(problem, idle[0], (), tab=tab))
     sound = {r: paths[r] for r, timeline in before.items() if timeline.is_feasible}
     st = state_for(problem, tab, [sound.get(r, ()) for r in range(problem.robots)], near=0)
     retime_apart(tab, st)

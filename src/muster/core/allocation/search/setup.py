@@ -84,20 +84,18 @@ def may_run_low(problem: Problem, tab: Tables) -> bool:
 
     The bound takes the dearest tasks and ways throughout, so a false is certain.
     """
-    limited = np.flatnonzero(tab.robot[:, IS_LIMITED])
-    if not len(limited) or not problem.tasks:
+    is_limited = tab.robot[:, IS_LIMITED] > 0
+    if not is_limited.any() or not problem.tasks:
         return False
-    tasks = problem.tasks
-    ways = tab.leg[: tasks + problem.robots, :tasks].max(axis=0)
-    for r in limited:
-        robot = tab.robot[r]
-        joules = (ways + tab.task[:, INNER_M]) * robot[JOULES_PER_M] + tab.task[:, WORK_J]
-        joules = np.sort(joules + robot[IDLE_W] * tab.task[:, WORK_S])[::-1]
-        most = int(min(problem.max_tasks[r], tasks))
-        home = float(tab.task[:, HOME].max()) * robot[JOULES_PER_M]
-        if robot[CHARGE] - float(joules[:most].sum()) < robot[RESERVE] + home:
-            return True
-    return False
+    tasks, robot = problem.tasks, tab.robot[is_limited]
+    ways = tab.leg[: tasks + problem.robots, :tasks].max(axis=0) + tab.task[:, INNER_M]
+    joules = ways * robot[:, JOULES_PER_M, None] + tab.task[:, WORK_J]
+    joules = np.sort(joules + robot[:, IDLE_W, None] * tab.task[:, WORK_S])[:, ::-1]
+    most = np.arange(tasks) < problem.max_tasks[is_limited, None]
+    home = tab.task[:, HOME].max() * robot[:, JOULES_PER_M]
+    return bool(
+        (robot[:, CHARGE] - joules.sum(axis=1, where=most) < robot[:, RESERVE] + home).any()
+    )
 
 
 def is_uniform(problem: Problem, per_m: Floats, fixed: Floats) -> bool:

@@ -65,7 +65,7 @@ class LogIdentities:
 
     def contradicts(self, known: KnownLog) -> bool:
         """Whether a peer has recorded a start of this member that this log does not hold."""
-        if known.incarnation > max(self._marks):
+        if known.incarnation not in self._marks and known.incarnation > max(self._marks):
             return True
         return bool(known.mark) and self._marks.get(known.incarnation, known.mark) != known.mark
 

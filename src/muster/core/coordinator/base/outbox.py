@@ -53,7 +53,7 @@ class Outbox:
         self._own: list[PeerMessage] = []
         self._sent: PeerMessage | None = None
         """The newest, often for several peers: it is encoded once."""
-        self._encoded = ('', b'')
+        self._encoded = self._replaceable = ('', b'')
 
     def persist(self, effect: Persist) -> None:
         self._persists.append(effect)
@@ -109,11 +109,18 @@ class Outbox:
             return
         if message is not self._sent:
             self._sent, self._encoded = message, encode_message(message)
-        self._post.add(recipient, *self._encoded, patience_s)
+        self._post.add(recipient, self._encoded, patience_s)
+
+    def send_instead(self, recipient: RobotId, message: PeerMessage, patience_s: float) -> None:
+        """As `send`, to a peer. It takes the place of the last message that was sent like this, if
+        that still waits."""
+        self._post.withdraw(recipient, self._replaceable)
+        self._replaceable = encode_message(message)
+        self._post.add(recipient, self._replaceable, patience_s)
 
     def call_name(self, message: PeerMessage) -> None:
         """Tell whoever else may have this robot's name."""
-        self._post.add(self._me, *encode_message(message), patience_s=0.0)
+        self._post.add(self._me, encode_message(message), patience_s=0.0)
 
     def fall_silent(self) -> None:
         """Tell peers nothing of what was to be said."""
@@ -132,7 +139,7 @@ class Outbox:
     def drain(self, now: float) -> tuple[Effect, ...]:
         """All effects that are due, in the order in which they must be performed."""
         if not (self._persists or self._body or self._people):
-            return tuple(self._post.collect(now))
+            return tuple(self._post.collect(now)) if now >= self._post.due else ()
         effects = (*self._persists, *self._body, *self._people, *self._post.collect(now))
         for pile in (self._persists, self._body, self._people):
             pile.clear()
@@ -140,4 +147,4 @@ class Outbox:
 
     def next_due(self) -> float:
         """Steady time at which something leaves that waits."""
-        return self._post.next_due()
+        return self._post.due

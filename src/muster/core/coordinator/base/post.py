@@ -13,24 +13,15 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from dataclasses import dataclass, field
 
 from muster.core.coordinator.base.effects import Send
 from muster.core.coordinator.base.talk import Talk
-from muster.core.coordinator.base.wire import pack
+from muster.core.coordinator.base.wire import Letter, pack
 from muster.core.types import GroupId, RobotId
 
 MOST_BYTES = 1200
 """Of the messages in one envelope, unless a single one is longer: it fits one frame of a network,
 so that a lost frame takes no more with it than it held."""
-
-
-@dataclass
-class _Pile:
-    """What waits for one recipient."""
-
-    letters: list[tuple[str, bytes]] = field(default_factory=list)
-    leaves_at: float = math.inf
 
 
 class Post:
@@ -39,50 +30,58 @@ class Post:
     def __init__(self, talk: Talk, group: GroupId = '') -> None:
         self._group = group
         self._talk = talk
-        self._piles: dict[RobotId, _Pile] = {}
+        self._letters: dict[RobotId, list[Letter]] = {}
+        self._leaves_at: dict[RobotId, float] = {}
+        """Of piles that wait."""
         self._patience_s: dict[RobotId, float] = {}
         """Of the newest letters, whose wait has not begun."""
-        self._due = math.inf
+        self.due = math.inf
+        """Steady time at which `collect` is next needed; -inf when a letter has been added."""
 
-    def add(self, recipient: RobotId, kind: str, payload: bytes, patience_s: float) -> None:
+    def add(self, recipient: RobotId, letter: Letter, patience_s: float) -> None:
         """Take a letter that may wait so long, counted from the next `collect`."""
-        pile = self._piles.get(recipient)
-        if pile is None:
-            pile = self._piles[recipient] = _Pile()
-        pile.letters.append((kind, payload))
+        self._letters.setdefault(recipient, []).append(letter)
         if patience_s < self._patience_s.get(recipient, math.inf):
             self._patience_s[recipient] = patience_s
-        self._talk.sent(kind, len(payload))
+        self.due = -math.inf
+
+    def withdraw(self, recipient: RobotId, letter: Letter) -> None:
+        """Take back a letter if it still waits, to add its successor."""
+        if letter in self._letters.get(recipient, ()):
+            self._letters[recipient].remove(letter)
 
     def collect(self, now: float) -> list[Send]:
         """Envelopes that must leave now."""
-        if not self._patience_s and now < self._due:
-            return []
         sends: list[Send] = []
-        self._due = math.inf
-        for recipient, pile in list(self._piles.items()):
-            if recipient in self._patience_s:
-                pile.leaves_at = min(pile.leaves_at, now + self._patience_s.pop(recipient))
-            if pile.leaves_at <= now:
-                for letters in _in_envelopes(self._piles.pop(recipient).letters):
-                    sends.append(Send(recipient, *pack(letters), self._group))
-            elif pile.leaves_at < self._due:
-                self._due = pile.leaves_at
+        self.due = math.inf
+        for recipient in tuple(self._letters):
+            leaves_at = self._leaves_at.pop(recipient, math.inf)
+            latest = now + self._patience_s.pop(recipient, math.inf)
+            if latest < leaves_at:
+                leaves_at = latest
+            if leaves_at > now:
+                self._leaves_at[recipient] = leaves_at
+                if leaves_at < self.due:
+                    self.due = leaves_at
+                continue
+            letters = self._letters.pop(recipient)
+            if self._talk.sent(letters) <= MOST_BYTES:
+                sends.append(Send(recipient, *pack(letters), self._group))
+            else:
+                for together in _in_envelopes(letters):
+                    sends.append(Send(recipient, *pack(together), self._group))
         return sends
 
     def discard(self) -> None:
         """Send nothing of what waits."""
-        self._piles.clear()
+        self._letters.clear()
+        self._leaves_at.clear()
         self._patience_s.clear()
-        self._due = math.inf
-
-    def next_due(self) -> float:
-        """Steady time at which `collect` is next needed."""
-        return self._due
+        self.due = math.inf
 
 
-def _in_envelopes(letters: list[tuple[str, bytes]]) -> Iterator[list[tuple[str, bytes]]]:
-    together: list[tuple[str, bytes]] = []
+def _in_envelopes(letters: list[Letter]) -> Iterator[list[Letter]]:
+    together: list[Letter] = []
     size = 0
     for letter in letters:
         if together and size + len(letter[1]) > MOST_BYTES:

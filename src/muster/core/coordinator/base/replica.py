@@ -70,6 +70,7 @@ from muster.core.types import (
 
 HOLD_S = 0.01
 """Longest that proposals wait for those before them to be committed."""
+_WITH_KNOWN_LOG = (Append, Vote, SnapshotChunk)
 
 
 class Boot(msgspec.Struct, frozen=True, tag='boot', omit_defaults=True):
@@ -270,7 +271,14 @@ class Replica:
         self.written = written
         """Sequence of the newest write."""
         self._boot_sequence: int | None = None
-        self._has_booted = False
+        self.is_awake = False
+        """The incarnation is durable and the disk works: the robot may speak."""
+        self._tells_identity = bool(features & Feature.LOG_IDENTITY)
+        self._known_logs: dict[RobotId, KnownLog] = {}
+        """As last told to each peer, until the log or the ledger changes."""
+        self._is_own_log_in_order = False
+        self._answered = (0, 0)
+        """Term and round of the newest sign of life that was answered."""
         self._saving: dict[int, int] = {}
         self._proposals: list[tuple[str, Command]] = []
         self._is_urgent = False
@@ -290,14 +298,9 @@ class Replica:
         self.raft = RaftNode(config, members, rng, now)
 
     @property
-    def is_awake(self) -> bool:
-        """The incarnation is durable and the disk works: the robot may speak."""
-        return self._has_booted and not self.has_left
-
-    @property
     def leader(self) -> RobotId:
         """Whom this robot follows; nobody while it may not speak."""
-        return self.raft.leader if self._has_booted and not self.has_left else ''
+        return self.raft.state.leader if self.is_awake else ''
 
     @property
     def is_leader(self) -> bool:
@@ -306,7 +309,8 @@ class Replica:
     @property
     def is_settled(self) -> bool:
         """It leads, and its ledger holds all that was committed before it did."""
-        return self.raft.is_settled and self.applied_term == self.raft.term
+        state = self.raft.state
+        return state.leader == state.config.me and self.applied_term == state.term
 
     def boot(self) -> None:
         """Write down that this incarnation has begun."""
@@ -316,7 +320,7 @@ class Replica:
 
     def persisted(self, sequence: int, now: float) -> None:
         if self._boot_sequence is not None and sequence >= self._boot_sequence:
-            self._has_booted = True
+            self.is_awake = not self.has_left
         done = [number for number in self._saving if number <= sequence]
         for number in done:
             self.raft.persisted(self._saving.pop(number), now)
@@ -328,6 +332,7 @@ class Replica:
         if not self._farewell:
             self._persist((Left(reason, was_member),))
         self.has_left = self.has_parted = True
+        self.is_awake = False
         again = ' again' if was_member else ''
         self.left_because = (
             f'{reason}; start it with --join and the name of another robot to have it take part'
@@ -341,7 +346,7 @@ class Replica:
         The robot falls silent, so its authority runs out and others get its work.
         """
         if not self.has_left:
-            self.has_left = True
+            self.has_left, self.is_awake = True, False
             self._outbox.fall_silent()
             self.left_because = f'{reason}; the robot has left the team until it is restarted'
             self._outbox.warn(Warn(code, True, self.left_because, is_critical=True))
@@ -361,11 +366,14 @@ class Replica:
             if now.steady - self.doubt.since >= DOUBT_S:
                 self._start_over(self.doubt, now)
             return False
-        if not isinstance(message, Vote | Append | SnapshotChunk) or message.known is None:
+        if not isinstance(message, _WITH_KNOWN_LOG) or message.known is None:
             return True
         known, raft = message.known, self.raft
-        is_current = message.term >= raft.term and not raft.is_forgetful
-        is_shorter = is_current and known.acknowledged > raft.log.last_index
+        is_shorter = (
+            known.acknowledged > raft.state.log.last_index
+            and message.term >= raft.term
+            and not raft.is_forgetful
+        )
         if not (is_shorter or self.identities.contradicts(known)):
             return True
         if self.may_succeed(known.incarnation):
@@ -386,8 +394,8 @@ class Replica:
         self.identities.booted(self.incarnation, self._mark)
         # In this order: if the write is torn, the loss is detected again.
         records = (self.raft.forget(term, now.steady), self._boot_record())
-        self._boot_sequence, self._has_booted = self._persist(records), False
-        self.doubt, self.is_catching_up = None, True
+        self._boot_sequence, self.is_awake = self._persist(records), False
+        self.doubt, self.is_catching_up, self._is_own_log_in_order = None, True, False
         text = (
             f'{doubt.peer} knows a later state of this log: the data folder was emptied or '
             'restored from a backup. The robot has no vote until the others have elected a '
@@ -407,17 +415,23 @@ class Replica:
             self.propose(f'log {robot}', RecordLog(robot, own.incarnation, own.mark))
 
     def _with_identity(self, recipient: RobotId, message: RaftMessage) -> RaftMessage:
-        if not self._features & int(Feature.LOG_IDENTITY):
+        if not self._tells_identity:
             return message
-        if isinstance(message, Vote | Append | SnapshotChunk):
-            known = KnownLog(*self.identities.of(recipient), self.raft.acknowledged_by(recipient))
+        if isinstance(message, _WITH_KNOWN_LOG):
+            known, index = self._known_logs.get(recipient), self.raft.acknowledged_by(recipient)
+            if known is None or known.acknowledged != index:
+                known = KnownLog(*self.identities.of(recipient), index)
+                self._known_logs[recipient] = known
             return msgspec.structs.replace(message, known=known)
-        life = (self.incarnation, self._mark)
-        if isinstance(message, AppendReply) and self.ledger.logs.get(self.raft.config.me) != life:
-            return msgspec.structs.replace(message, own=KnownLog(*life))
+        if isinstance(message, AppendReply) and not self._is_own_log_in_order:
+            life = (self.incarnation, self._mark)
+            if self.ledger.logs.get(self.raft.config.me) != life:
+                return msgspec.structs.replace(message, own=KnownLog(*life))
         return message
 
     def _watch_own_log(self) -> None:
+        is_recorded = self.ledger.logs.get(self.raft.config.me) == (self.incarnation, self._mark)
+        self._is_own_log_in_order = is_recorded and not self.is_catching_up
         if self.raft.is_leader and self._is_unrecorded(self.raft.config.me, self.incarnation):
             self._record_log(self.raft.config.me, KnownLog(self.incarnation, self._mark))
         if self.is_catching_up and not self.raft.is_forgetful:
@@ -478,10 +492,12 @@ class Replica:
         return sum(key.startswith(prefix) for key in self._under_way)
 
     def flush(self, now: float) -> bool:
-        """Propose, persist, send and apply all that is due; returns whether anything was."""
+        """Propose, persist, send and apply all that is due; returns whether ledger or role may
+        have changed."""
         if not self.is_awake:
             return False
-        self._watch_own_log()
+        if not self._is_own_log_in_order:
+            self._watch_own_log()
         if not (self._proposals or self._under_way):
             self._held_since = now
         elif not self._holds_back(now):
@@ -492,14 +508,18 @@ class Replica:
         if ready.records:
             self._write(ready)
             self.identities.scan(ready.records)
+            self._known_logs.clear()
         for recipient, message in ready.messages:
-            patience_s = self._patience_with(message)
-            self._outbox.send(recipient, self._with_identity(recipient, message), patience_s)
+            self._send(recipient, message)
         for change in ready.changes:
             self._outbox.note(_sentence(change))
+        if ready.snapshot is None and not ready.committed:
+            return bool(ready.changes)
         if ready.snapshot is not None:
             self._restore(ready.snapshot)
         self._apply(ready.committed)
+        self._known_logs.clear()
+        self._is_own_log_in_order = False
         if self.ledger.enabled & ~self._features and shortfall(
             self.ledger.enabled, self._features
         ):
@@ -513,15 +533,21 @@ class Replica:
         is_long = self.applied_index - self.raft.log.snapshot.index >= self._compact_every
         if is_long and not self.has_left:
             self.raft.compact(self.applied_index, self.ledger.encode(), self._compact_every // 4)
-        return not ready.is_empty
+        return True
 
-    def _patience_with(self, message: RaftMessage) -> float:
-        """[s] An answer that acknowledges nothing but what is committed only says that this robot
-        hears its leader."""
-        if not isinstance(message, AppendReply) or not message.is_accepted:
-            return 0.0
-        is_awaited = message.match_index > self.raft.commit_index
-        return 0.0 if is_awaited else self.raft.config.answer_patience_s
+    def _send(self, recipient: RobotId, message: RaftMessage) -> None:
+        """An answer that acknowledges nothing but what is committed only says that this robot
+        hears its leader. It waits for company, and a newer one takes its place."""
+        state, send, patience_s = self.raft.state, self._outbox.send, 0.0
+        if (
+            isinstance(message, AppendReply)
+            and message.is_accepted
+            and message.match_index <= state.commit_index
+        ):
+            patience_s = state.config.answer_patience_s
+            if (answered := (message.term, message.round)) >= self._answered:
+                self._answered, send = answered, self._outbox.send_instead
+        send(recipient, self._with_identity(recipient, message), patience_s)
 
     def _write(self, ready: Ready) -> None:
         records: list[StoredRecord] = list(ready.records)

@@ -28,16 +28,16 @@ class Roster(Mapping[RobotId, RobotProfile]):
         self._ledger = ledger
 
     def __getitem__(self, robot: RobotId) -> RobotProfile:
-        return self._present()[robot]
+        return (self._ledger.members or self._founders)[robot]
 
     def __iter__(self) -> Iterator[RobotId]:
-        return iter(self._present())
+        return iter(self._ledger.members or self._founders)
 
     def __len__(self) -> int:
         return len(self._present())
 
     def __contains__(self, robot: object) -> bool:
-        return robot in self._present()
+        return robot in (self._ledger.members or self._founders)
 
     def staying(self) -> dict[RobotId, RobotProfile]:
         """Those that do not leave."""

@@ -7,9 +7,11 @@ where a network's capacity goes finds it here."""
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from muster.core.coordinator.base.views import TalkView
+from muster.core.coordinator.base.wire import Letter
 
 
 @dataclass
@@ -25,11 +27,12 @@ class Talk:
         self._sent: defaultdict[str, _Count] = defaultdict(_Count)
         self._heard: defaultdict[str, _Count] = defaultdict(_Count)
 
-    def sent(self, kind: str, size_bytes: int) -> None:
-        _add(self._sent[kind], size_bytes)
+    def sent(self, letters: Iterable[Letter]) -> int:
+        """Returns the size of their payloads."""
+        return _add(self._sent, letters)
 
-    def heard(self, kind: str, size_bytes: int) -> None:
-        _add(self._heard[kind], size_bytes)
+    def heard(self, letters: Iterable[Letter]) -> None:
+        _add(self._heard, letters)
 
     def views(self) -> tuple[TalkView, ...]:
         """One for each kind that came up, by name."""
@@ -47,6 +50,11 @@ class Talk:
         )
 
 
-def _add(count: _Count, size_bytes: int) -> None:
-    count.messages += 1
-    count.size_bytes += size_bytes
+def _add(counts: Mapping[str, _Count], letters: Iterable[Letter]) -> int:
+    total = 0
+    for kind, payload in letters:
+        count, size = counts[kind], len(payload)
+        count.messages += 1
+        count.size_bytes += size
+        total += size
+    return total

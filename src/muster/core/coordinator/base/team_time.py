@@ -44,7 +44,7 @@ class TeamTime:
     def read(self, own: Instant) -> Instant:
         """The same, of the present moment."""
         if own is not self._own:
-            self._own, self.now = own, self.of(own)
+            self._own, self.now = own, Instant(own.steady, own.node + self._ahead_s)
         return self.now
 
     def told(self, level: int, at: float | None, asked_at: float) -> None:

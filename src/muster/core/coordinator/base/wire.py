@@ -13,6 +13,7 @@ What goes to one peer at one moment shares an envelope, whose kind names all tha
 
 from __future__ import annotations
 
+import functools
 import zlib
 from collections.abc import Sequence
 from typing import TypeAlias
@@ -94,6 +95,9 @@ PeerMessage: TypeAlias = (
     | Namesake
     | Update
 )
+
+Letter: TypeAlias = tuple[str, bytes]
+"""Kind and payload of one message."""
 
 OLDEST_VERSION, VERSION = 1, 2
 """The protocol versions that this release accepts: that of the release before it, and its own."""
@@ -187,7 +191,7 @@ def decode_message(kind: str, payload: bytes) -> PeerMessage:
     if decoder is None:
         raise ProtocolError(f'unknown kind of envelope {kind!r}')
     try:
-        return decoder.decode(_unpacked(kind, payload))
+        return decoder.decode(_unpacked(kind, payload) if payload[:1] == _ZLIB else payload)
     except (*UNREADABLE, zlib.error) as error:
         raise ProtocolError(f'{kind}: {error}') from error
 
@@ -202,9 +206,9 @@ def pack(letters: Sequence[tuple[str, bytes]]) -> tuple[str, bytes]:
 
 def unpack(kind: str, payload: bytes) -> tuple[tuple[str, bytes], ...]:
     """Kinds and payloads of the messages in an envelope; ProtocolError when they do not fit."""
-    kinds = kind.split(_JOINT)
-    if len(kinds) == 1:
+    if _JOINT not in kind:
         return ((kind, payload),)
+    kinds = kind.split(_JOINT)
     try:
         payloads = _PAYLOADS.decode(payload)
     except UNREADABLE as error:
@@ -219,17 +223,20 @@ def envelope_bytes(
 ) -> int:
     """Size of a muster_msgs/Envelope as ROS 2 serializes it (CDR), without what the transport
     adds."""
-    size = 2
-    for text in (team, sender, recipient, kind):
-        size += -size % 4 + 4 + len(text.encode()) + 1
-    size += -size % 8 + 16 + 4 + payload_bytes
+    size = _header_bytes(team, sender, recipient, kind) + payload_bytes
     return _ENCAPSULATION_BYTES + size + -size % 4 + 4 + tag_bytes
+
+
+@functools.lru_cache(maxsize=4096)
+def _header_bytes(*texts: str) -> int:
+    size = 2
+    for text in texts:
+        size += -size % 4 + 4 + len(text.encode()) + 1
+    return size + -size % 8 + 16 + 4
 
 
 def _unpacked(kind: str, payload: bytes) -> bytes:
     """A payload as it was before compression; ProtocolError when it is too long for any."""
-    if payload[:1] != _ZLIB:
-        return payload
     inflater = zlib.decompressobj()
     data = inflater.decompress(payload, MAX_UNPACKED_BYTES)
     if not inflater.eof:

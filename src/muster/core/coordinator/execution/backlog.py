@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 
 from muster.core.allocation.formulation import shortcoming
@@ -45,6 +46,8 @@ class Backlog:
         alone: Alone,
         heartbeats: Heartbeats,
     ) -> None:
+        self.waits_until = math.inf
+        """Steady time until which the next task is put off for the plan of a batch."""
         self._config = config
         self._replica = replica
         self._state = state
@@ -101,6 +104,7 @@ class Backlog:
             return False
         tasks = self._replica.ledger.open_tasks()
         if self._config.auction.trade_budget_s > 0 and self._batch.is_open(tasks, now):
+            self.waits_until = self._batch.closes_at
             return True
         urgent = {task.id for task in tasks if self._needs(task, now)}
         self._stood_by_for &= urgent

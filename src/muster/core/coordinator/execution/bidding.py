@@ -31,7 +31,8 @@ class Bidding:
 
     def tick(self, now: Instant) -> None:
         """Answer whatever the ledger has caught up with."""
-        self._answer_asks(now)
+        if self._asks:
+            self._answer_asks(now)
         self._answer_call(now)
 
     def called(self, call: Call) -> None:

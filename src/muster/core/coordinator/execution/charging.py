@@ -184,7 +184,7 @@ class Charging:
             self._is_hungry = False
         self._see_to_docks(report, now.steady)
         is_at_work = running is not None and self._stay is None
-        if is_at_work or not self._can_charge:
+        if is_at_work or not (schedule and self._can_charge):
             self._looked_at, self._look = None, NOT_LOOKED_AT
             return
         outlook = Outlook(report.pose, 0.0, report.battery)
@@ -230,6 +230,9 @@ class Charging:
     ) -> None:
         """Take a place in a queue or give it up, as the robot's wish has it."""
         turns = self._turns()
+        has_asked = turns or self._queued_at or self._asks_for
+        if not (has_asked or self._over or self._is_hungry or self._looked_at):
+            return
         self._queued_at = {
             turn.number: self._queued_at.get(turn.number, now.steady) for turn in turns.values()
         }
@@ -255,6 +258,8 @@ class Charging:
     def begin(self, report: RobotReport, prospect: Prospect, now: Instant) -> Running | None:
         """What the body is to be at if it is the robot's turn at a dock that it wants. The robot
         must have authority."""
+        if not self._ledger.reservations:
+            return None
         turns = {
             dock: turn
             for dock, turn in self._turns().items()
@@ -348,8 +353,6 @@ class Charging:
         return best if best and math.isfinite(delays[best]) else ''
 
     def _endurance(self, me: RobotModel, schedule: Sequence[Task], now: Instant) -> Endurance:
-        if not schedule:
-            return NOT_LOOKED_AT
         team = dataclasses.replace(self._team, docks=self._planner.docks)
         around = Circumstances(now.node, queues=self._ledger.queues())
         return endurance(team, me, [self._planner.work_of(task) for task in schedule], around)
@@ -357,10 +360,10 @@ class Charging:
     def _see_to_docks(self, report: RobotReport, now: float) -> None:
         """Which docks can be tried at once, and which can be planned with: also those that have
         failed but once, for that may well have been chance."""
-        if not self._team.docks or self._me not in self._team.robots:
-            return
         mode = (report.lost_capabilities, report.limits)
         if mode == self._mode and now < self._wake:
+            return
+        if not self._team.docks or self._me not in self._team.robots:
             return
         self._mode = mode
         model = RobotModel(robot=self._me, report=report, outlook=Outlook())

@@ -84,7 +84,8 @@ class Heartbeats:
         self._told_of = at
         is_news = math.isinf(self._report_due)
         slowdown = self.congestion.slowdown
-        self._report_due = now.steady + self._config.membership.report_when(slowdown)
+        period_s, raft = self._config.membership.report_when(slowdown), self._config.raft
+        self._report_due = now.steady + period_s
         beat = Heartbeat(
             sent_at=now.steady,
             report=self._state.report,
@@ -95,9 +96,10 @@ class Heartbeats:
             features=self._config.features,
         )
         self._beats.append(beat.sent_at)
-        # The leader's next sign of life is answered within that time.
-        patience_s = self._config.raft.heartbeat_when(slowdown)
-        self._outbox.send(leader, beat, 0.0 if is_news else patience_s)
+        # Answers to the leader's signs of life wait for this one if they can. Otherwise it waits
+        # for the next of them.
+        is_awaited = is_news or raft.answer_patience_s + 1e-6 >= period_s
+        self._outbox.send(leader, beat, 0.0 if is_awaited else raft.heartbeat_when(slowdown))
 
     def _is_predictable(self, now: Instant) -> bool:
         """The leader can work out this robot's bids."""

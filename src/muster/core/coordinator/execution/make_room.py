@@ -57,7 +57,7 @@ class MakeRoom:
         if running is None and self._config.me in self._ledger.leaving:
             self._spot = None
         mine = self._ledger.reservation_of(self._config.me, SPOT)
-        wanted = next(iter(self._candidates), self._spot)
+        wanted = self._candidates[0] if self._candidates else self._spot
         if mine is not None and (wanted is None or mine.names != _cells(wanted)):
             self._claims.make(FreeResources(self._config.me, mine.number))
         if not self._candidates:

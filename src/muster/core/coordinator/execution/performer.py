@@ -64,6 +64,7 @@ from muster.core.types import (
 
 PAUSED = 'the team is paused'
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
+NO_WORK = Prospect()
 
 
 class Performer:
@@ -189,6 +190,11 @@ class Performer:
             )
             self.state.claims.make(end)
 
+    @property
+    def awaits_grant(self) -> bool:
+        """A grant may let the robot do what it may not now."""
+        return not self.state.has_lease or bool(self.state.pledges)
+
     def granted(self, grant: Grant, now: float) -> bool:
         """The leader lets this robot work on; whether that is news for it. What answers no
         heartbeat of this process is for another one of its name."""
@@ -210,9 +216,7 @@ class Performer:
         self.lease.applied(self._replica.applied_index)
         self.state.pledges.applied(self._replica.applied_index, self._replica.applied_term)
         self._note_lease(now)
-        is_paused = self._replica.ledger.duty.pause is not Pause.NONE
-        is_willing = not (is_paused or self._way.is_stuck or self.state.unwilling(now))
-        self.alone.tick(now, is_willing=is_willing)
+        self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
         self._see_to_the_body(now)
         if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
             self._end_mission(self._mission, end, now.steady)
@@ -231,13 +235,21 @@ class Performer:
         self.heartbeats.tick(leader, now)
         self.state.claims.tick(leader, now.steady)
 
+    def _would_work_alone(self, now: Instant) -> bool:
+        is_paused = self._replica.ledger.duty.pause is not Pause.NONE
+        return not (is_paused or self._way.is_stuck or self.state.unwilling(now))
+
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed."""
-        due = math.inf
-        if self._leader:
-            due = min(self.heartbeats.next_tick(), self.state.claims.next_tick())
-        due = min(due, self.alone.next_tick(), self.state.charging.next_tick())
-        return min(due, self.lease.expires_at()) if self.state.has_lease else due
+        state = self.state
+        return min(
+            self.heartbeats.next_tick() if self._leader else math.inf,
+            state.claims.next_tick() if self._leader else math.inf,
+            self.lease.expires_at() if state.has_lease else math.inf,
+            self.alone.next_tick(),
+            state.charging.next_tick(),
+            self._backlog.waits_until,
+        )
 
     # The body
 
@@ -249,8 +261,57 @@ class Performer:
             self.alone.adopted(running.task_id)
         self.state.schedule = mine
         if running is not None:
-            self.state.schedule = tuple(task for task in mine if not self.state.is_running(task))
+            key = (running.task_id, running.attempt)
+            self.state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
         self.state.charging.consider(self.state.report, running, self.state.schedule, now)
+        chosen, prospect = self._choose(running, now)
+        if running is not None and not running.stopping_because:
+            if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
+                prospect = Prospect(is_promised=prospect.is_promised)  # it can wait elsewhere
+            reason = self._reason_to_stop(running, prospect, now)
+            reason = reason or self._backlog.reason_to_interrupt(running, chosen)
+            if reason:
+                running.stopping_because = reason
+                running.activity = f'stopping: {reason}'
+                self._outbox.stop(StopTask(running.task_id, running.attempt, reason))
+        if self.state.is_holding():
+            return
+        self._see_to_charging(prospect, now)
+        if self.state.running is not None:
+            return
+        can_begin = chosen is not None and not chosen.awaits_others
+        if self._way.should_step_out(chosen, can_begin):
+            if self.state.report.is_fit and self.state.has_lease:
+                self._set_out(self._way.step_out(self.state.report.pose, now.steady))
+            return
+        if self.state.report.is_fit and chosen is not None:
+            if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
+                return
+            self._begin_or_stand_ready(chosen)
+        if self.state.running is None and self.state.report.is_fit:
+            self._start_alone(now)
+        if self.state.running is None and self.state.report.is_fit:
+            self._set_out(self.state.way_home.set_out(self.state.report.pose, now.steady))
+        if self.state.running is None and self.state.schedule and self._may_go_ahead():
+            later = (
+                task
+                for task in self.state.schedule
+                if not self.state.charging.reason_to_wait(task)
+            )
+            self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.steady))
+        if self.state.running is None and self._may_go_ahead():
+            is_posted = self.state.way_home.is_wanted or bool(
+                self.state.schedule and not self._way.is_in_aisle
+            )
+            self._set_out(self._room.set_out(self.state.report.pose, is_posted, now.steady))
+
+    def _choose(self, running: Running | None, now: Instant) -> tuple[Task | None, Prospect]:
+        """The task to begin next, if any can be; what cannot be done is given back."""
+        self._backlog.waits_until = math.inf
+        if not self.state.schedule:
+            if self.state.is_present():
+                self._tools.equipped([], running, has_promised=False)
+            return None, NO_WORK
         self._backlog.give_back_the_hopeless(now)
         willing = self._backlog.willing_to_begin(now)
         able = [task for task in willing if not self.state.charging.reason_to_wait(task)]
@@ -269,48 +330,11 @@ class Performer:
             able = self._tools.equipped(able, running, has_promised)
         chosen = self._backlog.choose(able, together, has_promised)
         due = together or next(iter(willing), None)
-        prospect = Prospect(
+        return chosen, Prospect(
             has_work=chosen is not None,
             due=due.id if due is not None and chosen is None else '',
             is_promised=has_promised or any(task.has_set_out for task in able),
         )
-        if running is not None and not running.stopping_because:
-            if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
-                prospect = Prospect(is_promised=prospect.is_promised)  # it can wait elsewhere
-            reason = self._reason_to_stop(running, prospect, now)
-            reason = reason or self._backlog.reason_to_interrupt(running, chosen)
-            if reason:
-                running.stopping_because = reason
-                running.activity = f'stopping: {reason}'
-                self._outbox.stop(StopTask(running.task_id, running.attempt, reason))
-        if self.state.is_holding():
-            return
-        self._see_to_charging(prospect, now)
-        can_begin = chosen is not None and not chosen.awaits_others
-        if self.state.running is None and self._way.should_step_out(chosen, can_begin):
-            if self.state.report.is_fit and self.state.has_lease:
-                self._set_out(self._way.step_out(self.state.report.pose, now.steady))
-            return
-        if self.state.running is None and self.state.report.is_fit and chosen is not None:
-            if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
-                return
-            self._begin_or_stand_ready(chosen)
-        if self.state.running is None and self.state.report.is_fit:
-            self._start_alone(now)
-        if self.state.running is None and self.state.report.is_fit:
-            self._set_out(self.state.way_home.set_out(self.state.report.pose, now.steady))
-        if self.state.running is None and self._may_go_ahead():
-            later = (
-                task
-                for task in self.state.schedule
-                if not self.state.charging.reason_to_wait(task)
-            )
-            self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.steady))
-        if self.state.running is None and self._may_go_ahead():
-            is_posted = self.state.way_home.is_wanted or bool(
-                self.state.schedule and not self._way.is_in_aisle
-            )
-            self._set_out(self._room.set_out(self.state.report.pose, is_posted, now.steady))
 
     def _may_go_ahead(self) -> bool:
         """Nothing keeps the robot from going where it is to begin later."""
@@ -418,7 +442,7 @@ class Performer:
     # The lease
 
     def _note_lease(self, now: Instant) -> None:
-        has_lease = self.lease.remaining(now.steady) > 0
+        has_lease = now.steady < self.lease.expires_at()
         if has_lease != self.state.has_lease:
             self.state.has_lease = has_lease
             self._outbox.report(

@@ -33,6 +33,9 @@ class Pledges:
         self._open: list[_Pledge] = []
         self._settled: list[Grant] = []
 
+    def __bool__(self) -> bool:
+        return bool(self._open)
+
     def give(self, term: int, trade: int, tasks: Collection[tuple[TaskId, int]]) -> None:
         """Promise to leave attempts alone until the trade is over."""
         self._open.append(_Pledge(term, trade, frozenset(tasks)))

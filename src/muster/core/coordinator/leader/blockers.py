@@ -52,6 +52,8 @@ class BlockerSearch:
         self._ledger = ledger
         self._hints = dict(hints)
         self._due = -math.inf
+        self._checked: tuple[Pose2D, bool] | None = None
+        """Where the leader last found out whether it is in the way, and the answer."""
 
     def tick(self, robots: Iterable[RobotId], watch: Watch, now: float) -> None:
         """Search again, if it is time."""
@@ -61,7 +63,12 @@ class BlockerSearch:
         self.found = tuple(one for robot in robots for one in self._of(robot, watch, now))
         me = watch.sighting(self._config.me)
         pose = me.report.pose if me is not None and me.report.is_fit else None
-        self.leader_in_way_at = pose if pose and self._lanes_blocked_by_body(pose) else None
+        self.leader_in_way_at = pose if pose and self._is_in_way(pose) else None
+
+    def _is_in_way(self, pose: Pose2D) -> bool:
+        if self._checked is None or separation(self._checked[0], pose) >= MOVED_M:
+            self._checked = (pose, bool(self._lanes_blocked_by_body(pose)))
+        return self._checked[1]
 
     def _of(self, robot: RobotId, watch: Watch, now: float) -> Iterator[Blocker]:
         known = [one for one in self._ledger.blockers if one.robot == robot]

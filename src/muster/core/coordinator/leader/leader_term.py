@@ -38,6 +38,8 @@ from muster.core.types import Blocker, Instant, Pose2D, Request, RobotId, Severi
 
 MAX_DETAIL_LENGTH = 500
 """Of what a skill says about an attempt: the ledger keeps it."""
+REVIEW_S = 0.25
+"""Between looks at who should lead and vote."""
 SEVERITIES = {
     'task_failed': Severity.ERROR,
     'task_released': Severity.WARNING,

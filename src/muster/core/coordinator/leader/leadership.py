@@ -27,7 +27,12 @@ from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.auctioneer import Auctioneer
 from muster.core.coordinator.leader.blockers import BlockerSearch
-from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
+from muster.core.coordinator.leader.leader_term import (
+    MAX_DETAIL_LENGTH,
+    REVIEW_S,
+    SEVERITIES,
+    LeaderTerm,
+)
 from muster.core.coordinator.leader.trader import Trader
 from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.lookout import Lookout
@@ -108,6 +113,7 @@ class Leadership(LeaderTerm):
         self._trader = Trader(*parts, planner, private)
         self._blockers = BlockerSearch(config, replica.ledger, leader_in_way)
         self._handover_due = -math.inf
+        self._review_due = -math.inf
         self.slowdown = 1.0
         """By which its robots find that the network has too much to carry."""
         self._recoveries_told = 0
@@ -128,6 +134,7 @@ class Leadership(LeaderTerm):
         if not self.watch.heard(robot, incarnation, beat, now.steady):
             return
         if before is None or before.report.mode != beat.report.mode:
+            self._review_due = -math.inf
             self._wake()
         quorum_silence_s = now.steady - self._raft.quorum_heard_at(now.steady)
         lease_s = self._config.membership.lease_after(quorum_silence_s)
@@ -255,15 +262,20 @@ class Leadership(LeaderTerm):
     def _check_members(self, now: Instant) -> None:
         if len(self._ledger.recoveries) > self._recoveries_told:
             self._remind_of_recovery()
-        self._hand_over_if_better(now)
         self._registrar.tick(now)
-        self.slowdown = self._slowdown_of_most(now)
-        self._raft.slow_down(self.slowdown)
+        is_changing = len(self._roster) != len(self._raft.membership.everyone)
+        if now.steady >= self._review_due or is_changing or self._ledger.leaving:
+            self._review_due = now.steady + REVIEW_S
+            self._hand_over_if_better(now)
+            self._registrar.see_to_seats(now)
+            self.slowdown = self._slowdown_of_most(now)
+            self._raft.slow_down(self.slowdown)
         self._blockers.tick(self._roster, self.watch, now.steady)
 
     def _allocate(self, now: Instant) -> None:
         self._auctioneer.tick(now)
-        self._trader.tick(now, is_calm=not self._auctioneer.is_open)
+        if self._trader.is_due(now):
+            self._trader.tick(now, is_calm=not self._auctioneer.is_open)
 
     def _wake(self) -> None:
         self._auctioneer.wake()

@@ -45,6 +45,8 @@ PAUSE_S = 1.0
 """Between searches: a plan that changes all the time is worth little to those who read it."""
 SEARCH_PATIENCE_S = 5.0
 """A search that has not come back by then never will."""
+LOOK_S = 0.25
+"""Between looks at whether a robot has fallen behind the plan."""
 MIN_GAIN = 0.5
 """[cost units] below which a better plan is not worth the messages."""
 
@@ -102,12 +104,18 @@ class Trader:
         self._backlog = BacklogPlan(config.auction, replica.ledger)
         self._is_stale = False
         self._next_at = -math.inf
+        self._look_due = -math.inf
         self._free_at: dict[RobotId, float] = {}
         """[s] node time, as of the newest search."""
 
     def wake(self) -> None:
         """The plan is not what it was at the last search."""
         self._is_stale = True
+        self._look_due = -math.inf
+
+    def is_due(self, now: Instant) -> bool:
+        """Whether `tick` may have something to do."""
+        return now.steady >= self._look_due or self.settled != self._number
 
     def tick(self, now: Instant, is_calm: bool) -> None:
         """See to what is under way; begin a search in a calm moment, when there is no auction."""
@@ -122,10 +130,12 @@ class Trader:
         is_free = self._search is None and self._ask is None
         held = (task for robot in self._roster for task in self._ledger.held_by(robot))
         is_batch = self._is_stale and self._batch.is_open(held, now)
-        if not (is_free and is_calm and (is_batch or now.steady >= self._next_at)):
-            return
-        if self._is_stale or self._is_somebody_late(now):
-            self._begin(now, is_batch)
+        if not (is_batch or now.steady >= self._next_at):
+            self._look_due = self._next_at
+        elif is_free and is_calm:
+            self._look_due = now.steady + LOOK_S
+            if self._is_stale or self._is_somebody_late(now):
+                self._begin(now, is_batch)
 
     def _is_somebody_late(self, now: Instant) -> bool:
         """A robot with work ahead of it has fallen behind the newest plan: that work may be better

@@ -33,9 +33,15 @@ class Accord:
         self._ledger = ledger
         self._outbox = outbox
         self._common: Terms | None = None
+        self._basis: tuple[object, ...] = ()
+        """Members and roster at the last look."""
 
     def look(self) -> None:
         """See what the robots go by, and tell people if this one goes by something else."""
+        basis = (self._ledger.members, self._ledger.roster)
+        if basis == self._basis:
+            return
+        self._basis = (dict(basis[0]), dict(basis[1]))
         self._common = self._find_common()
         trouble = difference(self._mine, self._common) if self._common is not None else ''
         if trouble != self.trouble:
@@ -64,7 +70,8 @@ class Accord:
     def may_grant(self, robot: RobotId, voters: Collection[RobotId]) -> bool:
         """Whether a leader may let a robot do exclusive work: both go by what most do, and as many
         have told as make a leader."""
-        told = sum(self._terms_of(one) is not None for one in voters)
+        members = self._ledger.members
+        told = len([one for one in voters if one in members and members[one].terms is not None])
         return 2 * told > len(voters) and self._common == self._terms_of(robot) == self._mine
 
     def _terms_of(self, robot: RobotId) -> Terms | None:

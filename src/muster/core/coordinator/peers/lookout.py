@@ -143,6 +143,6 @@ class Lookout:
     def _patience_with(self, recipient: RobotId) -> float:
         """[s] within which something else leaves for the same robot."""
         raft = self._config.raft
-        if self._replica.is_leader:
+        if self._replica.leader == self._config.me:
             return ROOM * raft.heartbeat_when(self._node.slowdown)
         return raft.answer_patience_s if recipient == self._replica.leader else 0.0

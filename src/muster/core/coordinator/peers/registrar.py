@@ -51,7 +51,7 @@ class Registrar:
         return is_present and not self._replica.is_under_way(_lose_key(robot))
 
     def tick(self, now: Instant) -> None:
-        """Bring ledger and membership in line with who is heard."""
+        """Bring the ledger in line with who is heard."""
         if not self._ledger.members:
             recoveries = self._ledger.recoveries
             left = recoveries[-1].survivors if recoveries else self._config.founders
@@ -61,7 +61,6 @@ class Registrar:
             self._note(robot, now)
         for robot in sorted(self._ledger.leaving):
             self._see_off(robot, now)
-        self._see_to_seats(now)
 
     # Coming
 
@@ -186,7 +185,8 @@ class Registrar:
 
     # Voting
 
-    def _see_to_seats(self, now: Instant) -> None:
+    def see_to_seats(self, now: Instant) -> None:
+        """Begin a change of voters, if one is due."""
         present = self._replica.raft.membership
         staying = self._roster.staying() or {self._config.me: self._config.profile}
         patience = self._config.membership.seat_patience_s

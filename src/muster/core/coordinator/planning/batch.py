@@ -45,4 +45,9 @@ class BatchWindow:
             fresh = sum(now.node - task.submitted_at < BATCH_S for task in tasks)
             if fresh + arriving >= BATCH_TASKS:
                 self._opened_at = now.steady
-        return now.steady - self._opened_at < self._length_s
+        return now.steady < self.closes_at
+
+    @property
+    def closes_at(self) -> float:
+        """Steady time at which the newest window ends."""
+        return self._opened_at + self._length_s

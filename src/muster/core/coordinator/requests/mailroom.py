@@ -71,6 +71,8 @@ class Mailroom:
 
     def tick(self, leader: RobotId, ledger: Ledger, now: float) -> None:
         """Forward what is due to a leader that is not this robot."""
+        if not self._letters:
+            return
         self._drop_old(now)
         if leader in ('', self._me) or now < self._due:
             return
@@ -87,7 +89,7 @@ class Mailroom:
 
     def next_tick(self, leader: RobotId) -> float:
         """Steady time at which something is to be forwarded; inf when nothing is."""
-        return math.inf if leader in ('', self._me) or not self._letters else self._due
+        return self._due if self._letters and leader not in ('', self._me) else math.inf
 
     def kept(self) -> tuple[Request, ...]:
         """For a robot that has become the leader."""

@@ -113,9 +113,10 @@ class Reception:
 
     def tick(self, now: Instant) -> None:
         """Take up what has waited. Only for a leader whose replica is settled."""
-        waiting, self._waiting = self._waiting, {}
-        for request in waiting.values():
-            self._take_up(request, now)
+        if self._waiting:
+            waiting, self._waiting = self._waiting, {}
+            for request in waiting.values():
+                self._take_up(request, now)
         if self._backlog and now.steady >= self._turn_due:
             self._turn_due = now.steady + TURN_S
             for request_id in list(islice(self._backlog, AT_ONCE)):

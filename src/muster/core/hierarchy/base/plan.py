@@ -13,6 +13,7 @@ import itertools
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 
 from muster.core.membership.config import MembershipConfig
 from muster.core.squads.sizes import SizeLimits
@@ -40,7 +41,7 @@ class UpperGroup:
     sizes: SizeLimits = field(default_factory=SizeLimits)
     """Of squads."""
 
-    @property
+    @cached_property
     def robots(self) -> tuple[RobotId, ...]:
         """All beneath it."""
         return tuple(robot for beneath in self.units.values() for robot in beneath)

@@ -64,6 +64,8 @@ class Orphan:
         self.home: GroupId = ''
         """The squad that is to take the robot in; empty while its own exists, as far as is
         known."""
+        self.is_seeking = False
+        """It is in need of another squad, and talks to the group above."""
         self._config = config
         self._squad = squad
         self._outbox = outbox
@@ -72,7 +74,8 @@ class Orphan:
         self.is_free = False
         """Its squad goes on without it."""
         self._applicant: Applicant | None = None
-        self._begun: tuple[bytes, ...] = ()
+        self.beginning: tuple[bytes, ...] = ()
+        """The first records of the robot's log in its new squad; empty until it is admitted."""
         self._admitter: RobotId = ''
         self._well_at = now.steady
         """When the robot had authority last."""
@@ -81,11 +84,6 @@ class Orphan:
         others = [robot for unit, its in group.units.items() if unit != squad for robot in its]
         self._others = itertools.cycle(rng.sample(others, len(others)))
         self._seats_asked: set[RobotId] = set()
-
-    @property
-    def beginning(self) -> tuple[bytes, ...]:
-        """The first records of the robot's log in its new squad; empty until it is admitted."""
-        return self._applicant.beginning if self._applicant is not None else self._begun
 
     @property
     def contacts(self) -> frozenset[RobotId]:
@@ -109,7 +107,7 @@ class Orphan:
         config = config_as_adopted(self._config, self.home)
         if answer.leader == config.me:
             self._applicant = None
-            self._begun = begin_squad(
+            self.beginning = begin_squad(
                 config.me, config.profile, coordinator.incarnation, coordinator.ledger
             )
             return
@@ -124,7 +122,11 @@ class Orphan:
 
     def answered(self, event: EnvelopeReceived, now: Instant) -> tuple[Effect, ...]:
         """Somebody outside the squad says something: it can only be about the application."""
-        return self._to_home(self._applicant.step(event, now)) if self._applicant else ()
+        if self._applicant is None:
+            return ()
+        effects = self._applicant.step(event, now)
+        self.beginning = self._applicant.beginning
+        return self._to_home(effects)
 
     # What follows from it
 
@@ -132,9 +134,12 @@ class Orphan:
         """Ask when it is time."""
         if coordinator.has_lease(now.steady) or coordinator.replica.has_left:
             self._well_at = now.steady  # or of no use to any squad until it is started anew
+            if not (self.is_seeking or self.home or coordinator.ledger.moving):
+                return ()
         step = coordinator.ledger.moving.get(self._config.me)
         self.is_free = step is not None and step >= Parting.FREE
-        if not self._is_in_need(now):
+        self.is_seeking = self._is_in_need(now)
+        if not self.is_seeking:
             self._stay()
             return ()
         if self.beginning:
@@ -149,9 +154,9 @@ class Orphan:
         """Steady time at which `tick` is next needed."""
         if self.beginning:
             return math.inf
-        due = self._due
-        if not self.is_free:
-            due = max(due, self._well_at + self._config.alone_after_s)
+        due = self._well_at + self._config.alone_after_s
+        if self.is_free or due < self._due:
+            due = self._due
         return min(due, self._applicant.next_tick()) if self._applicant is not None else due
 
     def _to_home(self, effects: tuple[Effect, ...]) -> tuple[Effect, ...]:
@@ -165,7 +170,7 @@ class Orphan:
     def _stay(self) -> None:
         """Whatever was said of another squad came late: this one counts on the robot."""
         self.home = self._admitter = ''
-        self._applicant, self._begun = None, ()
+        self._applicant, self.beginning = None, ()
 
     def _is_in_need(self, now: Instant) -> bool:
         return self.is_free or now.steady - self._well_at >= self._config.alone_after_s

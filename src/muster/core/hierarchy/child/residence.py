@@ -99,6 +99,8 @@ class Residence:
 
     def step(self, event: Event, now: Instant) -> list[Effect]:
         """Take an event that concerns the squad."""
+        if not (self.orphan.home or self._moves_with):
+            return self._in_its_name(self.coordinator.step(event, now))
         match event:
             case EnvelopeReceived() if self._is_of_new_squad(event):
                 return list(self.orphan.answered(event, now))
@@ -159,6 +161,7 @@ class Residence:
             config = config_of_squad(self._config, squad)
         else:
             config = config_as_adopted(self._config, squad)
+        self._is_adopted = squad != self._config.profile.squad
         self.squad = squad
         """That of the team file, or the one that has taken the robot in."""
         self.coordinator = Coordinator(
@@ -193,7 +196,7 @@ class Residence:
     def _in_its_name(self, effects: Iterable[Effect]) -> list[Effect]:
         """What a squad says to each other bears no name, for it is heard by nobody else. But who
         was taken in by a squad may still be known in another one."""
-        if self.squad == self._config.profile.squad:
+        if not self._is_adopted:
             return list(effects)
         return [
             msgspec.structs.replace(one, group=self.squad) if isinstance(one, Send) else one

@@ -260,8 +260,12 @@ class Squad:
 
 def _price(spec: TaskSpec, bids: Sequence[Bid]) -> float:
     """Of the cheapest robots that can fill all roles between them; ``inf`` when none can."""
+    if spec.robots_needed <= 1:
+        return min(
+            (bid.cost for bid in bids if not bid.refusal and bid.role & 1), default=math.inf
+        )
     costs = sorted((bid.cost, bid.role) for bid in bids if not bid.refusal)
-    roles = range(max(1, spec.robots_needed))
+    roles = range(spec.robots_needed)
     for count in range(len(roles), len(costs) + 1):
         able = [[cost[1] >> role & 1 for cost in costs[:count]] for role in roles]
         if not unfilled(able):

@@ -22,7 +22,12 @@ from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
-from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH, SEVERITIES, LeaderTerm
+from muster.core.coordinator.leader.leader_term import (
+    MAX_DETAIL_LENGTH,
+    REVIEW_S,
+    SEVERITIES,
+    LeaderTerm,
+)
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.hierarchy.base.homes import Elsewhere, crews_to_be, elsewhere
 from muster.core.hierarchy.base.plan import UpperGroup
@@ -133,6 +138,7 @@ class Directorate(LeaderTerm):
             config, replica, self.attendance, outbox, self._plan, self._has_robot
         )
         self._seating = Seating(group, replica, outbox)
+        self._seats_due = -math.inf
         self._turns = Turns(replica, lambda: self.attendance.units, self._is_top)
         self._sizing = Sizing(group, replica, self.attendance, self._crews_now, config.skills)
         self.adoption = Adoption(group, replica, self.attendance, outbox)
@@ -315,13 +321,15 @@ class Directorate(LeaderTerm):
 
     def _check_members(self, now: Instant) -> None:
         self.attendance.tick(now, may_lose=self._has_authority(now.steady))
-        self._seating.tick(now)
+        if now.steady >= self._seats_due:
+            self._seats_due = now.steady + REVIEW_S
+            self._seating.tick(now)
         self._sizing.tick(now)
 
     def _allocate(self, now: Instant) -> None:
         self._dealer.tick(now)
         self._stale |= self._turns.update()
-        for unit in sorted(self._stale & self._books.keys()):
+        for unit in sorted(self._stale & self._books.keys()) if self._stale else ():
             self._send(unit, now, lease_s=0.0, is_answer=False)
 
     def _heard(self, now: Instant) -> list[GroupId]:

@@ -141,10 +141,11 @@ class Station:
         """
         self.replica.raft.slow_down(slowdown)
         self.replica.tick(now.steady)
-        self._note_leader(now)
+        if (self.replica.leader == self._config.me) != (self._role.term is not None):
+            self._note_leader(now)
         self._role.forward_due(self.replica.leader, self.replica, now)
-        if self.directorate is not None:
-            self.directorate.tick(now)
+        if self._role.term is not None:
+            self._role.term.tick(now)
         return self.replica.flush(now.steady)
 
     def next_tick(self) -> float:

@@ -167,12 +167,8 @@ class SwimNode:
         if self._has_left:
             return ()
         now = self._lived(now)
-        for number in [one for one, probe in self._probes.items() if probe.due <= now]:
-            self._try_again(number, now)
-        for number in [one for one, errand in self._errands.items() if errand.due <= now]:
-            self._give_up(number, now)
-        for name in [one for one, it in self._suspicions.items() if it.expires_at() <= now]:
-            self._bury(name, now)
+        if self._probes or self._errands or self._suspicions:
+            self._time_out(now)
         if now >= self._turn_at:
             self._turn_at = now + self._config.period_s * self._pace
             self._probe_next(now)
@@ -197,8 +193,9 @@ class SwimNode:
             self._rota.doubt(name)  # it must object, or others go on thinking so
             if name in self._suspicions:
                 self._suspicions[name].begin_anew(now)
-        for number in [one for one, probe in self._probes.items() if probe.target == name]:
-            self._was_answered(number)
+        if self._probes:
+            for number in [one for one, probe in self._probes.items() if probe.target == name]:
+                self._was_answered(number)
 
     def miss(self, name: RobotId) -> None:
         """A member should have been heard: it is probed next, unless it is being probed."""
@@ -241,6 +238,14 @@ class SwimNode:
             self._slept_s += late
             self.health.went_wrong()
         return now - self._slept_s
+
+    def _time_out(self, now: float) -> None:
+        for number in [one for one, probe in self._probes.items() if probe.due <= now]:
+            self._try_again(number, now)
+        for number in [one for one, errand in self._errands.items() if errand.due <= now]:
+            self._give_up(number, now)
+        for name in [one for one, it in self._suspicions.items() if it.expires_at() <= now]:
+            self._bury(name, now)
 
     def _finish(self) -> tuple[SwimEffect, ...]:
         due = min(self._turn_at, self._tidy_at)
