@@ -11,7 +11,9 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import socket
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -20,14 +22,16 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+import yaml
+from campaign_speed import ROOT, median_ratio, source_of, time_in_turns
 from harness import Peer, Report, exit_status, parser, publish
 
 from muster.cli.campaigns.campaign_file import Plan, read_campaign
 from muster.cli.campaigns.running import Job, Outcome, run_job
 from muster.cli.campaigns.staging import stage_run
-from muster.cli.play.rehearsal import Rehearsal
 from muster.simulation.workers.executors import Workers, open_workers
 
+RELEASE = '866afaf9'
 WORKERS = 2
 SEEDS, QUICK_SEEDS = 10, 4
 WORK_S, QUICK_WORK_S = 40.0, 20.0
@@ -82,24 +86,39 @@ def timed(
     return results, len(results) / (time.monotonic() - began)
 
 
-def virtual_speed(folder: Path, work_s: float) -> float:
-    """Virtual seconds per processor second, for ten robots with more work than they can do."""
-    plan = plan_of(folder, 3000, work_s, robots=10, drain_s=1)
-    stage = stage_run(plan, {}, 0, folder)
-    speed = 0.0
-    for _ in range(2):  # the first run loads the compiled kernels
-        rehearsal, began = Rehearsal(stage, 0), time.process_time()
-        rehearsal.play()
-        speed = rehearsal.team_run.agenda.now / (time.process_time() - began)
-    return speed
+def virtual_speeds(folder: Path, work_s: float, against: str, rounds: int) -> dict[str, float]:
+    """Virtual seconds per processor second for ten busy robots, and over another version's."""
+    plan = plan_of(folder, 3000, work_s, robots=10, drain_s=work_s)
+    stage_run(plan, {}, 0, folder)
+    scenario, plain = folder / 'scenario.yaml', folder / 'plain'
+    plain.mkdir()
+    for name in ('scenario.yaml', 'team.yaml', 'world.yaml'):
+        shutil.copy(folder / name, plain)
+    team = yaml.safe_load((plain / 'team.yaml').read_text())
+    (plain / 'team.yaml').write_text(yaml.safe_dump({**team, 'learning': False}))
+    players = {
+        'this version': (ROOT, scenario),
+        against: (source_of(against, folder / 'peer'), scenario),
+        'without learning': (ROOT, plain / 'scenario.yaml'),
+    }
+    own, peer, without = time_in_turns(players, work_s, rounds).values()
+    return {
+        'virtual_s_per_cpu_s': statistics.median(own),
+        'virtual_speed_vs_release': median_ratio(own, peer),
+        'virtual_speed_vs_release_without_learning': median_ratio(without, peer),
+    }
 
 
 def main() -> int:
-    options = parser(__doc__).parse_args()
+    arguments = parser(__doc__)
+    arguments.add_argument(
+        '--against', default=RELEASE, help='the commit or checkout whose speed to compare with'
+    )
+    options = arguments.parse_args()
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         work_s, seeds = (QUICK_WORK_S, QUICK_SEEDS) if options.quick else (WORK_S, SEEDS)
-        speed = virtual_speed(folder, work_s)
+        speeds = virtual_speeds(folder, work_s, options.against, rounds=seeds)
         plan = plan_of(folder, 200, work_s, axes={'robots': [2, 3]}, seeds=seeds)
         with open_workers(WORKERS) as workers:
             local, pool_rate = timed(workers, plan)
@@ -116,7 +135,7 @@ def main() -> int:
         'dask_vs_pool': dask_rate / pool_rate,
         'runs_lost': lost,
         'runs_that_differ': differ,
-        'virtual_s_per_cpu_s': speed,
+        **speeds,
     }
     for figure, value in report.figures.items():
         report.row(figure, f'{value:.3g}')

@@ -40,6 +40,7 @@ ALLOWED = {
     'muster',
     'numba',
     'numpy',
+    'operator',
     'random',
     're',
     'scipy',

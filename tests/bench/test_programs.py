@@ -53,9 +53,9 @@ SHORT_RUNS = (
     ),
     short_run(
         'campaign',
-        '--quick',
+        f'--quick --against {ROOT}',
         'bench.QUICK_SEEDS, bench.QUICK_WORK_S = 2, 5.0',
-        ('dask_vs_pool', 'runs_lost', 'runs_that_differ', 'virtual_s_per_cpu_s'),
+        ('dask_vs_pool', 'runs_lost', 'runs_that_differ', 'virtual_speed_vs_release'),
     ),
     short_run(
         'consensus',

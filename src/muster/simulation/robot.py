@@ -391,7 +391,7 @@ class SimulatedRobot:
         )
         self.sent_bytes += size
         self.shared.sent_bytes += size
-        for name in [effect.recipient] if effect.recipient else self._squad():
+        for name in (effect.recipient,) if effect.recipient else self._squad():
             if name != me:
                 hear = partial(self.shared.robots[name].hear, envelope, cover, tag)
                 self.shared.network.carry(me, name, hear, size)

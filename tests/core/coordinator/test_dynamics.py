@@ -306,8 +306,8 @@ def test_nothing_is_begun_after_its_hard_deadline() -> None:
     bodies.run(0.5)
     fields = {'capabilities': ('arms',), 'predecessors': (first,)}
     second = submit(team, 'q2', deadline_s=WALL_S + team.now + 60.0, **fields)
-    bodies.run(60.0)
-    assert team.task(second).state in (TaskState.AWARDED, TaskState.FAILED)
+    bodies.run(60.5)
+    assert team.task(second).state is TaskState.FAILED
     bodies._leave(robot, Outcome.SUCCEEDED)
     bodies.run(2.0)
     assert team.task(first).state is TaskState.DONE

@@ -121,7 +121,7 @@ def offer(found: Quote, roles: int = 1, extra: Mapping[str, float] | None = None
     """A place in the schedule as a bid; a refusal where there is none."""
     if found.reason != Reason.NONE:
         return Bid(refusal=REFUSALS[Reason(found.reason)])
-    return Bid(terms=in_cents(found.terms), role=roles, extra=dict(extra or {}))
+    return Bid(terms=in_cents(found.terms.tolist()), role=roles, extra=dict(extra or {}))
 
 
 def shortcomings(team: TeamProfile, me: RobotModel, lot: Work) -> list[str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 
 from muster.core.types import ConfigurationError, Pace
 
@@ -63,7 +64,7 @@ class MotionProfile:
         """With what a robot has learned. Reserves and thresholds are never learned."""
         if pace is None:
             return self
-        return replace(self, speed=self.speed / pace.time, walking_w=self.walking_w * pace.power)
+        return _at_pace(self, pace.time, pace.power)
 
     def of(self, own: Mapping[str, float]) -> MotionProfile:
         """That of a robot with some numbers of its own. Robots of other versions may tell of some
@@ -74,6 +75,11 @@ class MotionProfile:
             if _LEAST.get(name, math.inf) <= value < math.inf
         }
         return replace(self, **known) if known else self
+
+
+@lru_cache(maxsize=1024)
+def _at_pace(motion: MotionProfile, time: float, power: float) -> MotionProfile:
+    return replace(motion, speed=motion.speed / time, walking_w=motion.walking_w * power)
 
 
 _LEAST = {

@@ -32,7 +32,7 @@ def foresee(
     if len(stated.tab.tied) or any(lot.size > 1 for lot in lots):
         return {}
     slots = [slot for lot in lots for slot in stated.slots_of(lot.task_id)]
-    paths = {number: without_the_lost(stated, number) for number in range(len(robots))}
+    paths = {n: route and without_the_lost(stated, n) for n, route in enumerate(stated.routes)}
     offered = quotes_of_all(stated.problem, paths, slots, stated.tab)
     bids = {}
     for number, model in enumerate(robots):

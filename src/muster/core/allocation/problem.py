@@ -13,6 +13,7 @@ Shapes: R robots, T tasks, L places, D docks.
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
@@ -163,13 +164,11 @@ def make_problem(
     given.update(distance=places, start=starts, entry=entries, dock=dock)
     given['exit'] = entries if exit is None else exit
     if 'pred' not in given:
-        counts = [len(one) for one in predecessors]
-        given['pred_start'] = np.concatenate(([0], np.cumsum(counts, dtype=np.int64)))
+        given['pred_start'] = [0, *itertools.accumulate(map(len, predecessors))]
         given['pred'] = np.array([t for one in predecessors for t in one], dtype=np.int64)
     if 'capacity_j' not in given and 'charge' in given:
         given['capacity_j'] = given['charge']
-    for name, default in _DEFAULTS.items():
-        given.setdefault(name, default)
+    given = _DEFAULTS | given
     unknown = sorted(given.keys() - set(Problem._fields))
     if unknown:
         raise ValueError(f'{", ".join(unknown)}: no field of a problem')

@@ -22,7 +22,7 @@ import msgspec
 from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import Effect, Reroute, Warn
+from muster.core.coordinator.base.effects import Effect
 from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
@@ -62,12 +62,14 @@ from muster.core.coordinator.execution.position_alert import PositionAlert
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, LeaderAlert
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.name_watch import NameWatch
 from muster.core.coordinator.peers.registrar import later_life
 from muster.core.coordinator.peers.release_alert import ReleaseAlert
 from muster.core.coordinator.peers.terms import terms_of
 from muster.core.coordinator.planning.file_check import FileCheck
+from muster.core.coordinator.planning.rerouting import Rerouting
 from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.learned import with_learned
@@ -95,8 +97,6 @@ from muster.core.membership.units import (
 from muster.core.membership.watch import Watch
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.rollout.agent import ModelOrder, RolloutAgent
-from muster.core.site.rules import RouteConditions
-from muster.core.traffic.guidance import expected_delays
 from muster.core.types import (
     Blocker,
     Instant,
@@ -105,15 +105,15 @@ from muster.core.types import (
     ProtocolError,
     RobotId,
     RobotReport,
-    Severity,
     StrangerError,
     TaskId,
 )
 
-NO_LEADER_S = 5.0
-"""Without a leader for this long, operators are alerted."""
 WORK_S = 0.15
-"""[s] after which any tick looks through the robot's work, though nothing has asked for that."""
+"""[s] after which a tick or a report of the body has the robot's work looked through, though
+nothing has asked for that."""
+TICK_S = 0.25
+"""[s] between ticks at most: failure detection and alerts have no timers of their own."""
 _ABOUT_NAMES = frozenset((Namesake, RollCall, JoinAsked))
 _NOT_ABOUT_WORK = frozenset((Append, AppendReply, Ping, Ask, Ack, Nack, Heartbeat, Grant))
 """Regular messages: they concern the robot's own work only if they bring news."""
@@ -162,10 +162,9 @@ class Coordinator:
         """What all moments are judged by that are not this robot's alone."""
         self.time.read(now)
         self._outbox = Outbox(config.me)
-        self._conditions = RouteConditions()
-        self._lanes_basis: tuple[object, ...] = ()
+        self._rerouting = Rerouting(config, self._outbox)
         self._history = HistoryRecorder()
-        self.replica = self._replica = Replica(
+        self.replica = Replica(
             config.raft,
             records,
             rng,
@@ -176,16 +175,19 @@ class Coordinator:
             features=config.features,
         )
         """For invariant checkers."""
-        self.ledger: Ledger = self._replica.ledger
+        self.ledger: Ledger = self.replica.ledger
         """This robot's copy, to be read only."""
-        self._roster = Roster(config, self._replica.ledger)
-        self._accord = Accord(terms, self._replica.ledger, self._outbox)
-        self.file_check = FileCheck(config, self._replica.ledger, self._outbox)
-        self._performer = Performer(config, self._replica, self._outbox, now.steady, self._accord)
-        self._name_watch = NameWatch(config.me, now.steady, self._replica, self._outbox)
+        self._peers: frozenset[RobotId] = frozenset()
+        self._peers_basis: tuple[object, ...] = ()
+        self._roster = Roster(config, self.replica.ledger)
+        self._accord = Accord(terms, self.replica.ledger, self._outbox)
+        self.file_check = FileCheck(config, self.replica.ledger, self._outbox)
+        self._performer = Performer(config, self.replica, self._outbox, now.steady, self._accord)
+        self._name_watch = NameWatch(config.me, now.steady, self.replica, self._outbox)
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)
-        parts = (config, self._replica, self._outbox)
+        parts = (config, self.replica, self._outbox)
         self._lookout = Lookout(*parts, lambda: self.peers, rng, now.steady)
+        self._leader_alert = LeaderAlert(*parts, self._lookout, now.steady)
         self.release_alert = ReleaseAlert(self._outbox)
         self._models = RolloutAgent(config.me, config.profile.squad)
         self._learning = (
@@ -201,10 +203,7 @@ class Coordinator:
         self._worked_at = -math.inf
         self._work_due = math.inf
         """When that is next needed; -inf after an event that concerns it."""
-        self._led_by_anyone_at = now.steady
-        self._alarm = ''
-        """What operators were told when nobody led."""
-        self._roll_call_due = -math.inf
+        self._tick_due = now.steady + TICK_S
         self._has_been_led = False
 
     @property
@@ -215,7 +214,7 @@ class Coordinator:
 
     @property
     def incarnation(self) -> int:
-        return self._replica.incarnation
+        return self.replica.incarnation
 
     @property
     def revision(self) -> int:
@@ -226,7 +225,7 @@ class Coordinator:
     @property
     def is_outdated(self) -> bool:
         """It had left before it was started, and has only now been told."""
-        return self._replica.has_parted and not self._has_been_led
+        return self.replica.has_parted and not self._has_been_led
 
     @property
     def watch(self) -> Watch | None:
@@ -281,12 +280,15 @@ class Coordinator:
     @property
     def peers(self) -> frozenset[RobotId]:
         """Other robots that it may have something to say to."""
-        group = self._replica.raft.membership.everyone
-        return frozenset((*self._roster, *group)) - {self.config.me}
+        basis = (self._revision, self.replica.raft.membership)
+        if basis != self._peers_basis:
+            self._peers_basis = basis
+            self._peers = frozenset((*self._roster, *basis[1].everyone)) - {self.config.me}
+        return self._peers
 
     def start(self) -> tuple[Effect, ...]:
         """Call once, before anything else."""
-        self._replica.boot()
+        self.replica.boot()
         return self._outbox.drain(self.time.now.steady)
 
     def step(self, event: Event, now: Instant) -> tuple[Effect, ...]:
@@ -301,9 +303,14 @@ class Coordinator:
         if isinstance(event, EnvelopeReceived):
             self._on_envelope(event, now)
         elif isinstance(event, Persisted):
-            self._replica.persisted(event.sequence, now.steady)
+            self.replica.persisted(event.sequence, now.steady)
         elif isinstance(event, RequestReceived):
-            self._role.requested(event.request, self._replica, now)
+            self._role.requested(event.request, self.replica, now)
+        elif isinstance(event, BodySensed):
+            self._on_body_sensed(event, now)
+        elif isinstance(event, SkillProgressed):
+            if self._performer.progressed(event):
+                self._work_due = -math.inf
         else:
             self._work_due = -math.inf
             self._on_own_event(event, now)
@@ -312,12 +319,13 @@ class Coordinator:
     def tick(self, now: Instant) -> tuple[Effect, ...]:
         """Let time pass. Early and repeated calls do no harm."""
         now = self.time.read(now)
-        self._replica.tick(now.steady)
-        self._role.forward_due(self._leader, self._replica, now)
+        self._tick_due = now.steady + TICK_S
+        self.replica.tick(now.steady)
+        self._role.forward_due(self._leader, self.replica, now)
         self._lookout.tick(self.watch, self.slowdown, now.steady)
         self._name_watch.tick(now.steady)
         self.release_alert.tick(now.steady)
-        self._watch_for_leader(now)
+        self._leader_alert.tick(self._leader, now.steady)
         if self._leader:
             self.file_check.tick(now.steady)
         if now.steady >= self._worked_at + WORK_S:
@@ -326,25 +334,26 @@ class Coordinator:
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
-        if not self._replica.is_awake:
-            has_to_clear = self._replica.has_left and self._alarm
+        if not self.replica.is_awake:
+            has_to_clear = self.replica.has_left and self._leader_alert.text
             patience_s = 0.0 if has_to_clear else NO_LEADER_S
             return min(self.time.now.steady + patience_s, self._performer.next_tick())
         return min(
-            self._replica.next_tick(),
+            self.replica.next_tick(),
             self._work_due,
+            self._tick_due,
             self._role.next_tick(self._leader) if self._leader else self._lookout.next_tick(),
             self._outbox.next_due(),
         )
 
     def robot_view(self, now: Instant) -> RobotView:
         """This robot's state."""
-        return draw_robot(self.config, self._replica, self._performer, now)
+        return draw_robot(self.config, self.replica, self._performer, now)
 
     def group_views(self, now: Instant, disk: DiskView) -> tuple[GroupView, ...]:
         """How this robot fares in its consensus groups. Sorts some thousand durations: not for
         every tick."""
-        return (draw_group(self.config, self._replica, disk, now),)
+        return (draw_group(self.config, self.replica, disk, now),)
 
     def talk_views(self) -> tuple[TalkView, ...]:
         """What this robot has said to the others and heard from them, by kind."""
@@ -353,7 +362,7 @@ class Coordinator:
     def link_view(self, now: Instant) -> LinkView | None:
         """How this robot hears its leader; None while it leads, or has not heard one for long."""
         link = self._performer.heartbeats.link.view(now.steady)
-        leader = self._replica.leader
+        leader = self.replica.leader
         return link if link and link.leader == leader != self.config.me else None
 
     @property
@@ -379,7 +388,7 @@ class Coordinator:
         """The team's state; None unless this robot leads."""
         if self._leadership is None:
             return None
-        return draw_team(self.config, self._replica, self._leadership.watch, self._lookout, now)
+        return draw_team(self.config, self.replica, self._leadership.watch, self._lookout, now)
 
     def tasks(self) -> Sequence[Task]:
         """All tasks of the ledger, oldest first."""
@@ -400,23 +409,25 @@ class Coordinator:
 
     # Events
 
+    def _on_body_sensed(self, event: BodySensed, now: Instant) -> None:
+        report = event.report
+        if trouble := self._name_watch.trouble:
+            report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
+        if (rollouts := self.ledger.rollouts).number:
+            self._models.body_sensed(report.has_fallen, rollouts)
+            report = msgspec.structs.replace(report, models=self._models.reports(rollouts))
+        if self._learning is not None:
+            self._learning.sensed(report)
+            report = msgspec.structs.replace(report, pace=self._learning.pace)
+        is_news = self._performer.sensed(report, event.whereabouts)
+        if event.cargo is not None:
+            self._performer.carried(*event.cargo)
+        if is_news or event.cargo is not None or now.steady >= self._worked_at + WORK_S:
+            self._work_due = -math.inf
+        self._position_alert.sensed(report, now.steady)
+
     def _on_own_event(self, event: Event, now: Instant) -> None:
         match event:
-            case BodySensed(report=report, whereabouts=whereabouts, cargo=cargo):
-                if trouble := self._name_watch.trouble:
-                    report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
-                if (rollouts := self.ledger.rollouts).number:
-                    self._models.body_sensed(report.has_fallen, rollouts)
-                    report = msgspec.structs.replace(report, models=self._models.reports(rollouts))
-                if self._learning is not None:
-                    self._learning.sensed(report)
-                    report = msgspec.structs.replace(report, pace=self._learning.pace)
-                self._performer.sensed(report, whereabouts)
-                if cargo is not None:
-                    self._performer.carried(*cargo)
-                self._position_alert.sensed(report, now.steady)
-            case SkillProgressed():
-                self._performer.progressed(event)
             case ModelsSensed(statuses=statuses):
                 self._models.sensed(statuses)
             case RecordsRead(memory=memory):
@@ -439,7 +450,7 @@ class Coordinator:
                 if self._leadership is not None:
                     self._leadership.searched(event, now)
             case StorageFailed(reason=reason):
-                self._replica.leave('storage_failed', f'{reason}; mend the disk')
+                self.replica.leave('storage_failed', f'{reason}; mend the disk')
 
     def _on_envelope(self, event: EnvelopeReceived, now: Instant) -> None:
         letters = unpack(event.kind, event.payload)
@@ -447,12 +458,12 @@ class Coordinator:
         kinds = set(map(type, messages))
         if not _ABOUT_NAMES.isdisjoint(kinds):
             self._hear_namesakes(event.sender, messages, now)
-            if self._replica.is_awake and event.sender != self.config.me:
+            if self.replica.is_awake and event.sender != self.config.me:
                 self._hear_stranger(event.sender, event.incarnation, messages, now)
             if kinds == {Namesake}:
                 self._work_due = -math.inf
                 return
-        if not self._replica.is_awake:
+        if not self.replica.is_awake:
             return
         if not self._is_peer(event.sender):
             self._doubt(event.sender, messages)
@@ -475,14 +486,14 @@ class Coordinator:
         for call in messages:
             if not isinstance(call, Namesake):
                 continue
-            if sender in (self.config.me, self._leader) or self._replica.doubt is not None:
+            if sender in (self.config.me, self._leader) or self.replica.doubt is not None:
                 self._name_watch.heard(call)
             elif self._leadership is not None:
                 self._leadership.asked_for_namesake(sender, call, now)
 
     def _is_peer(self, robot: RobotId) -> bool:
         """Also those who have the log, before and after the ledger names them."""
-        is_known = robot in self._roster or robot in self._replica.raft.membership.everyone
+        is_known = robot in self._roster or robot in self.replica.raft.membership.everyone
         return is_known and robot != self.config.me
 
     def _hear_stranger(
@@ -574,9 +585,9 @@ class Coordinator:
                 raise ProtocolError(f'{type(message).__name__} is not for a squad')
             case Farewell():
                 # A member with a wiped or restored log goes on: see `Replica.accepts`.
-                goes_on = message.newest_life and self._replica.may_succeed(message.newest_life)
+                goes_on = message.newest_life and self.replica.may_succeed(message.newest_life)
                 if message.incarnation == self.incarnation and not goes_on:
-                    self._replica.part(message.reason, message.was_member)
+                    self.replica.part(message.reason, message.was_member)
             case JoinAsked() | JoinAnswered() | RollCall():
                 pass  # for robots that do not belong to the group
             case Namesake():
@@ -585,45 +596,32 @@ class Coordinator:
                 self._on_raft(sender, message, now)
 
     def _on_raft(self, sender: RobotId, message: RaftMessage, now: Instant) -> None:
-        if self._replica.is_awake and self._replica.accepts(sender, message, now):
-            self._replica.step(sender, message, now.steady)
-        elif self._replica.doubt is not None and isinstance(message, Append):
+        if self.replica.is_awake and self.replica.accepts(sender, message, now):
+            self.replica.step(sender, message, now.steady)
+        elif self.replica.doubt is not None and isinstance(message, Append):
             self._outbox.send(sender, Namesake(self.began_at))
-        if self._replica.leader != self._leader:
+        if self.replica.leader != self._leader:
             self._note_leader(now)
 
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self._revision += 1
-        self._follow_lanes()
+        self._rerouting.follow(self.ledger)
         self._role.applied(result, is_news)
         self._part_if_told(result)
         if self.config.archive_s:
-            index, is_top = self._replica.applied_index, not self.config.levels
+            index, is_top = self.replica.applied_index, not self.config.levels
             self._outbox.archive(self._history.record(self.ledger, result, index, is_top))
-
-    def _follow_lanes(self) -> None:
-        """Have bids and the body's routes honour the ledger's closed and blocked lanes."""
-        basis = (self.ledger.closed_lanes, self.ledger.blockers, self.ledger.crowding)
-        if basis == self._lanes_basis:
-            return
-        self._lanes_basis = basis
-        delays = expected_delays(self.config.aisles, self.ledger.crowding)
-        conditions = RouteConditions(self.ledger.closed_lanes, self.ledger.blockers, delays)
-        if conditions != self._conditions:
-            self._conditions = conditions
-            self.config.roadmap.set_conditions(conditions)
-            self._outbox.reroute(Reroute(conditions))
 
     def _part_if_told(self, result: Applied) -> None:
         """The ledger says that this robot, not an earlier one of its name, has left; or it knows a
         later one."""
         me, known = self.config.me, self.ledger.roster.get(self.config.me)
         if known is not None and known.incarnation > self.incarnation:
-            self._replica.part(later_life(me))
+            self.replica.part(later_life(me))
         for change in result.changes:
             is_me = change.kind == 'robot_left' and change.robot == me
             if is_me and change.data['incarnation'] == self.incarnation:
-                self._replica.part(f'{me} has left the team')
+                self.replica.part(f'{me} has left the team')
 
     # The end of a step
 
@@ -633,7 +631,7 @@ class Coordinator:
         Most messages of consensus change nothing for the robot's own work: it is looked through
         when they do, and when it is time.
         """
-        replica, state, is_busy = self._replica, self._replica.raft.state, True
+        replica, state, is_busy = self.replica, self.replica.raft.state, True
         while is_busy:
             now = self.time.now
             if replica.leader != self._leader:
@@ -644,12 +642,12 @@ class Coordinator:
             known = (replica.applied_index, state.term, state.leader, replica.is_awake)
             if known != self._known:
                 self._known = known
-                self._follow_lanes()
+                self._rerouting.follow(self.ledger)
                 self._accord.look()
                 self._work_due = -math.inf
             if now.steady >= self._work_due:
                 self._work(now)
-            if self._outbox.has_own:
+            if self._outbox.own:
                 is_busy = True
                 for message in self._outbox.take_own():
                     if type(message) not in _NOT_ABOUT_WORK:
@@ -668,7 +666,7 @@ class Coordinator:
     def _begin_term(self) -> Leadership:
         return Leadership(
             self.config,
-            self._replica,
+            self.replica,
             self._outbox,
             self._lookout,
             self.time,
@@ -679,56 +677,9 @@ class Coordinator:
 
     def _note_leader(self, now: Instant) -> None:
         """Another robot leads, or nobody."""
-        replica = self._replica
+        replica = self.replica
         self._role.follow(replica, now)
         self._has_been_led = True
-        self._tell_of_leader(self._leader, replica.leader)
+        self._leader_alert.changed(self._leader, replica.leader)
         self._leader = replica.leader
         self._revision += 1
-
-    def _tell_of_leader(self, before: RobotId, after: RobotId) -> None:
-        term = self._replica.raft.term
-        if after == self.config.me:
-            self._outbox.report(
-                'leader_elected',
-                subject=after,
-                detail=f'leads term {term}',
-                data={'term': term},
-            )
-        elif not after:
-            cause = 'is silent'
-            if self._replica.has_left:
-                cause = f'is followed no more: {self.config.me} has left the team'
-            elif before == self.config.me:
-                cause = f'stepped down: {self._replica.raft.stepped_down_because}'
-            self._outbox.report(
-                'leader_lost',
-                severity=Severity.WARNING,
-                subject=before,
-                detail=f'{before} {cause}',
-                data={'term': term},
-            )
-
-    def _watch_for_leader(self, now: Instant) -> None:
-        if self._leader:
-            self._led_by_anyone_at = now.steady
-            if not self._alarm:
-                return
-        has_left = self._replica.has_left
-        is_missing = not has_left and now.steady - self._led_by_anyone_at > NO_LEADER_S
-        if is_missing and now.steady >= self._roll_call_due:
-            self._roll_call_due = now.steady + NO_LEADER_S
-            silence_s = now.steady - self._led_by_anyone_at
-            self._outbox.send('', RollCall(silence_s, self.config.features))
-        alarm = self._describe_loss() if is_missing else ''
-        if alarm != self._alarm:
-            self._alarm = alarm
-            is_over = 'it has left the team' if has_left else 'led again'
-            self._outbox.warn(Warn('no_leader', is_missing, alarm or is_over))
-
-    def _describe_loss(self) -> str:
-        membership = self._replica.raft.membership
-        quorum, size = membership.quorum, len(membership.voters)
-        text = f'no leader: {quorum} of the {size} robots must be able to talk to each other'
-        missing = [robot for robot in membership.voters if not self._lookout.answers(robot)]
-        return f'{text}; nothing is heard of {", ".join(missing)}' if missing else text

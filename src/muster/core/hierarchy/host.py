@@ -193,7 +193,7 @@ class Host:
             self._floors_due = -math.inf
             if isinstance(event, EnvelopeReceived):
                 self._on_envelope(event, self.time.read(now))
-        return self._finish(effects, now)
+        return self._finish(effects, now, concerns_orphan=bool(residence.orphan.home))
 
     def tick(self, now: Instant) -> tuple[Effect, ...]:
         """Let time pass. Early and repeated calls do no harm."""
@@ -205,7 +205,7 @@ class Host:
             above = [one.ledger for one in self.stations.values()]
             self.coordinator.file_check.ledgers_above = above
             effects += self._residence.tick(now)
-        return self._finish(effects, now)
+        return self._finish(effects, now, concerns_orphan=True)
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
@@ -391,7 +391,7 @@ class Host:
 
     def _on_envelope(self, event: EnvelopeReceived, now: Instant) -> None:
         floor = self._floor_named.get(event.group)
-        if not event.group or origin_of(event.group) in self._squads:
+        if floor is None and (not event.group or origin_of(event.group) in self._squads):
             squad = self._residence.squad_named(event)
             if squad == self._residence.former:
                 return
@@ -445,20 +445,23 @@ class Host:
                 if floor.station is not None:
                     floor.station.deliver(sender, message, now)
 
-    def _finish(self, effects: list[Effect], own: Instant) -> tuple[Effect, ...]:
+    def _finish(
+        self, effects: list[Effect], own: Instant, concerns_orphan: bool
+    ) -> tuple[Effect, ...]:
         """Follow up until nobody on this robot has anything to say to another."""
         residence = self._residence
         coordinator, orphan = residence.coordinator, residence.orphan
         if coordinator is not self.coordinator:
             self._note_machines(coordinator)
-        effects += orphan.tick(coordinator, own)
+        if concerns_orphan or orphan.is_seeking or coordinator.ledger.moving:
+            effects += orphan.tick(coordinator, own)
         watch = coordinator.watch
         led = (watch, coordinator.replica.applied_index) if watch is not None else None
         is_calm = coordinator.replica.is_awake and not orphan.is_seeking
         is_due = own.steady >= self._floors_due or own.steady >= self._poll_due
         if is_due or led != self._led or not is_calm:
             first = self._floors[0]
-            if self.stations or watch is not None or first.agent or first.outbox.has_own:
+            if self.stations or watch is not None or first.agent or first.outbox.own:
                 self._run_floors(coordinator, effects, own)
             self._led = led
             self._drain_floors(effects, own.steady)

@@ -37,14 +37,15 @@ class Feature(enum.IntFlag):
     """The team's learned model. A robot with `learning: false` does not offer it."""
 
 
-SUPPORTED = sum(Feature) - Feature.LEARNING
+_ALL = sum(Feature)
+SUPPORTED = _ALL - Feature.LEARNING
 """The features that every robot of this release offers."""
 
 
 def common(features: Iterable[int]) -> int:
     """The features of this release that are in every one of the sets."""
     sets = list(features) or [SUPPORTED]
-    shared = sum(Feature)
+    shared = _ALL
     for one in sets:
         shared &= one
     return shared

@@ -41,5 +41,7 @@ class Congestion:
 
     def answered(self, took_s: float) -> None:
         """An answer has come."""
-        factor = WORSE if took_s > self._late_s else BETTER
-        self.slowdown = min(max(self.slowdown * factor, 1.0), MOST)
+        if took_s > self._late_s:
+            self.slowdown = min(self.slowdown * WORSE, MOST)
+        elif self.slowdown > 1.0:
+            self.slowdown = max(self.slowdown * BETTER, 1.0)

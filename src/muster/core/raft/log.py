@@ -44,6 +44,8 @@ class Log:
     def __init__(self, snapshot: Snapshot, entries: Iterable[Entry] = ()) -> None:
         self.snapshot = snapshot
         """The newest there is; at or after the base."""
+        self.membership = snapshot.membership
+        """The newest in the log, committed or not."""
         self._begin_at(snapshot)
         self.extend(tuple(entries))
 
@@ -55,11 +57,6 @@ class Log:
     @property
     def last_term(self) -> int:
         return self._entries[-1].term if self._entries else self._base_term
-
-    @property
-    def membership(self) -> Membership:
-        """The newest in the log, committed or not."""
-        return self._memberships[-1][1]
 
     @property
     def membership_index(self) -> int:
@@ -113,7 +110,8 @@ class Log:
             total += len(entry.data) + ENTRY_OVERHEAD_BYTES
             sizes.append(total)
             if entry.kind is EntryKind.MEMBERSHIP:
-                self._memberships.append((entry.index, decode_membership(entry.data)))
+                self.membership = decode_membership(entry.data)
+                self._memberships.append((entry.index, self.membership))
         self._entries.extend(entries)
         self.last_index += len(entries)
 
@@ -166,6 +164,7 @@ class Log:
         self._sizes = [0]
         """Total size of the entries before each position; one longer than the entries."""
         self._memberships = [(snapshot.index, snapshot.membership)]
+        self.membership = snapshot.membership
 
     def _forget(self, base_index: int) -> None:
         base_term = self.term_at(base_index)
@@ -175,6 +174,7 @@ class Log:
         newer = [(at, one) for at, one in self._memberships if at > base_index]
         self.base_index, self._base_term = base_index, base_term
         self._memberships = [(base_index, base_membership), *newer]
+        self.membership = self._memberships[-1][1]
 
     def _truncate(self, index: int) -> None:
         del self._entries[index - self.base_index - 1 :]
@@ -182,3 +182,4 @@ class Log:
         self.last_index = self.base_index + len(self._entries)
         while self._memberships[-1][0] >= index and len(self._memberships) > 1:
             self._memberships.pop()
+        self.membership = self._memberships[-1][1]

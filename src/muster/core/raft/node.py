@@ -310,7 +310,7 @@ class RaftNode:
     def ready(self) -> Ready:
         """What to do now; empty when there is nothing. See the package docstring."""
         state = self._state
-        if not self.has_news():
+        if not (state.outbox or self.has_news()):
             return _NOTHING
         snapshot, self._snapshot_out = self._snapshot_out, None
         if snapshot is not None:

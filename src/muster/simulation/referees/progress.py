@@ -98,9 +98,9 @@ class ProgressReferee:
     def _could_decide(self, group: Iterable[SimulatedRobot]) -> bool:
         """By all that any of them knows of who votes."""
         names = {robot.name for robot in group}
-        hosts = [robot.host for robot in group]
-        known = {host and host.coordinator.replica.raft.membership for host in hosts}
-        return all(one is not None and one.has_quorum(names) for one in known)
+        hosts = [robot.host for robot in group if robot.host is not None]
+        known = {host.coordinator.replica.raft.membership for host in hosts}
+        return len(hosts) == len(names) and all(one.has_quorum(names) for one in known)
 
     def _groups(self) -> list[list[SimulatedRobot]]:
         """Robots that can talk to each other; none unless all is well with network and disks."""

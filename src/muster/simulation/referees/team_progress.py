@@ -11,12 +11,15 @@ gets. A robot whose squad can decide nothing any more belongs to another one soo
 from __future__ import annotations
 
 from collections.abc import Hashable
+from operator import attrgetter
 
+from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.base.plan import UpperGroup, origin_of
 from muster.core.hierarchy.child import agent, orphan
 from muster.core.hierarchy.parent import dealer, station
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
+from muster.core.raft.membership import Membership
 from muster.core.types import GroupId, RobotId, TaskState
 from muster.simulation.referees.progress import CHECK_S, ProgressReferee
 from muster.simulation.referees.referee import InvariantViolationError
@@ -179,9 +182,13 @@ class AdoptionProgress(ProgressReferee):
 
 def has_quorum(crew: list[SimulatedRobot]) -> bool:
     """Whether a squad can decide with these of its robots, by the newest of their logs."""
-    logs = [one.coordinator.replica.raft for one in crew if one.coordinator is not None]
-    newest = max(logs, key=lambda one: (one.log.last_term, one.log.last_index))
-    return newest.membership.has_quorum({robot.name for robot in crew})
+    replicas = [one.host.coordinator.replica for one in crew if one.host is not None]
+    return _newest_membership(replicas).has_quorum({robot.name for robot in crew})
+
+
+def _newest_membership(replicas: list[Replica]) -> Membership:
+    logs = [one.raft.state.log for one in replicas]
+    return max(logs, key=attrgetter('last_term', 'last_index')).membership
 
 
 def is_dissolved(
@@ -201,8 +208,7 @@ def can_decide(side: list[SimulatedRobot], groups: tuple[UpperGroup, ...]) -> bo
     names = {robot.name for robot in side}
     hosts = [robot.host for robot in side if robot.host is not None]
     for group in groups:
-        logs = [host.replicas[group.name].raft for host in hosts if group.name in host.replicas]
-        newest = max(logs, key=lambda one: (one.log.last_term, one.log.last_index), default=None)
-        if newest is None or not newest.membership.has_quorum(names):
+        replicas = [host.replicas[group.name] for host in hosts if group.name in host.replicas]
+        if not replicas or not _newest_membership(replicas).has_quorum(names):
             return False
     return True

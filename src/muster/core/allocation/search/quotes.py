@@ -70,7 +70,8 @@ def quotes_of_all(
     if idle := [r for r, path in paths.items() if not path]:
         before |= dict.fromkeys(idle, evaluate_path(problem, idle[0], (), tab=tab))
     sound = {r: paths[r] for r, timeline in before.items() if timeline.is_feasible}
-    st = state_for(problem, tab, [sound.get(r, ()) for r in range(problem.robots)], near=0)
+    routes = [sound.get(r, ()) for r in range(problem.robots)]
+    st = state_for(problem, tab, routes, near=0, is_for_prices=True)
     retime_apart(tab, st)
     lots = np.array(tasks, dtype=np.int64)
     when = np.zeros((problem.tasks + problem.robots, WHEN_COLUMNS))

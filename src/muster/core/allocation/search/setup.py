@@ -69,7 +69,7 @@ def kind_of(problem: Problem, tab: Tables) -> int:
         return COUPLED
     soonest = p.ready.min(initial=np.inf)
     is_plain = (
-        bool(np.all(np.maximum(p.earliest, p.depart_after) <= soonest))
+        bool((np.maximum(p.earliest, p.depart_after) <= soonest).all())
         and not np.isfinite(tab.task[:, LATEST]).any()
         and not np.isfinite(tab.task[:, DUE]).any()
         and p.w_latency == 0.0
@@ -93,9 +93,8 @@ def may_run_low(problem: Problem, tab: Tables) -> bool:
     joules = np.sort(joules + robot[:, IDLE_W, None] * tab.task[:, WORK_S])[:, ::-1]
     most = np.arange(tasks) < problem.max_tasks[is_limited, None]
     home = tab.task[:, HOME].max() * robot[:, JOULES_PER_M]
-    return bool(
-        (robot[:, CHARGE] - joules.sum(axis=1, where=most) < robot[:, RESERVE] + home).any()
-    )
+    left = robot[:, CHARGE] - joules.sum(axis=1, where=most)
+    return bool((left < robot[:, RESERVE] + home).any())
 
 
 def is_uniform(problem: Problem, per_m: Floats, fixed: Floats) -> bool:
@@ -156,13 +155,14 @@ def state_for(
     routes: Sequence[Sequence[int]],
     movable: Bools | None = None,
     near: int = NEAR,
+    is_for_prices: bool = False,
 ) -> State:
-    """Arrays of a search that begins with these paths, and looks at so many neighbours."""
+    """Arrays of a search that begins with these paths, and looks at so many neighbours. What only
+    a search reads is left at 0 in those that are for prices."""
     p = problem
     tasks, robots = p.tasks, p.robots
     nodes = tasks + robots
     pace = tab.robot[:, PACE]
-    per_m = p.w_sum * pace + p.w_energy * tab.robot[:, JOULES_PER_M]
     seconds = tab.task[None, :, INNER_M] * pace[:, None] + tab.task[None, :, WORK_S]
     joules = (
         tab.task[None, :, INNER_M] * tab.robot[:, JOULES_PER_M, None]
@@ -188,20 +188,22 @@ def state_for(
     counts = np.zeros(COUNTS, dtype=np.int64)
     counts[KIND] = kind_of(problem, tab)
     counts[SQUARINGS] = 3
-    counts[IS_UNIFORM] = is_uniform(problem, per_m, fixed)
     numbers = np.concatenate((np.zeros(NUMBERS), exponential_quantiles()))
     numbers[BEST] = np.inf
     numbers[LATEST_FINISH] = 1.0
-    top = float(p.weight.max(initial=0.0))
-    importance = 1.0 + (p.weight / top if top > 0.0 else 0.0)
     close = nearest_tasks(tab, near if tasks > 2 * near else tasks) if near else _none(tasks)
     starts = nearest_robots(tab, near) if near else _none(tasks)
     counts[NEAR_TASKS] = close.shape[1]
     trait = np.zeros((tasks, TRAITS))
-    trait[:, :ORDERS] = orders(tab)
-    trait[:, LEVEL] = levels(tab)
-    trait[:, PENALTY] = _dearest(problem, tab) * importance
-    trait[:, IS_FREE] = 1.0 if movable is None else _closed(tab, movable)
+    if not is_for_prices:
+        per_m = p.w_sum * pace + p.w_energy * tab.robot[:, JOULES_PER_M]
+        counts[IS_UNIFORM] = is_uniform(problem, per_m, fixed)
+        top = float(p.weight.max(initial=0.0))
+        importance = 1.0 + (p.weight / top if top > 0.0 else 0.0)
+        trait[:, :ORDERS] = orders(tab)
+        trait[:, LEVEL] = levels(tab)
+        trait[:, PENALTY] = _dearest(problem, tab) * importance
+        trait[:, IS_FREE] = 1.0 if movable is None else _closed(tab, movable)
     table = np.zeros((robots, PATH_COLUMNS), dtype=np.int64)
     table[:, SIZE] = [len(one) for one in routes]
     sums = np.zeros((robots, SUM_COLUMNS))

@@ -50,7 +50,8 @@ class Outbox:
         self._persists: list[Effect] = []
         self._body: list[Effect] = []
         self._people: list[Effect] = []
-        self._own: list[PeerMessage] = []
+        self.own: list[PeerMessage] = []
+        """What `take_own` has; to be read only."""
         self._sent: PeerMessage | None = None
         """The newest, often for several peers: it is encoded once."""
         self._encoded = self._replaceable = ('', b'')
@@ -105,7 +106,7 @@ class Outbox:
         """Tell a peer. A message with patience waits so long for others to the same peer, and
         leaves with them."""
         if recipient == self._me:
-            self._own.append(message)
+            self.own.append(message)
             return
         if message is not self._sent:
             self._sent, self._encoded = message, encode_message(message)
@@ -126,14 +127,9 @@ class Outbox:
         """Tell peers nothing of what was to be said."""
         self._post.discard()
 
-    @property
-    def has_own(self) -> bool:
-        """Whether `take_own` has anything."""
-        return bool(self._own)
-
     def take_own(self) -> list[PeerMessage]:
         """Messages that the robot sent to itself since the last call."""
-        own, self._own = self._own, []
+        own, self.own = self.own, []
         return own
 
     def drain(self, now: float) -> tuple[Effect, ...]:

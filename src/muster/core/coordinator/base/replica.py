@@ -538,16 +538,18 @@ class Replica:
     def _send(self, recipient: RobotId, message: RaftMessage) -> None:
         """An answer that acknowledges nothing but what is committed only says that this robot
         hears its leader. It waits for company, and a newer one takes its place."""
-        state, send, patience_s = self.raft.state, self._outbox.send, 0.0
-        if (
+        state, message = self.raft.state, self._with_identity(recipient, message)
+        if not (
             isinstance(message, AppendReply)
             and message.is_accepted
             and message.match_index <= state.commit_index
         ):
-            patience_s = state.config.answer_patience_s
-            if (answered := (message.term, message.round)) >= self._answered:
-                self._answered, send = answered, self._outbox.send_instead
-        send(recipient, self._with_identity(recipient, message), patience_s)
+            self._outbox.send(recipient, message)
+        elif (message.term, message.round) < self._answered:
+            self._outbox.send(recipient, message, state.config.answer_patience_s)
+        else:
+            self._answered = (message.term, message.round)
+            self._outbox.send_instead(recipient, message, state.config.answer_patience_s)
 
     def _write(self, ready: Ready) -> None:
         records: list[StoredRecord] = list(ready.records)

@@ -79,7 +79,7 @@ class Heartbeats:
         at = self._state.running.task_id if self._state.running is not None else ''
         if at != self._told_of:
             self._report_due = -math.inf
-        if not leader or now.steady < max(self._report_due, self._silent_until):
+        if not leader or now.steady < self._report_due or now.steady < self._silent_until:
             return
         self._told_of = at
         is_news = math.isinf(self._report_due)

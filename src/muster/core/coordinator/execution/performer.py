@@ -100,11 +100,12 @@ class Performer:
 
     # What comes in
 
-    def sensed(self, report: RobotReport, whereabouts: Whereabouts = Whereabouts()) -> None:
+    def sensed(self, report: RobotReport, whereabouts: Whereabouts = Whereabouts()) -> bool:
         """The body has reported; word of what it can no longer do, or can again, goes to the
-        leader at once."""
-        self._way.sensed(whereabouts)
+        leader at once. Returns whether more has changed than its pose and its battery."""
+        is_news = self._way.sensed(whereabouts)
         if report.mode != self.state.report.mode:
+            is_news = True
             self.heartbeats.hurry()
         if report.is_fit != self.state.report.is_fit:
             self.state.rest.forget()
@@ -115,6 +116,7 @@ class Performer:
                 detail=report.unfit_reason,
             )
         self.state.report = report
+        return is_news
 
     def carried(self, task_id: TaskId, cargo: Cargo) -> None:
         """The body has taken up a task's parcel, or has left it."""
@@ -124,18 +126,22 @@ class Performer:
                 NoteCargo(task_id, me, msgspec.structs.replace(cargo, robot=me))
             )
 
-    def progressed(self, event: SkillProgressed) -> None:
+    def progressed(self, event: SkillProgressed) -> bool:
+        """Returns whether more may follow from it than another estimate of the task's end."""
         running = self.state.matching(event.task_id, event.attempt)
         if running is not None and running.start is None:
             running.start = self.state.report.pose
         if running is not None and self._mission is not None:
             self._mission.progressed(event)
-        elif running is not None:
+            return True
+        if running is not None:
             running.progress = event.progress
             running.activity = event.activity
             if not running.has_begun and not (running.is_alone or running.errand):
                 running.has_begun = True
                 self.state.claims.make(BeginTask(event.task_id, event.attempt, self._config.me))
+                return True
+        return False
 
     def ended(self, event: SkillEnded, now: float) -> None:
         """The body has stopped working on an attempt."""
@@ -288,7 +294,7 @@ class Performer:
             if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
                 return
             self._begin_or_stand_ready(chosen)
-        if self.state.running is None and self.state.report.is_fit:
+        if self.state.running is None and self.state.report.is_fit and not self._leader:
             self._start_alone(now)
         if self.state.running is None and self.state.report.is_fit:
             self._set_out(self.state.way_home.set_out(self.state.report.pose, now.steady))

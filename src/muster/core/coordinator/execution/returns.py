@@ -53,7 +53,7 @@ class Returns:
 
     def is_waiting(self, now: float) -> bool:
         """There is a task for which the robot does not bid."""
-        return any(now < streak.until for streak in self._streaks.values())
+        return bool(self._streaks) and any(now < one.until for one in self._streaks.values())
 
     def reason(self, task_id: TaskId, now: float) -> str:
         """Why it does not bid for a task; empty when it does."""

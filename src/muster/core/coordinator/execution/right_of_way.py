@@ -73,9 +73,10 @@ class RightOfWay:
         self._needs: frozenset[Slot] = frozenset()
         self._handed_over = (self._needs, 0.0)
 
-    def sensed(self, whereabouts: Whereabouts) -> None:
-        """The body has told where it is among the zones."""
-        self._seen = whereabouts
+    def sensed(self, whereabouts: Whereabouts) -> bool:
+        """The body has told where it is among the zones; returns whether that is news."""
+        before, self._seen = self._seen, whereabouts
+        return whereabouts != before
 
     @property
     def is_stuck(self) -> bool:

@@ -156,9 +156,9 @@ class Trader:
         robots = tuple(self._models(now))
         self._free_at = {one.robot: now.node + one.outlook.free_in_s for one in robots}
         pending = self._backlog.tasks([one.robot for one in robots])
-        stated = self._planner.formulate(robots, pending, now.node, self._private.known)
-        if not stated.slots:
+        if not (pending or any(map(self._has_work_ahead, robots))):
             return
+        stated = self._planner.formulate(robots, pending, now.node, self._private.known)
         if is_batch:  # nobody relies on its first plan yet
             stated = replace(stated, problem=stated.problem._replace(stability=0.0))
         stated = urgent_first(stated, self._planner.priorities(stated))
@@ -191,6 +191,12 @@ class Trader:
                 np.array(movable, dtype=np.bool_),
                 self._config.auction.trade_budget_s,
             )
+        )
+
+    def _has_work_ahead(self, model: RobotModel) -> bool:
+        return any(
+            task.state is TaskState.AWARDED and task.id != model.outlook.task_id
+            for task in self._ledger.held_by(model.robot)
         )
 
     def _models(self, now: Instant) -> list[RobotModel]:

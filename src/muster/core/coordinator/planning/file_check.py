@@ -98,7 +98,7 @@ class FileCheck:
     def _peer_differences(self) -> list[str]:
         peers: dict[str, list[RobotId]] = {}
         for robot, files in sorted(self._ledger.files.items()):
-            if robot != self._config.me and self._ledger.is_present(robot):
+            if files != self._own and robot != self._config.me and self._ledger.is_present(robot):
                 for difference in _differences(self._own, files):
                     peers.setdefault(difference, []).append(robot)
         return [f'{difference} {", ".join(robots)}' for difference, robots in peers.items()]
@@ -123,8 +123,6 @@ class FileCheck:
 
 def _differences(own: Mapping[str, int], theirs: Mapping[str, int]) -> Iterable[str]:
     """Phrases that are completed by the name of the peer."""
-    if own == theirs:
-        return
     for entry in sorted({*own, *theirs}):
         if entry not in theirs:
             yield f'{entry} is missing on'

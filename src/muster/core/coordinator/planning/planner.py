@@ -9,7 +9,6 @@ import dataclasses
 import math
 from collections.abc import Iterable, Mapping, Sequence
 
-import msgspec
 import scipy
 
 from muster.core.allocation import bidder
@@ -77,6 +76,8 @@ class Planner:
         self._works: dict[TaskId, tuple[Task, Work]] = {}
         """What tasks are to planners, which stays while they do not change."""
         self._most_works = REMEMBERED
+        self._effort: tuple[object, tuple[float, float, Pose2D]] | None = None
+        """Of the running task, and what it was worked out from."""
         self._unknown = UnknownWork(config)
         self._declined: set[TaskId] = set()
         self._checked: set[tuple[TaskId, int]] = set()
@@ -98,11 +99,18 @@ class Planner:
         """Where this robot will be when it has done what its body is at."""
         if running is None:
             return Outlook(report.pose, 0.0, report.battery)
+        start = report.pose
         if running.start is not None and running.progress > 0 and running.spec.stops:
-            report = msgspec.structs.replace(report, pose=running.start)
-        left_s, left_j, end = self._remaining(running, report)
-        battery = max(0.0, report.battery - left_j / self._motion.battery_j)
-        return Outlook(end, round(left_s, 2), round(battery, 4), running.task_id)
+            start = running.start
+        team = self.team
+        body = (start, report.pace, report.speed_factor)
+        basis = (running.spec, body, team.roadmap.version, team.learned())
+        if self._effort is None or self._effort[0] != basis:
+            self._effort = basis, self._whole_effort(running.spec, start, report)
+        seconds, joules, end = self._effort[1]
+        left = 1.0 - min(max(running.progress, 0.0), 1.0)
+        battery = max(0.0, report.battery - joules * left / self._motion.battery_j)
+        return Outlook(end, round(seconds * left, 2), round(battery, 4), running.task_id)
 
     def bids(
         self, me: RobotModel, schedule: Sequence[Task], lots: Sequence[TaskId], at: float
@@ -227,28 +235,29 @@ class Planner:
             known = self._works[task.id] = task, work_of(task)
         return known[1]
 
-    def _remaining(self, running: Running, report: RobotReport) -> tuple[float, float, Pose2D]:
-        """[s], [J] and final pose of what is under way, from its progress."""
-        spec, motion = running.spec, self._motion.at(report.pace)
+    def _whole_effort(
+        self, spec: TaskSpec, start: Pose2D, report: RobotReport
+    ) -> tuple[float, float, Pose2D]:
+        """[s], [J] and final pose of a task that is begun at a pose."""
+        motion = self._motion.at(report.pace)
         skill = skill_of(spec, self.team.skills) or UNKNOWN_SKILL
         roadmap = self.team.roadmap
         poses = [pose for pose in map(roadmap.pose_of, spec.stops) if pose is not None]
-        way = sum(map(roadmap.distance, [report.pose, *poses], poses))
+        way = sum(map(roadmap.distance, [start, *poses], poses))
         work_s = spec.duration_s or skill.duration_s
         work_j, watts = spec.energy_j, motion.idle_w + skill.power_w
         if (learned := self.team.learned()) is not STATED:
             outline = self.team.outlines.of(spec)
             work_s, work_j, watts = outline.work_s, outline.work_j, motion.idle_w
             if poses:
-                first = roadmap.distance(report.pose, poses[0])
-                way = learned.leg_m(first, report.pose, poses[0]) + outline.inner_m
+                first = roadmap.distance(start, poses[0])
+                way = learned.leg_m(first, start, poses[0]) + outline.inner_m
         if math.isinf(way):
             way = 0.0
         speed = max(motion.speed * report.speed_factor, 1e-3)
         joules = way / speed * motion.walking_w + work_j
         joules += work_s * watts
-        left = 1.0 - min(max(running.progress, 0.0), 1.0)
-        return (way / speed + work_s) * left, joules * left, poses[-1] if poses else report.pose
+        return way / speed + work_s, joules, poses[-1] if poses else start
 
 
 def work_of(task: Task) -> Work:

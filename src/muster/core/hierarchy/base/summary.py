@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import math
-from collections import Counter
+import operator
 from collections.abc import Iterable, Mapping, Sequence
 
 from muster.core.allocation.config import MotionProfile, SkillProfile
@@ -21,17 +21,19 @@ from muster.core.types import Pace, Pose2D, TaskSpec
 def merge(parts: Sequence[Summary]) -> Summary:
     """The summary of all robots of several units."""
     able = [part for part in parts if part.robots]
-    robots = sum(part.robots for part in able)
-    capabilities: Counter[str] = Counter()
+    weights = [part.robots for part in able]
+    robots = sum(weights)
+    capabilities: dict[str, int] = {}
     quantities: dict[str, float] = {}
     for part in able:
-        capabilities.update(part.capabilities)
+        for name, count in part.capabilities.items():
+            capabilities[name] = capabilities.get(name, 0) + count
         for name, amount in part.quantities.items():
             quantities[name] = max(amount, quantities.get(name, amount))
 
     def mean(values: Iterable[float]) -> float:
-        weighed = zip(values, able, strict=True)
-        return sum(value * part.robots for value, part in weighed) / max(robots, 1)
+        total: float = sum(map(operator.mul, values, weights))
+        return total / max(robots, 1)
 
     pace = None
     if any(part.pace for part in able):

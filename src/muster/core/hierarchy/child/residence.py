@@ -121,7 +121,8 @@ class Residence:
     def next_tick(self, now: float) -> float:
         """Steady time at which `tick` is next needed."""
         due = now + LOOK_S if self.orphan.beginning else self.orphan.next_tick()
-        return min(due, self.coordinator.next_tick())
+        of_squad = self.coordinator.next_tick()
+        return of_squad if of_squad < due else due
 
     def leave_if_due(self, now: Instant) -> list[Effect]:
         """Let go of the squad when another one has admitted this robot, as soon as its body is at

@@ -17,7 +17,6 @@ from muster.core.allocation.foresight import foresee
 from muster.core.allocation.formulation import Circumstances, Work, formulate
 from muster.core.allocation.messages import Bid, Lot, RobotModel
 from muster.core.allocation.outline import planned_work
-from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.planner import Planner, work_of
@@ -60,7 +59,7 @@ class Squad:
     def __init__(self, coordinator: Coordinator, watch: Watch, sizes: SizeLimits) -> None:
         self._coordinator = coordinator
         self._config = coordinator.config
-        self._replica = coordinator.replica
+        self.replica = coordinator.replica
         self._roster = Roster(coordinator.config, coordinator.ledger)
         self._watch = watch
         self._planner = Planner(coordinator.config, coordinator.ledger)
@@ -72,21 +71,20 @@ class Squad:
     def name(self) -> GroupId:
         return self._config.profile.squad
 
-    @property
-    def replica(self) -> Replica:
-        return self._replica
-
     def summary(self, now: Instant) -> Summary:
         """How its robots fare."""
-        whole = merge([self._summary_of(robot, now) for robot in self._roster])
-        able = [robot for robot in self._roster if self._is_able(robot, now)]
-        schedules = tuple(self._schedule_of(robot, now) for robot in able[:MOST_LISTED])
+        able = [self._model(robot) for robot in self._roster if self._is_able(robot, now)]
+        to_come = [self._to_come(model) for model in able]
+        unfit = [Summary(unfit=1, speed_factor=0.0)] * (len(self._roster) - len(able))
+        whole = merge([*map(self._summary_of, able, to_come), *unfit])
+        listed = zip(able[:MOST_LISTED], to_come, strict=False)
+        schedules = tuple(self._schedule_of(model, tasks, now) for model, tasks in listed)
         return msgspec.structs.replace(whole, schedules=schedules)
 
     def crews(self) -> dict[GroupId, dict[RobotId, RobotProfile]]:
         """Who belongs to it: also who is to go to another squad, for as long as it has not arrived
         there. Who was admitted may lose its way, and counts once it is heard."""
-        ledger = self._replica.ledger
+        ledger = self.replica.ledger
         gone = {one for one, step in ledger.moving.items() if step is Parting.ARRIVED}
         gone |= (ledger.leaving - ledger.moving.keys()) | ledger.tickets.keys()
         return {self.name: {one: has for one, has in self._roster.items() if one not in gone}}
@@ -97,7 +95,7 @@ class Squad:
 
     def headcount(self, now: Instant) -> Headcount:
         """Who is there, and who is too many."""
-        ledger = self._replica.ledger
+        ledger = self.replica.ledger
         leaving = tuple(one for one in self._roster if one in ledger.leaving)
         heard = [one for one in self._roster if self._is_heard(one, now)]
         staying = [one for one in heard if one not in leaving]
@@ -153,7 +151,7 @@ class Squad:
         """
         robots = [self._model(robot) for robot in self._roster if self._is_able(robot, now)]
         works = [Work(lot.task_id, lot.spec) for lot in lots]
-        at = Circumstances(now.node, queues=self._replica.ledger.queues())
+        at = Circumstances(now.node, queues=self.replica.ledger.queues())
         offered = {lot.task_id for lot in lots}
         held = {
             robot.robot: [work for work in self._held(robot) if work.task_id not in offered]
@@ -190,12 +188,12 @@ class Squad:
         return list(foresee(team, robots, stated, lots).values())
 
     def _is_heard(self, robot: RobotId, now: Instant) -> bool:
-        is_present = self._replica.ledger.is_present(robot)
+        is_present = self.replica.ledger.is_present(robot)
         return is_present and self._watch.is_alive(robot, now.steady)
 
     def _is_able(self, robot: RobotId, now: Instant) -> bool:
         seen = self._watch.sighting(robot)
-        ledger = self._replica.ledger
+        ledger = self.replica.ledger
         return (
             seen is not None
             and seen.report.is_fit
@@ -216,26 +214,22 @@ class Squad:
     def _to_come(self, model: RobotModel) -> list[Task]:
         return [
             task
-            for task in self._replica.ledger.held_by(model.robot)
+            for task in self.replica.ledger.held_by(model.robot)
             if task.state is TaskState.AWARDED and task.id != model.outlook.task_id
         ]
 
-    def _schedule_of(self, robot: RobotId, now: Instant) -> RobotSchedule:
-        model = self._model(robot)
-        report, outlook = model.report, model.outlook
+    def _schedule_of(self, model: RobotModel, to_come: list[Task], now: Instant) -> RobotSchedule:
+        robot, report, outlook = model.robot, model.report, model.outlook
         is_nominal = not (report.lost_capabilities or report.limits or report.speed_factor < 1)
-        tasks = tuple(task.id for task in self._to_come(model))
+        tasks = tuple(task.id for task in to_come)
         is_predictable = is_nominal and self._watch.is_foreseeable(robot, now.steady)
         return RobotSchedule(
             robot, outlook.pose, outlook.free_in_s, tasks, is_predictable, report.pace
         )
 
-    def _summary_of(self, robot: RobotId, now: Instant) -> Summary:
-        if not self._is_able(robot, now):
-            return Summary(unfit=1, speed_factor=0.0)
-        model = self._model(robot)
+    def _summary_of(self, model: RobotModel, to_come: list[Task]) -> Summary:
         report = model.report
-        has = self._roster[robot]
+        has = self._roster[model.robot]
         left = [name for name in has.capabilities if name not in report.lost_capabilities]
         amounts = dict(has.quantities)
         for name, limit in report.limits.items():
@@ -243,8 +237,7 @@ class Squad:
         skills, learned = self._config.skills, self._planner.team.learned()
         way_s = NOMINAL_WAY_S * (report.pace.time if report.pace else 1.0)
         ahead_s = sum(
-            way_s + planned_work(task.spec, skills, 0.0, learned, 0.0)[0]
-            for task in self._to_come(model)
+            way_s + planned_work(task.spec, skills, 0.0, learned, 0.0)[0] for task in to_come
         )
         return Summary(
             robots=1,

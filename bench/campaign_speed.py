@@ -1,0 +1,105 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The speed of runs in virtual time, beside another version of muster.
+
+Each version plays the same scenario in a process of its own, which is this file. They take turns,
+so that a change of the machine's speed affects both.
+"""
+
+from __future__ import annotations
+
+import os
+import statistics
+import subprocess
+import sys
+import time
+from collections.abc import Mapping
+from contextlib import ExitStack, suppress
+from pathlib import Path
+
+ROOT = Path(__file__).parents[1]
+
+
+def source_of(version: str, folder: Path) -> Path:
+    """The checkout that `version` names, or that commit, exported into the folder."""
+    if Path(version, 'src', 'muster').is_dir():
+        return Path(version).resolve()
+    export = ['git', '-C', str(ROOT), 'archive', version, 'src', 'sim', 'config', 'package.xml']
+    archive = subprocess.run(export, capture_output=True, check=False)
+    if archive.returncode:
+        raise SystemExit(
+            f'{version} is neither a checkout of muster nor a commit of this clone: fetch the '
+            'whole history, or name another version with --against'
+        )
+    folder.mkdir()
+    subprocess.run(['tar', '-x', '-C', str(folder)], input=archive.stdout, check=True)
+    return folder
+
+
+def time_in_turns(
+    players: Mapping[str, tuple[Path, Path]], seconds: float, rounds: int
+) -> dict[str, list[float]]:
+    """Virtual seconds per processor second in each round, by player: a source and a scenario."""
+    speeds: dict[str, list[float]] = {name: [] for name in players}
+    with ExitStack() as stack:
+        processes = {
+            name: stack.enter_context(_start(*player, seconds)) for name, player in players.items()
+        }
+        for _ in range(rounds + 1):  # the first loads or compiles the kernels
+            for name, process in processes.items():
+                assert process.stdin is not None and process.stdout is not None
+                print(file=process.stdin, flush=True)
+                if not (line := process.stdout.readline()):
+                    raise SystemExit(f'{name} could not play the scenario')
+                speeds[name].append(seconds / float(line))
+    return {name: found[1:] for name, found in speeds.items()}
+
+
+def median_ratio(speeds: list[float], others: list[float]) -> float:
+    return statistics.median(one / other for one, other in zip(speeds, others, strict=True))
+
+
+def _start(source: Path, scenario: Path, seconds: float) -> subprocess.Popen[str]:
+    paths = os.pathsep.join(str(source / part) for part in ('src', 'sim'))
+    return subprocess.Popen(
+        [sys.executable, __file__, str(scenario), str(seconds)],
+        env={**os.environ, 'PYTHONPATH': paths, 'OPENBLAS_NUM_THREADS': '1'},
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+    )
+
+
+class _TimeIsUp(BaseException):
+    """Ends a run at the same virtual time in every version."""
+
+
+def _stop() -> None:
+    raise _TimeIsUp
+
+
+def _play(scenario: Path, seconds: float) -> None:
+    """Once for each line of the input; prints the processor time."""
+    from muster.cli.play.rehearsal import Rehearsal
+
+    try:
+        from muster.runtime.files.scenario_file import read_scenario
+    except ImportError:  # release 0.1.0
+        from muster.runtime.scenario_file import read_scenario
+
+    stage = read_scenario(scenario)
+    for _ in sys.stdin:
+        rehearsal = Rehearsal(stage, 0)
+        agenda = rehearsal._run.agenda
+        agenda.at(seconds, _stop)
+        began = time.process_time()
+        with suppress(_TimeIsUp):
+            rehearsal.run()
+        if agenda.now != seconds:
+            raise SystemExit(f'the run ended after {agenda.now} of {seconds} s')
+        print(time.process_time() - began, flush=True)
+
+
+if __name__ == '__main__':
+    _play(Path(sys.argv[1]), float(sys.argv[2]))
