@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import pytest
 
-from muster.simulation.campaign import shrink_failure
+from muster.simulation.campaign import run_of, shrink_failure
 from muster.simulation.faults import BadWeather, Crash, DiskFailure, Fault, Partition
 from muster.simulation.run import RunResult, TeamRun
 
@@ -137,10 +137,10 @@ def test_a_robot_that_stays_when_its_disk_fails_is_caught(monkeypatch: pytest.Mo
 @pytest.mark.slow
 def test_a_failure_is_shrunk_to_the_faults_that_matter(monkeypatch: pytest.MonkeyPatch) -> None:
     broken.releases_too_early(monkeypatch)
-    result = first_failure(range(FEW))
-    assert result is not None
+    results = (run_of(seed, ROBOTS, 60.0).run() for seed in range(FEW))
+    result = next(one for one in results if one.violation)
     smallest = shrink_failure(result)
     assert smallest.violation.split(' at ')[0] == result.violation.split(' at ')[0]
     assert 0 < len(smallest.faults) < len(result.faults)
-    again = TeamRun(result.seed, ROBOTS, faults=smallest.faults).run()
+    again = run_of(result.seed, ROBOTS, 60.0, smallest.faults).run()
     assert again.violation == smallest.violation
