@@ -115,3 +115,17 @@ def test_a_recording_says_who_led_walked_and_worked():
     assert changes == [['13.0 s', 'r2', 'walking', 'small']], 'told once'
     assert not any('of a squad' in row for row in read.rows)
     assert len(read.loaded) == 3, 'no map'
+
+
+def test_tasks_that_the_ledger_has_removed_stay_in_the_report():
+    channel = Channel(
+        '/team/tasks', 'muster_msgs/msg/TaskArray', is_reliable=True, is_latched=True
+    )
+    said = recorded()
+    later = TaskArray(term=3, log_index=9, tasks=[Task(id='t3', state=TaskState.FAILED)])
+    said.append(Said(channel, said[-1].at_ns, said[-1].at_ns, serialize_message(later)))
+    rows = Reader(page('trio', Historian().read(said), None)).rows
+    assert {row[0]: row[2] for row in rows if re.fullmatch(r't\d', row[0])} == {
+        't1': 'done',
+        't3': 'failed',
+    }

@@ -3,11 +3,12 @@
 
 """Histories that are kept on disk."""
 
+import itertools
 import tracemalloc
 
 import pytest
 
-from muster.dashboard.recording.spool import SpooledHistory
+from muster.dashboard.recording.spool import SpooledHistory, spooled_ledger
 from muster.dashboard.report.figures import robot_figures
 from muster.dashboard.report.page import page_lines
 from muster.invariants import Record
@@ -55,3 +56,41 @@ def test_a_report_lists_every_event_without_holding_them():
             tracemalloc.stop()
 
     assert peak(15_000) < 1.5 * peak(1_500)
+
+
+def work(count):
+    for n in range(count):
+        about = {'robot': 'r', 'subject': 'r', 'task_id': f'task_{n:04}', 'attempt': 1}
+        entry = {'request_id': f'{n:0200}', 'state': 'DONE', 'kind': 'inspect'}
+        for kind, at in (('execution_started', n), ('execution_ended', n + 0.9)):
+            yield Record(at=at, steady=at, kind=kind, **about)
+        yield Record(at=n + 0.9, steady=n + 0.9, kind='task_done', **about)
+        yield Record(at=n + 0.9, steady=n + 0.9, kind='ledger_task', data=entry, **about)
+
+
+def test_tasks_are_in_the_order_of_their_numbers_and_the_last_entry_counts():
+    entries = (('task_10000', 'DONE'), ('task_9999', 'OPEN'), ('task_9999', 'FAILED'))
+    ledger = spooled_ledger(
+        Record(
+            at=0, steady=0, kind='ledger_task', task_id=id_, data={'request_id': '', 'state': s}
+        )
+        for id_, s in entries
+    )
+    assert [(id_, task.state) for id_, task in ledger.items()] == [entries[2], entries[0]]
+    assert (len(ledger), ledger.get('task_1')) == (2, None)
+
+
+@pytest.mark.slow
+def test_a_report_draws_and_lists_every_task_without_holding_them():
+    def peak(count):
+        history = SpooledHistory(itertools.chain(poses(2), work(count)))
+        tracemalloc.start()
+        try:
+            lines = page_lines('t', history, None)
+            assert sum(line.startswith('<tr><td>task_') for line in lines) == count
+            return tracemalloc.get_traced_memory()[1]
+        finally:
+            tracemalloc.stop()
+
+    peak(1)  # loads the fonts
+    assert peak(8_000) < 1.5 * peak(800)

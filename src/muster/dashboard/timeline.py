@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
+from collections.abc import Mapping
 from pathlib import Path
 from typing import BinaryIO
 
@@ -18,15 +19,16 @@ from matplotlib.lines import Line2D
 from matplotlib.patches import Patch
 
 from muster.core.types import RobotId, TaskId
+from muster.dashboard.recording.spool import SpooledMapping
 from muster.invariants import History
 from muster.invariants.record import (
     FAULT_INJECTED,
+    LEDGER_TASK,
     PROCESS_EXITED,
     PROCESS_STARTED,
     RUN_READY,
-    ledger_of,
 )
-from muster.invariants.single_execution import executions
+from muster.invariants.single_execution import stream_executions
 from muster.runtime.charts import plain_text
 
 KIND_COLOURS = ('#4477aa', '#ccbb44', '#228833', '#aa3377', '#66ccee', '#ee6677')
@@ -49,6 +51,8 @@ COMMAND_TIMEOUT_S = 0.5
 BAR_HEIGHT = 0.5
 LABELLED = 1 / 150
 """Share of the chart's width from which a bar has room for its task's number."""
+PIXEL = 1 / 1500
+"""Share of the chart's width below which bars and gaps cannot be told apart."""
 
 
 @plain_text()
@@ -81,36 +85,35 @@ def draw_timeline(
     figure.savefig(file, dpi=130)
 
 
-def _kinds(history: History) -> dict[TaskId, str]:
+def _kinds(history: History) -> Mapping[TaskId, str]:
     """What each task is, from the ledger or from the events about it."""
-    kinds = {
-        record.task_id: str(record.data['kind'])
+    kinds = (
+        (record.task_id, str(record.data['kind']))
         for record in history
-        if record.kind == 'task_submitted' and 'kind' in record.data
-    }
-    return kinds | {task_id: task.kind for task_id, task in ledger_of(history).items()}
+        if record.kind in ('task_submitted', LEDGER_TASK) and 'kind' in record.data
+    )
+    return SpooledMapping(kinds, str)
 
 
 def _draw_executions(
     axes: Axes,
     history: History,
     rows: dict[RobotId, int],
-    kinds: dict[TaskId, str],
+    kinds: Mapping[TaskId, str],
     colours: dict[str, str],
     start: float,
     end: float,
 ) -> None:
-    finished = {
-        (record.task_id, record.attempt) for record in history if record.kind == 'task_done'
-    }
+    done = (f'{one.task_id}/{one.attempt}' for one in history if one.kind == 'task_done')
+    finished = SpooledMapping(((key, True) for key in done), bool)
     bars: dict[tuple[int, str, bool], list[tuple[float, float]]] = defaultdict(list)
-    for one in executions(history, COMMAND_TIMEOUT_S):
+    for one in stream_executions(history, COMMAND_TIMEOUT_S):
         if one.robot not in rows:
             continue
-        is_done = (one.task_id, one.attempt) in finished
+        is_done = f'{one.task_id}/{one.attempt}' in finished
         until = end if math.isinf(one.end) else one.end
         colour = colours.get(kinds.get(one.task_id, ''), '#bbbbbb')
-        bars[rows[one.robot], colour, is_done].append((one.begin - start, until - one.begin))
+        _add_bar(bars[rows[one.robot], colour, is_done], one.begin, until, start, end)
         if until - one.begin < LABELLED * (end - start):
             continue
         axes.text(
@@ -135,25 +138,36 @@ def _draw_executions(
         )
 
 
+def _add_bar(
+    bars: list[tuple[float, float]], since: float, until: float, start: float, end: float
+) -> None:
+    """Bars are offsets and widths. One that is too thin to see extends its neighbour, so that the
+    chart's width limits their number."""
+    pixel_s = PIXEL * (end - start)
+    if bars and until - since < pixel_s and abs(since - start - sum(bars[-1])) < pixel_s:
+        bars[-1] = bars[-1][0], max(until - start - bars[-1][0], bars[-1][1])
+    else:
+        bars.append((since - start, until - since))
+
+
 def _draw_absences(
     axes: Axes, history: History, rows: dict[RobotId, int], start: float, end: float
 ) -> None:
     """What keeps a robot from working: its process is down, or its body unfit."""
     for begins, ends, colour in ABSENCES:
         since: dict[RobotId, float] = {}
-        spans: list[tuple[RobotId, float, float]] = []
+        bars: dict[RobotId, list[tuple[float, float]]] = defaultdict(list)
         for record in history:
             if record.subject not in rows:
                 continue
             if record.kind == begins:
                 since.setdefault(record.subject, record.at)
             elif record.kind in ends and record.subject in since:
-                spans.append((record.subject, since.pop(record.subject), record.at))
-        spans += [(robot, at, end) for robot, at in since.items()]
-        for robot, at, until in spans:
-            axes.barh(
-                rows[robot], until - at, left=at - start, height=0.86, color=colour, zorder=0
-            )
+                _add_bar(bars[record.subject], since.pop(record.subject), record.at, start, end)
+        for robot, at in since.items():
+            _add_bar(bars[robot], at, end, start, end)
+        for robot, spans in bars.items():
+            axes.broken_barh(spans, (rows[robot] - 0.43, 0.86), facecolor=colour, zorder=0)
 
 
 def _draw_leaders(
@@ -165,13 +179,10 @@ def _draw_leaders(
         for record in history
         if record.kind in ('leader_elected', RUN_READY)
     ]
+    exits = [(record.at, record.subject) for record in history if record.kind == PROCESS_EXITED]
     for index, (since, leader) in enumerate(leads):
         until = leads[index + 1][0] if index + 1 < len(leads) else end
-        deaths = [
-            record.at
-            for record in history
-            if record.kind == PROCESS_EXITED and record.subject == leader and record.at >= since
-        ]
+        deaths = [at for at, robot in exits if robot == leader and at >= since]
         until = min([until, *deaths])
         if leader in rows:
             level = rows[leader] - 0.36

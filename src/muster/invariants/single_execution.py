@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import math
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import pairwise
 
@@ -60,14 +60,19 @@ def executions(history: History, command_timeout_s: float) -> list[Execution]:
     ----------
     command_timeout_s : how long a body goes on after its process has died, on the node clock.
     """
+    found = stream_executions(history, command_timeout_s)
+    return sorted(found, key=lambda one: (one.begin, one.robot))
+
+
+def stream_executions(history: History, command_timeout_s: float) -> Iterator[Execution]:
+    """As `executions`, one at a time as they end."""
     opened: dict[tuple[RobotId, int, TaskId, int], Record] = {}
-    closed: list[Execution] = []
     for record in history:
         key = (record.robot, record.incarnation, record.task_id, record.attempt)
         if record.kind == 'execution_started':
             opened.setdefault(key, record)
         elif record.kind == 'execution_ended' and key in opened:
-            closed.append(_execution(opened.pop(key), record.at, record))
+            yield _execution(opened.pop(key), record.at, record)
         elif record.kind == PROCESS_EXITED:
             # The last words of a dying process may be heard after its exit: an execution that
             # began later belongs to its next life.
@@ -77,9 +82,8 @@ def executions(history: History, command_timeout_s: float) -> list[Execution]:
                 if begun.robot == record.subject and begun.at <= record.at
             ]
             for key in died:
-                closed.append(_execution(opened.pop(key), record.at + command_timeout_s, record))
-    closed += [_execution(begun, math.inf, None) for begun in opened.values()]
-    return sorted(closed, key=lambda one: (one.begin, one.robot))
+                yield _execution(opened.pop(key), record.at + command_timeout_s, record)
+    yield from (_execution(begun, math.inf, None) for begun in opened.values())
 
 
 def check_single_execution(history: History, command_timeout_s: float = 0.5) -> Verdict:

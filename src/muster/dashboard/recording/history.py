@@ -21,6 +21,7 @@ from muster.client.ros.readings import (
     seconds,
 )
 from muster.client.ros.told_tasks import ToldTasks
+from muster.core.ledger.task import Task
 from muster.dashboard.recorder import ROBOT_POSE, ledger_entry, pose_data
 from muster.dashboard.recording.channel import message_class
 from muster.dashboard.recording.mcap_file import Said
@@ -34,7 +35,8 @@ MODEL_CHANGED = 'model_changed'
 
 
 class Historian:
-    """Turns messages into records, in their order; the ledger comes last."""
+    """Turns messages into records, in their order. A task is recorded when the leader removes it
+    from the ledger, or else at the end."""
 
     def __init__(self) -> None:
         self.team = ''
@@ -63,15 +65,18 @@ class Historian:
             steady = one.at_ns * 1e-9
             message = deserialize_message(one.data, message_class(kind))
             if isinstance(message, ros.TaskArray):
-                self._read_tasks(message, one.channel.topic)
+                self._add_tasks(self._read_tasks(message, one.channel.topic), at, steady)
             else:
                 self._read_one(message, steady)
             at = self._records[-1].at if self._records else at
             yield from self._taken()
-        for task in self._tasks.by_id.values():
+        self._add_tasks(self._tasks.by_id.values(), at, steady)
+        yield from self._taken()
+
+    def _add_tasks(self, tasks: Iterable[Task], at: float, steady: float) -> None:
+        for task in tasks:
             entry = msgspec.to_builtins(ledger_entry(task))
             self._add(at, steady, LEDGER_TASK, task_id=task.id, data=entry)
-        yield from self._taken()
 
     def _taken(self) -> list[Record]:
         records, self._records = self._records, []
@@ -93,12 +98,15 @@ class Historian:
             case _ if hasattr(message, 'status'):
                 self._read_diagnostics(message, steady)
 
-    def _read_tasks(self, message: ros.TaskArray, topic: str) -> None:
-        """Those of squads are parts of the team's."""
+    def _read_tasks(self, message: ros.TaskArray, topic: str) -> list[Task]:
+        """Returns the ended tasks that are gone. Those of squads are parts of the team's."""
+        before = self._tasks.by_id
         if topic == TEAM_TASKS:
             self._tasks.hear_all(message)
         elif topic == TEAM_TASK_CHANGES:
             self._tasks.hear_changes(message)
+        after = self._tasks.by_id
+        return [one for one in before.values() if one.id not in after and one.state.is_final]
 
     def _read_team(self, message: ros.TeamStatus, steady: float) -> None:
         """A leader that is heard twice is there; once, it may be the latched word of another."""

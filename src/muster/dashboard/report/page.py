@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import itertools
 import math
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import timedelta
 from html import escape
@@ -18,13 +19,14 @@ from muster.core.types import RobotId, Severity, TaskState
 from muster.dashboard.paths import draw_paths
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.recording.history import MODEL_CHANGED
+from muster.dashboard.recording.spool import spooled_ledger
 from muster.dashboard.report.energy import draw_energy
 from muster.dashboard.report.figures import beginning, reigns, robot_figures
 from muster.dashboard.report.traffic import draw_heat, draw_throughput, has_activities, traffic_of
 from muster.dashboard.timeline import draw_timeline
 from muster.dashboard.traffic.summary import Waited
 from muster.invariants import History, Record
-from muster.invariants.record import ALERT_RAISED, LEDGER_TASK, ledger_of
+from muster.invariants.record import ALERT_RAISED, LEDGER_TASK
 from muster.invariants.retelling import Retelling
 from muster.runtime.files.world_file import World
 
@@ -65,11 +67,9 @@ def page_lines(title: str, history: History, world: World | None) -> Iterator[st
 
 
 def _overview(title: str, history: History) -> Iterable[str]:
-    states = [task.state for task in ledger_of(history).values()]
+    states = Counter(task.state for task in spooled_ledger(history).values())
     counts = [
-        f'{states.count(state.name)} {state.name.lower()}'
-        for state in TaskState
-        if state.name in states
+        f'{states[state.name]} {state.name.lower()}' for state in TaskState if state.name in states
     ]
     tasks = f'Tasks: {", ".join(counts)}. ' if counts else ''
     lasted = timedelta(seconds=round(history[-1].at - beginning(history)))
@@ -178,7 +178,7 @@ def _tasks(history: History) -> Iterable[str]:
             _seconds(task.ended_at_s - start) if task.ended_at_s else '',
             task.award_reason if task.state == TaskState.DONE.name else task.detail,
         )
-        for task_id, task in sorted(ledger_of(history).items())
+        for task_id, task in spooled_ledger(history).items()
     )
     headings = ('task', 'what', 'state', 'robot', '#attempts', '#submitted', '#ended', 'why')
     yield from _table('Tasks', headings, rows)

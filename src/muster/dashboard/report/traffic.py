@@ -17,10 +17,11 @@ from matplotlib.patches import Rectangle
 from muster.dashboard.palette import ROBOT_COLOURS
 from muster.dashboard.paths import MARGIN_M, draw_world
 from muster.dashboard.recorder import ROBOT_POSE
+from muster.dashboard.recording.spool import spooled_ledger
 from muster.dashboard.traffic.meter import TrafficMeter
 from muster.dashboard.traffic.summary import Traffic
 from muster.invariants import History
-from muster.invariants.record import RUN_READY, ledger_of
+from muster.invariants.record import RUN_READY
 from muster.runtime.charts import plain_text
 from muster.runtime.files.world_file import World
 
@@ -29,7 +30,7 @@ HEAT = LinearSegmentedColormap.from_list('waiting', ('#ffe08a', '#f07c1e', '#a50
 
 def traffic_of(history: History, world: World | None) -> Traffic:
     """From when the team was ready to the end."""
-    meter = TrafficMeter(world, ledger_of(history).get, is_rolling=False)
+    meter = TrafficMeter(world, spooled_ledger(history).get, is_rolling=False)
     ready = next((index for index, one in enumerate(history) if one.kind == RUN_READY), 0)
     for record in itertools.islice(history, ready, None):
         if record.kind == ROBOT_POSE:
