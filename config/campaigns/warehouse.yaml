@@ -1,14 +1,14 @@
-# How many robots does the warehouse need for 150 tasks an hour, and does bad Wi-Fi change that?
-title: Robots for the warehouse
+# How many G1s does the warehouse need for 300 tasks an hour, on good and on bad Wi-Fi?
+title: Robots for 300 tasks an hour
 site: warehouse
 workload:
   rates:
-    - {kind: inspect, per_hour: 90, places: [shelf]}
-    - {kind: carry_parcel, per_hour: 60, places: [shelf, station], deadline_s: 180}
-duration_s: 600
+    - {kind: inspect, per_hour: 180, places: [shelf]}
+    - {kind: carry_parcel, per_hour: 120, places: [shelf, station], deadline_s: 180}
+duration_s: 240
 axes:
   robots: [1, 2, 3, 4]
-  loss: [0, 0.2]
-seeds: 5
+  loss: [0, 0.3]
+seeds: 8
 goal:
-  at_most: {wait_p95_s: 90, missed_deadlines: 0.05}
+  at_most: {wait_p95_s: 60, missed_deadlines: 0.05}
