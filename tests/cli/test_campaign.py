@@ -4,29 +4,39 @@
 """`muster campaign`, on local processes and on a real Dask cluster."""
 
 import csv
+import errno
+import itertools
 import json
 import os
+import pickle
 import shlex
+import shutil
 import socket
 import sqlite3
 import subprocess
 import sys
 import time
+import tracemalloc
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
 
-from muster.cli.campaigns.analysis import estimates, rows, smallest_teams
+from muster.cli.campaigns.analysis import estimates, smallest_teams, team_of
 from muster.cli.campaigns.campaign_file import METRICS, read_campaign
+from muster.cli.campaigns.report import write_report
 from muster.cli.campaigns.running import OK, Job, Outcome, play, run_job
-from muster.cli.campaigns.staging import check_plan, stage_run
+from muster.cli.campaigns.staging import check_plan, idle_docks, stage_run
 from muster.cli.campaigns.store import open_store
+from muster.cli.campaigns.study import complete
 from muster.cli.main import cli as program
 from muster.cli.play.rehearsal import Rehearsal
 from muster.core.raft.timing import LAN
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
+from muster.simulation.workers.executors import ClusterError, Workers
 
 from .conftest import MUSTER
 
@@ -74,6 +84,9 @@ def test_axes_reach_the_team_the_world_and_the_scenario(tmp_path):
     ('fields', 'named'),
     [
         ({'axes': {'motion.sped': [1]}}, 'sped'),
+        ({'axes': {'duration_s': [1]}}, 'repair_s'),
+        ({'goal': {'at_most': {'undone': 5}}}, 'share'),
+        ({'workload': {'rates': [*RATES['rates'], {'kind': 'swim', 'per_hour': 0.01}]}}, 'swim'),
         ({'axes': {'robots': [2, 0]}}, 'robots=0'),
         ({'axes': {'robots': [2, 2]}}, 'twice'),
         ({'axes': {'squads': [9]}}, '9 squads'),
@@ -102,6 +115,64 @@ def test_an_order_list_is_played_at_its_times_and_measured(tmp_path):
     assert (outcome.status, found['undone'], found['missed_deadlines']) == (OK, 0, 0.5)
     watts = found['energy_per_task_j'] * found['tasks_per_hour'] / 3600
     assert 145 < watts < 300  # between standing and walking
+
+
+def test_a_spreadsheet_may_spell_names_in_any_case_and_is_told_its_own_lines(tmp_path):
+    orders = tmp_path / 'orders.csv'
+    orders.write_text('Week 12;;\nSkill;Place;Robot\nInspect;PICK_south;G1_2\n')
+    rates = [{'kind': 'INSPECT', 'per_hour': 900, 'places': ['Shelf']}]
+    file = written(tmp_path, workload={'orders': orders.name, 'rates': rates})
+    first, *others = check_plan(read_campaign(file)).scenario.tasks
+    assert (first.kind, first.stops, first.robot) == ('inspect', ('pick_south',), 'g1_2')
+    assert {one.kind for one in others} == {'inspect'}
+    orders.write_text(f'{orders.read_text()}inspect;moon;\n')
+    with pytest.raises(ConfigurationError, match=r'^orders\.csv: line 4: .*moon') as error:
+        check_plan(read_campaign(file))
+    assert 'scenario' not in str(error.value)
+
+
+def test_coordinates_on_an_upper_level_are_not_played_on_the_first(tmp_path):
+    (tmp_path / 'orders.csv').write_text('kind,x,y,level\ngo_to,1,1,L2\n')
+    with pytest.raises(ConfigurationError, match=r'line 2.*level'):
+        read_campaign(written(tmp_path, workload={'orders': 'orders.csv'}))
+
+
+def test_docks_change_neither_the_starts_nor_the_places_of_work(tmp_path):
+    plan = read_campaign(written(tmp_path, team='', site='warehouse', robots=6))
+    few, many = (stage_run(plan, {'docks': count}, 0, tmp_path) for count in (0, 8))
+    assert (len(many.world.docks()), few.team.robots) == (8, many.team.robots)
+    kinds = {few.world.places[one].kind for one in many.world.docks() if one in few.world.places}
+    assert kinds <= {'waypoint', 'parking'}
+
+
+@pytest.mark.parametrize(
+    ('fields', 'is_idle'),
+    [
+        ({}, True),
+        ({'duration_s': 20_000, 'load': 0.01}, False),
+        ({'axes': {'docks': [1], 'robots.g1_1.battery': [0.2]}}, False),
+    ],
+)
+def test_docks_that_no_robot_needs_are_pointed_out(tmp_path, fields, is_idle):
+    plan = read_campaign(written(tmp_path, **{'axes': {'docks': [1, 2]}} | fields))
+    assert bool(idle_docks(plan, check_plan(plan))) == is_idle
+
+
+def test_more_squads_than_robots_are_left_out(tmp_path):
+    plan = read_campaign(written(tmp_path, axes={'robots': [1, 2], 'squads': [1, 2]}))
+    assert [tuple(one.values()) for one in plan.configurations()] == [(1, 1), (2, 1), (2, 2)]
+    assert plan.size == 6
+
+
+def test_energy_counts_until_the_last_task_has_ended(tmp_path):
+    (tmp_path / 'orders.csv').write_text('kind,stops\ngo_to,pick_south\n')
+    fields = {'workload': {'orders': 'orders.csv'}, 'robots': 1, 'duration_s': 120}
+    plan = read_campaign(written(tmp_path, **fields))
+    (calm, _), (hit, trace) = (
+        play(Job(plan, {'failures.camera_blackout': rate}, 0), tmp_path) for rate in (0, 600)
+    )
+    assert sum('fault: camera_blackout' in line for line in trace) > 10
+    assert hit.metrics['energy_per_task_j'] == pytest.approx(calm.metrics['energy_per_task_j'])
 
 
 def orders_in(folder, *orders):
@@ -167,8 +238,89 @@ def test_the_smallest_team_meets_the_goal_with_its_whole_interval(tmp_path):
             for seed, wait_s in enumerate(waits[one['robots']]):
                 metrics = {'wait_p95_s': wait_s, 'broken_invariants': float(one['loss'] > 0)}
                 store.add(Job(plan, one, seed), Outcome(OK, '', metrics), '')
-        found = smallest_teams(rows(plan, store))
-    assert found == [({'loss': 0}, {'robots': 3}), ({'loss': 0.5}, None)]
+        good, bad = smallest_teams(plan, store)
+    assert (good.given, team_of(good.team)) == ({'loss': 0}, {'robots': 3})
+    assert team_of(good.undecided) == {'robots': 2}, 'its mean meets the goal'
+    assert (bad.given, bad.team, bad.undecided) == ({'loss': 0.5}, None, None)
+
+
+def fill(folder, plan):
+    with open_store(folder, plan) as store:
+        for one, seed in itertools.product(plan.configurations(), range(plan.campaign.seeds)):
+            store.add(Job(plan, one, seed), Outcome(OK, '', dict.fromkeys(METRICS, 0.0)), '')
+
+
+def test_users_text_stays_text_in_the_page_and_the_table(tmp_path):
+    values = ['=1+1', '<i>Süd $x^$']
+    axes, goal = {'robots': [2, 1], 'note': values}, {'at_most': {'undone': 0}}
+    fill(tmp_path, plan := read_campaign(written(tmp_path, axes=axes, goal=goal, title='<i>')))
+    with open_store(tmp_path, plan, to_read=True) as store:
+        write_report(plan, store, tmp_path, ['<i>'])
+    assert '<i>' not in (tmp_path / 'report.html').read_text()
+    text = (tmp_path / 'results.csv').read_text()
+    assert text.startswith('\ufeff')
+    smallest = [
+        one for one in csv.DictReader(text[1:].splitlines()) if one['is_smallest'] == 'yes'
+    ]
+    assert [(one['robots'], one['note']) for one in smallest] == [('1', "'=1+1"), ('1', values[1])]
+
+
+def test_a_running_campaign_can_be_reported_but_not_joined(tmp_path):
+    plan = read_campaign(file := written(tmp_path, axes={'robots': [1]}))
+    command = ('campaign', file, '--out', tmp_path, '--json')
+    with open_store(tmp_path, plan) as store:
+        store.add(Job(plan, {'robots': 1}, 0), Outcome(OK), '')
+        assert muster(*command).exit_code == 2
+        assert json.loads(muster(*command, '--report-only').stdout)['statuses'] == {'ok': 1}
+        store.add(Job(plan, {'robots': 1}, 1), Outcome(OK), '')
+    assert json.loads(muster(*command).stdout)['resumed'] == 2
+
+
+def test_a_torn_write_costs_only_its_own_result(tmp_path):
+    plan = read_campaign(written(tmp_path, seeds=3))
+    with open_store(tmp_path / 'live', plan) as store:
+        for seed in range(3):
+            store.add(Job(plan, {}, seed), Outcome(OK), '')
+        shutil.copytree(tmp_path / 'live', tmp_path / 'torn')
+    log = tmp_path / 'torn' / 'results.sqlite-wal'
+    os.truncate(log, log.stat().st_size - 100)
+    with open_store(tmp_path / 'torn', plan) as store:
+        assert [store.has(plan.key({}), seed) for seed in range(3)] == [True, True, False]
+
+
+def test_a_full_temporary_folder_stops_the_campaign_and_is_no_result(tmp_path, monkeypatch):
+    def full(*_, **__):
+        raise OSError(errno.ENOSPC, 'No space left on device')
+
+    plan = read_campaign(file := written(tmp_path))
+    monkeypatch.setattr(Path, 'write_text', full)
+
+    def call(what, _):
+        run, job = pickle.loads(pickle.loads(what)[1])
+        with pytest.raises(ClusterError) as error:
+            run(job)
+        return pickle.dumps((None, error.value))
+
+    with open_store(tmp_path, plan) as store, ThreadPoolExecutor(1) as executor:
+        with pytest.raises(ClusterError, match='TMPDIR'):
+            complete(file, plan, store, Workers(executor, call, lambda: 1), print)
+        assert store.counts() == {}
+
+
+def test_the_summary_of_many_configurations_takes_no_more_memory(tmp_path):
+    def peak(count):
+        axes = {'loss': [n / 100 for n in range(count)], 'load': list(range(1, count + 1))}
+        plan = read_campaign(written(tmp_path, axes=axes, seeds=1, goal={}))
+        fill(tmp_path, plan)
+        with open_store(tmp_path, plan) as store:
+            tracemalloc.start()
+            try:
+                assert sum(bool(one.team) for one in smallest_teams(plan, store)) == count**2
+                return tracemalloc.get_traced_memory()[1]
+            finally:
+                tracemalloc.stop()
+
+    assert peak(50) < 2 * peak(20)
 
 
 @pytest.mark.slow

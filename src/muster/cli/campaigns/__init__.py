@@ -5,7 +5,7 @@
 
 `campaign_file` reads a campaign and `staging` turns one configuration and seed into a scenario,
 which `running` plays and measures. `store` keeps the results, `study` makes the runs that are
-missing, and `analysis` and `report` sum them up.
+missing, and `analysis` sums them up for `report`, with its `charts` and `wording`.
 
 May import `orders`, `play`, `runs`, `arguments` and `terminal`; no command.
 """

@@ -12,10 +12,9 @@ from dataclasses import dataclass
 
 from scipy.special import stdtrit
 
-from muster.cli.campaigns.campaign_file import METRICS, Configuration, Goal, Plan, label
+from muster.cli.campaigns.campaign_file import METRICS, SHARES, Configuration, Goal, Plan
 from muster.cli.campaigns.store import Store, Values
 
-SHARES = ('missed_deadlines', 'undone', 'broken_invariants')
 SIZE_AXES = ('robots', 'docks', 'squads')
 """What makes a team small, the most important first."""
 
@@ -39,6 +38,19 @@ class Row:
     estimates: dict[str, Estimate]
     meets_goal: bool | None
     """None without a goal."""
+    may_meet_goal: bool = False
+    """Its means do, or it has no result yet."""
+
+
+@dataclass(frozen=True)
+class Answer:
+    """The smallest team for one combination of the other axes."""
+
+    given: Configuration
+    team: Row | None
+    """None: no team meets the goal."""
+    undecided: Row | None
+    """The smallest team below that one which more runs may show to meet it."""
 
 
 def estimates(samples: Iterable[Values]) -> tuple[int, dict[str, Estimate]]:
@@ -68,13 +80,17 @@ def _quantile(n: int) -> float:
     return float(stdtrit(n - 1, 0.975))
 
 
-def rows(plan: Plan, store: Store) -> Iterator[Row]:
-    """One for each configuration."""
+def rows(plan: Plan, store: Store, given: Configuration | None = None) -> Iterator[Row]:
+    """One for each configuration, or for each with some given values."""
     goal = plan.campaign.goal
-    for configuration in plan.configurations():
+    for configuration in plan.configurations(given):
         runs, found = estimates(store.of_configuration(plan.key(configuration)))
-        meets = None if goal is None else runs == plan.campaign.seeds and _meets(goal, found)
-        yield Row(configuration, runs, found, meets)
+        if goal is None:
+            yield Row(configuration, runs, found, None)
+            continue
+        meets = runs == plan.campaign.seeds and _meets(goal, found)
+        means = {name: Estimate(one.mean) for name, one in found.items()}
+        yield Row(configuration, runs, found, meets, not runs or _meets(goal, means))
 
 
 def _meets(goal: Goal, found: dict[str, Estimate]) -> bool:
@@ -87,20 +103,27 @@ def _meets(goal: Goal, found: dict[str, Estimate]) -> bool:
     ) and all(highs.get(name, math.inf) <= most for name, most in at_most.items())
 
 
-def smallest_teams(table: Iterable[Row]) -> list[tuple[Configuration, Configuration | None]]:
+def smallest_teams(plan: Plan, store: Store) -> Iterator[Answer]:
     """For each combination of the other axes, the fewest robots, then docks, then squads that meet
-    the goal; None where none does."""
-    best: dict[str, tuple[Configuration, Configuration | None]] = {}
-    for row in table:
-        if row.meets_goal is None:
-            return []
-        others = {k: v for k, v in row.configuration.items() if k not in SIZE_AXES}
-        team = {axis: row.configuration[axis] for axis in SIZE_AXES if axis in row.configuration}
-        _, before = best.setdefault(label(others), (others, None))
-        if row.meets_goal and (before is None or _size(team) < _size(before)):
-            best[label(others)] = others, team
-    return list(best.values())
+    the goal. None without a goal."""
+    if plan.campaign.goal is None:
+        return
+    for given in plan.combinations([one for one in plan.campaign.axes if one not in SIZE_AXES]):
+        team = undecided = None
+        for row in rows(plan, store, given):
+            if row.meets_goal:
+                team = min(team or row, row, key=_size)
+            elif row.may_meet_goal:
+                undecided = min(undecided or row, row, key=_size)
+        if team and undecided and _size(team) < _size(undecided):
+            undecided = None
+        yield Answer(given, team, undecided)
 
 
-def _size(team: Configuration) -> list[float]:
-    return [math.inf if one is None else float(one) for one in team.values()]
+def team_of(row: Row) -> Configuration:
+    """The values that make up its size."""
+    return {axis: row.configuration[axis] for axis in SIZE_AXES if axis in row.configuration}
+
+
+def _size(row: Row) -> list[float]:
+    return [math.inf if one is None else float(one) for one in team_of(row).values()]

@@ -8,8 +8,7 @@ from __future__ import annotations
 import hashlib
 import itertools
 import json
-import math
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
@@ -19,11 +18,13 @@ from typing import Annotated, Any, Literal
 from pydantic import Field, model_validator
 
 from muster import __version__
-from muster.core.types import CONFIRM, ConfigurationError, Step, TaskSpec
+from muster.core.coordinator.requests.spelling import Names
+from muster.core.types import CONFIRM, MISSION, ConfigurationError, Step, TaskSpec
 from muster.runtime.files.limits import MAX_ITEMS
 from muster.runtime.files.share import find_config, is_file
 from muster.runtime.files.team_file import FINITE, Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
+from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_document import parse_yaml
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Notes, typed
@@ -31,16 +32,12 @@ from muster.sites import load_site
 from muster.sites.trial import SKILLS, SPEED
 from muster.sites.writing import world_text
 
-METRICS = {
-    'tasks_per_hour': 'Throughput [tasks per hour]',
-    'wait_p50_s': 'Waiting, p50 [s]',
-    'wait_p95_s': 'Waiting, p95 [s]',
-    'missed_deadlines': 'Missed deadlines [share]',
-    'undone': 'Tasks not done [share]',
-    'energy_per_task_j': 'Energy per task [J]',
-    'broken_invariants': 'Runs with a broken invariant [share]',
-}
-"""What is measured of each run, with its heading."""
+METRICS = (
+    *('tasks_per_hour', 'wait_p50_s', 'wait_p95_s', 'missed_deadlines', 'undone'),
+    *('energy_per_task_j', 'broken_invariants'),
+)
+"""What is measured of each run."""
+SHARES = ('missed_deadlines', 'undone', 'broken_invariants')
 DEFAULT_TEAM = {
     'team': 'site',
     'skills': SKILLS,
@@ -54,7 +51,7 @@ DEFAULT_TEAM = {
     'coordination': {'timing': 'wifi'},
 }
 ORDER_FIELDS = (
-    *('priority', 'deadline_is_soft', 'late_cost', 'duration_spread_s', 'robot'),
+    *('priority', 'deadline_is_soft', 'late_cost', 'duration_spread_s'),
     *('capabilities', 'quantities', 'robots_needed', 'is_critical', 'exclusive', 'retries'),
 )
 Configuration = dict[str, Any]
@@ -100,9 +97,11 @@ class Goal(Strict):
 
     @model_validator(mode='after')
     def _metrics_exist(self) -> Goal:
-        for name in (*self.at_least, *self.at_most):
+        for name, limit in (*self.at_least.items(), *self.at_most.items()):
             if name not in METRICS:
                 raise ValueError(f'names {name!r}, but metrics are {", ".join(METRICS)}')
+            if name in SHARES and not 0 <= limit <= 1:
+                raise ValueError(f'{name} is {limit:g}, but is a share; write 0.05 for 5 %')
         return self
 
 
@@ -147,6 +146,11 @@ class Campaign(Conditions):
                 raise ValueError(f'axes.{axis}: has a value twice; remove one')
         return self
 
+    def fixed_conditions(self) -> dict[str, Any]:
+        """Those that the file sets for all runs."""
+        fixed = Conditions.model_fields.keys() - self.axes.keys()
+        return self.model_dump(include=fixed, exclude_defaults=True)
+
 
 def label(value: Any) -> str:
     """A value of an axis, as tables and `--only` write it."""
@@ -167,15 +171,25 @@ class Plan:
     orders: tuple[dict[str, Any], ...]
     """As tasks of a scenario."""
 
-    @property
+    @cached_property
     def size(self) -> int:
         """Runs in all."""
-        return self.campaign.seeds * math.prod(map(len, self.campaign.axes.values()))
+        return self.campaign.seeds * sum(1 for _ in self.configurations())
 
-    def configurations(self) -> Iterator[Configuration]:
-        """Every combination of the axes' values."""
-        axes = self.campaign.axes
-        return (dict(zip(axes, one, strict=True)) for one in itertools.product(*axes.values()))
+    def combinations(self, axes: Sequence[str]) -> Iterator[Configuration]:
+        """Of the values of some axes."""
+        values = (self.campaign.axes[axis] for axis in axes)
+        return (dict(zip(axes, one, strict=True)) for one in itertools.product(*values))
+
+    def configurations(self, given: Configuration | None = None) -> Iterator[Configuration]:
+        """All, or those with some given values; but none with more squads than robots."""
+        axes, given = self.campaign.axes, given or {}
+        for rest in self.combinations([axis for axis in axes if axis not in given]):
+            one = dict.fromkeys(axes) | given | rest
+            robots = one.get('robots', self.campaign.robots)
+            squads = one.get('squads', self.campaign.squads)
+            if not (isinstance(robots, int) and isinstance(squads, int) and squads > robots):
+                yield one
 
     def key(self, configuration: Configuration) -> str:
         """A digest of all that decides a run's result, but its seed."""
@@ -212,7 +226,13 @@ def read_campaign(path: Path) -> Plan:
             unplaced = [{k: v for k, v in one.items() if k != 'start'} for one in team['robots']]
             team = team | {'robots': unplaced}
     orders = campaign.workload.orders
-    arrivals = _arrivals(path.parent / Path(orders).expanduser()) if orders else ()
+    spelling = _Spelling(team.get('skills') or (), world)
+    file = path.parent / Path(orders).expanduser()
+    arrivals = _arrivals(file, spelling, world.level_of('')) if orders else ()
+    rates = tuple(map(spelling.rate, campaign.workload.rates))
+    campaign = campaign.model_copy(
+        update={'workload': campaign.workload.model_copy(update={'rates': rates})}
+    )
     expected = sum(one.per_hour for one in campaign.workload.rates) * campaign.duration_s / 3600
     if expected > MAX_ITEMS['tasks']:
         raise file_error(path, [f'workload.rates: make {expected:.0f} tasks a run; lower them'])
@@ -223,7 +243,31 @@ def _text(path: Path) -> str:
     return decode(read_bytes(path), str(path))
 
 
-def _arrivals(path: Path) -> tuple[dict[str, Any], ...]:
+class _Spelling:
+    """Skills and places may be written in any letter case, as for a running team."""
+
+    def __init__(self, skills: Iterable[str], world: World) -> None:
+        self._kinds = Names({*skills, MISSION, CONFIRM})
+        self._places = Names(world.places)
+        self._sources = Names({*world.places, *(one.kind for one in world.places.values())})
+
+    def rate(self, rate: Rate) -> Rate:
+        places = tuple(map(self._sources.of, rate.places))
+        return rate.model_copy(update={'kind': self._kinds.of(rate.kind), 'places': places})
+
+    def work(self, work: TaskSpec | Step) -> dict[str, Any]:
+        return {
+            'kind': self._kinds.of(work.kind),
+            'stops': [
+                self._places.of(one.place) if one.place else [one.pose.x, one.pose.y, one.pose.yaw]
+                for one in work.stops
+            ],
+            'duration_s': work.duration_s,
+            'parameters': json.loads(work.parameters or '{}'),
+        }
+
+
+def _arrivals(path: Path, spelling: _Spelling, first_level: str) -> tuple[dict[str, Any], ...]:
     """An order arrives at its `not_before`. Dates count from the earliest arrival in the list."""
     from muster.cli.orders.reading import in_words, read_orders
 
@@ -246,35 +290,32 @@ def _arrivals(path: Path) -> tuple[dict[str, Any], ...]:
         if spec.starts_with or not set(spec.predecessors) <= names.keys():
             text = 'names a task of a running team; in a campaign, name only earlier rows'
             mistakes.append((order.line, text))
-        if any(step.kind == CONFIRM for step in spec.steps):
+        stops = (stop for work in (spec, *spec.steps) for stop in work.stops)
+        if any(not one.place and one.pose.level not in ('', first_level) for one in stops):
+            text = 'in a campaign, coordinates are on the first level; name a place instead'
+            mistakes.append((order.line, text))
+        if any(step.kind.lower() == CONFIRM for step in spec.steps):
             mistakes.append((order.line, f'nobody confirms in a campaign; remove {CONFIRM} steps'))
         if due and due <= at:
             mistakes.append((order.line, 'deadline: is not after not_before; postpone it'))
         times = {'at': at, 'deadline_s': due - at if due else 0.0}
         after = [names[one] for one in spec.predecessors if one in names]
         names[order.key] = f'order-{order.line}'
-        arrivals.append({'name': names[order.key], 'after': after, **times, **_fields(spec)})
+        fields = _fields(spec, spelling)
+        arrivals.append({'name': names[order.key], 'after': after, **times, **fields})
     if mistakes:
         raise ConfigurationError(in_words(path, mistakes))
     return tuple(arrivals)
 
 
-def _fields(spec: TaskSpec) -> dict[str, Any]:
+def _fields(spec: TaskSpec, spelling: _Spelling) -> dict[str, Any]:
     return {
         **{name: getattr(spec, name) for name in ORDER_FIELDS},
-        **_work(spec),
-        'steps': [_work(step) for step in spec.steps],
+        **spelling.work(spec),
+        'robot': spec.robot.lower(),
+        'steps': [spelling.work(step) for step in spec.steps],
         'roles': [
             {'name': one.name, 'capabilities': one.capabilities, 'quantities': one.quantities}
             for one in spec.roles
         ],
-    }
-
-
-def _work(work: TaskSpec | Step) -> dict[str, Any]:
-    return {
-        'kind': work.kind,
-        'stops': [one.place or [one.pose.x, one.pose.y, one.pose.yaw] for one in work.stops],
-        'duration_s': work.duration_s,
-        'parameters': json.loads(work.parameters or '{}'),
     }

@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 import subprocess
 import sys
-import tempfile
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -16,7 +15,7 @@ from pathlib import Path
 import numpy as np
 
 from muster.cli.campaigns.campaign_file import Configuration, Plan
-from muster.cli.campaigns.staging import stage_run
+from muster.cli.campaigns.staging import scratch_folder, stage_run
 from muster.cli.play.rehearsal import RUN, Rehearsal
 from muster.core.types import ConfigurationError, TaskState
 from muster.runtime.files.scenario_file import Stage
@@ -63,8 +62,8 @@ class _Times:
 
 def run_job(job: Job) -> Outcome:
     """Make a run in a temporary folder."""
-    with tempfile.TemporaryDirectory(prefix='muster_campaign_') as folder:
-        return play(job, Path(folder))[0]
+    with scratch_folder() as folder:
+        return play(job, folder)[0]
 
 
 def play(job: Job, folder: Path) -> tuple[Outcome, Sequence[str]]:
@@ -72,7 +71,7 @@ def play(job: Job, folder: Path) -> tuple[Outcome, Sequence[str]]:
     try:
         stage = stage_run(job.plan, job.configuration, job.seed, folder)
     except ConfigurationError as error:
-        return Outcome(INVALID, str(error).replace(f'{folder}/', '')), ()
+        return Outcome(INVALID, str(error)), ()
     if job.plan.campaign.engine == 'pybullet':
         return _in_pybullet(job, stage, folder), ()
     return _in_virtual_time(job, stage)
@@ -84,16 +83,21 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     batteries = [one.body.battery for one in run.robots.values()]
     levels = [one.level for one in batteries]
     seen: dict[str, _Times] = {}
+    ended: set[str] = set()
     spent_j = 0.0
 
     def sample() -> None:
         nonlocal spent_j
+        if len(ended) == len(stage.scenario.tasks):
+            return  # the run may go on for failures that are still due
         for index, battery in enumerate(batteries):
             spent_j += max(levels[index] - battery.level, 0.0) * battery.capacity_j
             levels[index] = battery.level
         for task in run.ledger.tasks.values():
             request = task.request_id
-            if request in asked_at and not (request in seen and seen[request].done):
+            if request in asked_at and request not in ended:
+                if task.state.is_final:
+                    ended.add(request)
                 done = task.ended_at if task.state is TaskState.DONE else 0.0
                 started = task.started_at or (task.awarded_at if done else 0.0)
                 seen[request] = _Times(asked_at[request], started, done)

@@ -6,14 +6,17 @@
 from __future__ import annotations
 
 import copy
+import errno
 import itertools
 import json
 import math
 import random
 import re
+import socket
 import tempfile
 import warnings
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -24,9 +27,11 @@ from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.faults.failures import FAILURES, Lasts
 from muster.runtime.files.limits import MAX_ITEMS
 from muster.runtime.files.scenario_file import Stage, read_scenario
+from muster.runtime.files.team_file import Team
 from muster.runtime.files.text_file import InputWarning
-from muster.runtime.files.world_file import DOCK, WAYPOINT, World, read_world
+from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, World, read_world
 from muster.runtime.files.yaml_file import read_yaml
+from muster.simulation.workers.executors import ClusterError
 from muster.sites import connected_places
 from muster.sites.checking import require_runnable
 from muster.sites.trial import standing_places
@@ -38,19 +43,26 @@ PLACEMENT = ('name', 'start', 'level', 'home')
 """Fields that a copy of a robot's entry does not inherit."""
 
 
+class NoRoomError(ClusterError):
+    """A full disk is no result of a run: the campaign stops, and can be resumed."""
+
+
 def stage_run(plan: Plan, configuration: Configuration, seed: int, folder: Path) -> Stage:
     """Write the files of a run into a folder, and read them; raises ConfigurationError."""
-    with warnings.catch_warnings():
+    tasks: list[dict[str, Any]] = []
+    with warnings.catch_warnings(), _in_users_terms(plan, folder, tasks):
         warnings.simplefilter('ignore', InputWarning)  # shown when the campaign was read
         conditions = _conditions(plan, configuration, folder)
         (folder / 'world.yaml').write_text(plan.world, encoding='utf-8')
         site = read_world(folder / 'world.yaml')
-        robots, world = _robots(plan, conditions, _with_docks(site, conditions.docks))
+        # Robots first: where they start must not depend on the docks that are compared.
+        robots, world = _robots(plan, conditions, site)
+        world = _with_docks(world, conditions.docks)
         (folder / 'world.yaml').write_text(world_text(world), encoding='utf-8')
         team = _team(plan, conditions, configuration, robots)
         if plan.health:
             (folder / 'health.yaml').write_text(plan.health, encoding='utf-8')
-        tasks = _tasks(plan, conditions, site, _skill_stops(team), seed)
+        tasks += _tasks(plan, conditions, site, team.get('skills'), seed)
         span_s = max(plan.campaign.duration_s, *(one['at'] for one in tasks))
         scenario = {
             'title': plan.campaign.title or 'campaign',
@@ -64,20 +76,39 @@ def stage_run(plan: Plan, configuration: Configuration, seed: int, folder: Path)
         return read_scenario(folder / 'scenario.yaml')
 
 
+@contextmanager
+def _in_users_terms(plan: Plan, folder: Path, tasks: list[dict[str, Any]]) -> Iterator[None]:
+    """Errors name the order or the rate, instead of the lines of files that the user never saw."""
+
+    def source(found: re.Match[str]) -> str:
+        kind, number = tasks[int(found[1])]['name'].split('-')
+        if kind == 'order':
+            return f'{Path(plan.campaign.workload.orders).name}: line {number}: '
+        return f'workload.rates[{kind.removeprefix("rate")}].'
+
+    try:
+        yield
+    except ConfigurationError as error:
+        text = re.sub(r' \(line \d+\)$', '', str(error).replace(f'{folder}/', ''), flags=re.M)
+        text = re.sub(r'^scenario\.yaml: tasks\[(\d+)\][.: ] ?', source, text, flags=re.M)
+        text = re.sub(r'^(axes|scenario)\.yaml: |(?<=^team)\.yaml', '', text, flags=re.M)
+        raise ConfigurationError('\n'.join(dict.fromkeys(text.splitlines()))) from error
+
+
 def check_plan(plan: Plan) -> Stage:
     """Refuse a campaign with a value that works neither with the first nor with the last values
     of the other axes. Returns one of its runs."""
     axes = plan.campaign.axes
     ends = [{axis: values[end] for axis, values in axes.items()} for end in (0, -1)]
     tried: dict[str, Stage | ConfigurationError] = {}
-    with tempfile.TemporaryDirectory(prefix='muster_campaign_') as folder:
+    with scratch_folder() as folder:
         for change in [{axis: one} for axis, values in axes.items() for one in values] or [{}]:
             errors = []
             for configuration in (others | change for others in ends):
                 key = label(configuration)
                 if key not in tried:
                     try:
-                        tried = {key: stage_run(plan, configuration, 0, Path(folder))}
+                        tried = {key: stage_run(plan, configuration, 0, folder)}
                     except ConfigurationError as error:
                         tried = {key: error}
                 if isinstance(outcome := tried[key], Stage):
@@ -85,9 +116,40 @@ def check_plan(plan: Plan) -> Stage:
                     break
                 errors.append(f'with {described(configuration)}:\n{outcome}' if axes else outcome)
             else:
-                raise ConfigurationError(str(errors[0]).replace(f'{folder}/', ''))
+                raise ConfigurationError(str(errors[0]))
     require_runnable(stage.world, plan.campaign.site or plan.campaign.team)
     return stage
+
+
+@contextmanager
+def scratch_folder() -> Iterator[Path]:
+    """For the files of a run."""
+    try:
+        with tempfile.TemporaryDirectory(prefix='muster_campaign_') as folder:
+            yield Path(folder)
+    except OSError as error:
+        if error.errno not in (errno.ENOSPC, errno.EDQUOT):
+            raise
+        raise NoRoomError(
+            f'{tempfile.gettempdir()} on {socket.gethostname()} cannot hold the files of a run '
+            f'({error.strerror}); make room or set TMPDIR, and run this again'
+        ) from error
+
+
+def idle_docks(plan: Plan, stage: Stage) -> list[str]:
+    """A note if the docks are varied, but no robot would walk long enough to need one."""
+    axes, team = plan.campaign.axes, stage.team
+    if 'docks' not in axes or 'battery_fault' in plan.campaign.failures:
+        return []
+    if any(re.search('battery|motion|charge|skills|load', axis) for axis in axes):
+        return []
+    work_w = max((one.power_w for one in team.skills.values()), default=0.0)
+    for robot in team.robots:
+        motion = team.motion_of(robot)
+        most_j = stage.scenario.time_limit_s * (max(motion.walking_w, motion.idle_w) + work_w)
+        if most_j >= (robot.battery - motion.charge_below) * motion.battery_j:
+            return []
+    return ['docks (no battery runs low this soon: raise duration_s, or vary robots.*.battery)']
 
 
 def described(configuration: Configuration) -> str:
@@ -117,7 +179,7 @@ def _write(path: Path, document: dict[str, Any]) -> None:
 
 
 def _set(node: Any, path: list[str], value: Any, axis: str) -> None:
-    """Set a field by its path; `*` stands for every item."""
+    """Set a field by its path; `*` stands for every item, and a name for that robot."""
     part, rest = path[0], path[1:]
     keys: list[Any]
     if isinstance(node, dict):
@@ -126,6 +188,8 @@ def _set(node: Any, path: list[str], value: Any, axis: str) -> None:
         keys = list(range(len(node)))
     elif isinstance(node, list) and part.isdecimal() and int(part) < len(node):
         keys = [int(part)]
+    elif isinstance(node, list) and any(_is_named(one, part) for one in node):
+        keys = [index for index, one in enumerate(node) if _is_named(one, part)]
     else:
         raise ConfigurationError(f'axes.{axis}: the team file has no {part!r} there; correct it')
     for key in keys:
@@ -137,6 +201,10 @@ def _set(node: Any, path: list[str], value: Any, axis: str) -> None:
         _set(node[key], rest, value, axis)
 
 
+def _is_named(item: Any, name: str) -> bool:
+    return isinstance(item, dict) and item.get('name') == name
+
+
 def _with_docks(world: World, count: int | None) -> World:
     """The first docks by name; further ones are put where a robot is in nobody's way."""
     docks = world.docks()
@@ -144,7 +212,8 @@ def _with_docks(world: World, count: int | None) -> World:
         return world
     kinds = dict.fromkeys(docks[count:], WAYPOINT)
     if count > len(docks):
-        taken = [world.pose_of(name) for name in docks]
+        free = (WAYPOINT, PARKING)  # not a place of work, which a charging robot would block
+        taken = [world.pose_of(name) for name, one in world.places.items() if one.kind not in free]
         world, added = standing_places(world, count - len(docks), taken, 'more docks')
         kinds = dict.fromkeys(added, DOCK)
     changed = {name: world.places[name].model_copy(update={'kind': kinds[name]}) for name in kinds}
@@ -189,32 +258,43 @@ def _team(
         path = re.findall(r'[^.\[\]]+', axis.removeprefix('team.')) or ['']
         if path[0] == 'world':
             raise ConfigurationError(f'axes.{axis}: a campaign has one site; write one for each')
+        if path[0] not in Team.model_fields:
+            raise ConfigurationError(
+                f'axes.{axis}: is no field of a team file, and none of '
+                f'{", ".join(Conditions.model_fields)}; correct it'
+            )
         _set(team, path, configuration[axis], axis)
     return team
 
 
-def _skill_stops(team: dict[str, Any]) -> dict[str, int]:
-    """How many stops a generated task of each kind has. Bad entries are the team reader's."""
-    counts = {}
-    for kind, skill in team['skills'].items() if isinstance(team['skills'], dict) else ():
-        match skill:
-            case {'stops': [int(fewest), int(most)]}:
-                counts[kind] = min(max(fewest, 1), most)
-    return counts
+def _stop_count(skills: Any, rate: Rate, index: int) -> int:
+    """How many stops a generated task has. Bad entries are the team reader's."""
+    if not isinstance(skills, dict):
+        return 1
+    if rate.kind not in skills:
+        raise ConfigurationError(
+            f'workload.rates[{index}].kind is {rate.kind!r}, but skills are {", ".join(skills)}'
+        )
+    match skills[rate.kind]:
+        case {'stops': [int(fewest), int(most)]}:
+            return min(max(fewest, 1), most)
+    return 1
 
 
 def _tasks(
-    plan: Plan, conditions: Conditions, site: World, stops: dict[str, int], seed: int
+    plan: Plan, conditions: Conditions, site: World, skills: Any, seed: int
 ) -> list[dict[str, Any]]:
     """They depend on the seed and the load alone, so that teams are compared on the same work."""
     tasks = [one | {'at': one['at'] / conditions.load} for one in plan.orders]
-    for index, rate in enumerate(plan.campaign.workload.rates):
-        rng, count = random.Random(f'{seed}/rate {index}'), stops.get(rate.kind, 1)
+    rates = plan.campaign.workload.rates
+    for index, rate in enumerate(rates):
+        rng, count = random.Random(f'{seed}/rate {index}'), _stop_count(skills, rate, index)
         places = _places(site, rate, index, count)
         fields = rate.model_dump(exclude={'per_hour', 'places'})
         times = list(_poisson(rng, rate.per_hour * conditions.load, plan.campaign.duration_s))
-        # A scenario cannot be empty.
-        for number, at in enumerate(times or ([] if tasks else [0.0])):
+        if not (times or tasks) and index == len(rates) - 1:
+            times = [0.0]  # a scenario cannot be empty
+        for number, at in enumerate(times):
             at_places = rng.sample(places, count)
             tasks.append({'name': f'rate{index}-{number}', 'at': at, 'stops': at_places, **fields})
     return tasks

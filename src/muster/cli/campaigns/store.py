@@ -5,13 +5,16 @@
 
 from __future__ import annotations
 
+import fcntl
+import os
 import sqlite3
 from collections.abc import Iterator, Sequence
-from contextlib import closing, contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
 from muster.cli.campaigns.campaign_file import METRICS, Plan, label
 from muster.cli.campaigns.running import BROKEN, CRASHED, HUNG, OK, Job, Outcome
+from muster.cli.terminal.exits import FailedError
 from muster.core.types import ConfigurationError
 
 Values = Sequence[float | None]
@@ -27,8 +30,7 @@ class Store:
         self._database, self._plan = database, plan
         self._seeds = {'seeds': plan.campaign.seeds}
         database.executescript(
-            'PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; '
-            'PRAGMA synchronous = NORMAL; '
+            'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; '
             'CREATE TABLE IF NOT EXISTS runs (key, seed, configuration, status, detail, command, '
             f'{_COLUMNS}, PRIMARY KEY (key, seed)) WITHOUT ROWID; '
             'CREATE TEMP TABLE wanted (key PRIMARY KEY); '
@@ -92,18 +94,37 @@ class Store:
 
 
 @contextmanager
-def open_store(folder: Path, plan: Plan) -> Iterator[Store]:
-    """The results in a folder, for one process at a time."""
+def open_store(folder: Path, plan: Plan, *, to_read: bool = False) -> Iterator[Store]:
+    """The results in a folder. One process at a time adds to them; others may open them `to_read`,
+    and see them as they were at that moment."""
     path = folder / 'results.sqlite'
-    try:
-        folder.mkdir(parents=True, exist_ok=True)
-    except OSError as error:
-        raise ConfigurationError(
-            f'{folder}: cannot be made ({error.strerror}); choose another --out'
-        ) from error
-    try:
-        with closing(sqlite3.connect(path, timeout=1.0)) as database:
-            yield Store(database, plan)
-    except sqlite3.Error as error:
-        remedy = 'wait for the campaign that uses it, or ' if 'locked' in str(error) else ''
-        raise ConfigurationError(f'{path}: {error}; {remedy}choose another --out') from error
+    with ExitStack() as stack:
+        try:
+            folder.mkdir(parents=True, exist_ok=True)
+            if not to_read:
+                lock = os.open(folder / '.lock', os.O_WRONLY | os.O_CREAT, 0o666)
+                stack.callback(os.close, lock)
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise ConfigurationError(
+                f'{folder}: another campaign is running there; wait for it, see its results with '
+                '--report-only, or choose another --out'
+            ) from None
+        except OSError as error:
+            raise ConfigurationError(
+                f'{folder}: cannot be written to ({error.strerror}); choose another --out'
+            ) from error
+        try:
+            database = stack.enter_context(closing(sqlite3.connect(path)))
+            store = Store(database, plan)
+            if to_read:
+                database.execute('BEGIN')
+            yield store
+        except sqlite3.Error as error:
+            if 'disk is full' in str(error) or 'I/O error' in str(error):
+                raise FailedError(
+                    f'{path}: {error}; the results so far are kept: make room and run this again'
+                ) from error
+            raise ConfigurationError(
+                f'{path}: {error}; move it away to start afresh, or choose another --out'
+            ) from error

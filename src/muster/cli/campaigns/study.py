@@ -24,8 +24,11 @@ def complete(
     results = workers.as_completed(run_job, _missing(plan, store), plan.campaign.timeout_s)
     for done, (job, result) in enumerate(results, start=1):
         if isinstance(result, Exception):
-            status = HUNG if isinstance(result, HangError) else CRASHED
-            result = Outcome(status, f'{type(result).__name__}: {result}')
+            result = (
+                Outcome(HUNG, f'{result}; if it needs longer, raise timeout_s and use --retry')
+                if isinstance(result, HangError)
+                else Outcome(CRASHED, f'{type(result).__name__}: {result}')
+            )
         store.add(job, result, repeat_command(file, job))
         on_result(done, job)
 

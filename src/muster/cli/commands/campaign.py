@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import sys
 import tempfile
@@ -79,13 +80,14 @@ def campaign(
     """
     if only and seed is None:
         raise click.UsageError('--only chooses the run of --seed: give a seed too')
-    from muster.cli.campaigns.analysis import rows, smallest_teams
+    from muster.cli.campaigns.analysis import smallest_teams, team_of
     from muster.cli.campaigns.campaign_file import read_campaign
-    from muster.cli.campaigns.report import verdict, write_report
+    from muster.cli.campaigns.report import MOST_ROWS, write_report
     from muster.cli.campaigns.running import OK, Job
-    from muster.cli.campaigns.staging import check_plan
+    from muster.cli.campaigns.staging import check_plan, idle_docks
     from muster.cli.campaigns.store import open_store
     from muster.cli.campaigns.study import chosen, complete
+    from muster.cli.campaigns.wording import tally, verdict
     from muster.cli.play.rehearsal_fields import ignored_in
     from muster.runtime.files.share import find_config
     from muster.simulation.workers.executors import open_workers
@@ -97,7 +99,10 @@ def campaign(
     stage = check_plan(plan)
     is_virtual = plan.campaign.engine == 'virtual'
     folder = out or Path('runs', 'campaigns', path.stem)
-    with open_store(folder, plan) as store:
+    notes = idle_docks(plan, stage)
+    for note in notes:
+        echo(f'This campaign cannot compare {note}', err=True)
+    with open_store(folder, plan, to_read=report_only) as store:
         if retry and not report_only:
             store.forget_unfinished()
         before = sum(store.counts().values())
@@ -105,12 +110,16 @@ def campaign(
             echo(f'{plan.size - before} of {plan.size} runs to make, into {folder}', err=True)
             processes = jobs or (len(os.sched_getaffinity(0)) if is_virtual else 1)
             shown = RunProgress(plan.size - before)
-            with open_workers(processes, scheduler) as workers:
-                complete(path, plan, store, workers, shown.after)
+            try:
+                with open_workers(processes, scheduler) as workers:
+                    complete(path, plan, store, workers, shown.after)
+            except KeyboardInterrupt:
+                echo('\nThe results so far are kept: the same command resumes.', err=True)
+                raise
             shown.close()
-        write_report(plan, store, folder, ignored_in(stage) if is_virtual else ())
+        write_report(plan, store, folder, notes + (ignored_in(stage) if is_virtual else []))
         counts, problems = store.counts(), store.problems(SHOWN)
-        teams = smallest_teams(rows(plan, store))
+        answers = list(itertools.islice(smallest_teams(plan, store), MOST_ROWS))
     if as_json:
         fields = ('status', 'detail', 'command')
         print_json(
@@ -118,17 +127,24 @@ def campaign(
                 'runs': plan.size,
                 'resumed': before,
                 'statuses': counts,
-                'smallest_teams': [{'given': given, 'team': team} for given, team in teams],
+                'smallest_teams': [
+                    {
+                        'given': one.given,
+                        'team': one.team and team_of(one.team),
+                        'undecided': one.undecided and team_of(one.undecided),
+                    }
+                    for one in answers
+                ],
                 'problems': [dict(zip(fields, one, strict=True)) for one in problems],
                 'report': folder / 'report.html',
                 'table': folder / 'results.csv',
             }
         )
     else:
-        told = ', '.join(f'{count} {status}' for status, count in counts.items())
-        echo(f'{plan.size} runs: {told or "none made"}')
-        if teams:
-            echo('\n  '.join(('Smallest team:', *(verdict(*one) for one in teams[:SHOWN]))))
+        echo(tally(plan.size, counts))
+        if answers:
+            more = ['and more in the report'] if len(answers) > SHOWN else []
+            echo('\n  '.join(('Smallest team:', *map(verdict, answers[:SHOWN]), *more)))
         for status, detail, command in problems:
             echo(f'{status}: {detail}\n  {command}', err=True)
         echo(f'The report is in {folder / "report.html"}')

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import sys
 import time
+from datetime import timedelta
 from typing import Protocol
 
 from muster.cli.terminal.output import echo
@@ -24,7 +25,7 @@ class RunProgress:
     """One line that is rewritten on a terminal; a line now and then elsewhere."""
 
     def __init__(self, total: int | None) -> None:
-        self._total = '' if total is None else f' of {total}'
+        self._total = total
         self._is_terminal = sys.stderr.isatty()
         self._began = self._told_at = time.monotonic()
 
@@ -34,8 +35,14 @@ class RunProgress:
             return
         self._told_at = now
         rate = done / max(now - self._began, 1e-3)
-        text = f'{done}{self._total} runs, seed {result.seed}, {rate:.1f} runs a second'
-        echo(f'\r{text}' if self._is_terminal else text, err=True, nl=not self._is_terminal)
+        of_total = left = ''
+        if self._total is not None:
+            of_total = f' of {self._total}'
+            left = (
+                f', {timedelta(seconds=round((self._total - done) / rate))} left' if done else ''
+            )
+        text = f'{done}{of_total} runs, seed {result.seed}, {rate:.1f} runs a second{left}'
+        echo(f'\r{text}\033[K' if self._is_terminal else text, err=True, nl=not self._is_terminal)
 
     def close(self) -> None:
         if self._is_terminal:

@@ -30,8 +30,8 @@ class Spelling:
     """A name that the team's files lack stands for the only one that differs from it in case."""
 
     def __init__(self, config: CoordinatorConfig) -> None:
-        self._kinds = _Names({*config.skills, MISSION, CONFIRM})
-        self._places = _Names(config.roadmap.places)
+        self._kinds = Names({*config.skills, MISSION, CONFIRM})
+        self._places = Names(config.roadmap.places)
 
     def corrected(self, request: Request) -> Request:
         """The request in the team's own spelling."""
@@ -59,7 +59,9 @@ class Spelling:
         return replace(work, kind=self._kinds.of(work.kind), stops=stops)
 
 
-class _Names:
+class Names:
+    """Finds a name whatever its letter case."""
+
     def __init__(self, names: Collection[str]) -> None:
         self._names = names
         self._folded: dict[str, list[str]] = {}
