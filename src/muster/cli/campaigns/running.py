@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import subprocess
 import sys
@@ -53,7 +54,7 @@ class Outcome:
 
 @dataclass(frozen=True)
 class _Times:
-    """[s] team time of one task; 0: never."""
+    """[s] of one task; 0: never."""
 
     arrived: float
     started: float = 0.0
@@ -86,6 +87,12 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     ended: set[str] = set()
     spent_j = 0.0
 
+    def just_now(team_time: float) -> float:
+        """A moment since the last sample, on the simulation's clock: team time may jump when a
+        restarted robot leads. 0 stays 0."""
+        age_s = min(max(run.node_time - team_time, 0.0), SAMPLE_S)
+        return team_time and max(run.agenda.now - age_s, 1e-9)
+
     def sample() -> None:
         nonlocal spent_j
         if len(ended) == len(stage.scenario.tasks):
@@ -93,24 +100,23 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
         for index, battery in enumerate(batteries):
             spent_j += max(levels[index] - battery.level, 0.0) * battery.capacity_j
             levels[index] = battery.level
+        for request in itertools.islice(asked_at, len(seen), None):
+            seen[request] = _Times(just_now(asked_at[request]))
         for task in run.ledger.tasks.values():
             request = task.request_id
-            if request in asked_at and request not in ended:
+            if request in seen and request not in ended:
                 if task.state.is_final:
                     ended.add(request)
-                done = task.ended_at if task.state is TaskState.DONE else 0.0
-                started = task.started_at or (task.awarded_at if done else 0.0)
-                seen[request] = _Times(asked_at[request], started, done)
+                is_done, known = task.state is TaskState.DONE, seen[request]
+                started = known.started or just_now(task.started_at or task.awarded_at * is_done)
+                seen[request] = _Times(known.arrived, started, just_now(task.ended_at * is_done))
         run.agenda.after(SAMPLE_S, sample)
 
     run.agenda.after(SAMPLE_S, sample)
     result = rehearsal.play()
     sample()
-    times = {
-        request.removeprefix(f'{RUN}/'): seen.get(request, _Times(at))
-        for request, at in asked_at.items()
-    }
-    return _measured(job, stage, times, run.node_time, spent_j, result.violation), result.trace
+    times = {request.removeprefix(f'{RUN}/'): one for request, one in seen.items()}
+    return _measured(job, stage, times, run.agenda.now, spent_j, result.violation), result.trace
 
 
 def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
