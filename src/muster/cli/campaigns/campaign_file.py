@@ -290,7 +290,7 @@ def _arrivals(path: Path, spelling: _Spelling, first_level: str) -> tuple[dict[s
         if spec.starts_with or not set(spec.predecessors) <= names.keys():
             text = 'names a task of a running team; in a campaign, name only earlier rows'
             mistakes.append((order.line, text))
-        stops = (stop for work in (spec, *spec.steps) for stop in work.stops)
+        stops = itertools.chain(spec.stops, *(step.stops for step in spec.steps))
         if any(not one.place and one.pose.level not in ('', first_level) for one in stops):
             text = 'in a campaign, coordinates are on the first level; name a place instead'
             mistakes.append((order.line, text))
