@@ -175,14 +175,14 @@ def test_energy_counts_until_the_last_task_has_ended(tmp_path):
     assert hit.metrics['energy_per_task_j'] == pytest.approx(calm.metrics['energy_per_task_j'])
 
 
-def test_waiting_is_not_measured_by_a_clock_that_jumps_after_a_restart(tmp_path):
+def test_a_restart_adds_no_waiting_and_misses_no_deadline_by_a_wrong_clock(tmp_path):
     fields = {'team': '', 'site': 'warehouse', 'robots': 2, 'duration_s': 10, 'repair_s': 3}
-    rates = {'rates': [{'kind': 'inspect', 'per_hour': 700}]}
+    rates = {'rates': [{'kind': 'inspect', 'per_hour': 700, 'deadline_s': 90}]}
     file = written(tmp_path, failures={'process_kill': 300}, workload=rates, **fields)
     outcome, trace = play(Job(read_campaign(file), {}, 0), tmp_path)
     assert any('fault: process_kill' in line for line in trace)
     assert outcome.metrics['wait_p95_s'] < float(trace[-1].split()[0]) < 90
-    assert outcome.metrics['undone'] == 0
+    assert outcome.metrics['undone'] == outcome.metrics['missed_deadlines'] == 0
 
 
 def orders_in(folder, *orders):

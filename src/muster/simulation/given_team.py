@@ -7,7 +7,7 @@ what befalls it, is for the caller to say."""
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.hierarchy.base.plan import UpperGroup
@@ -115,4 +115,7 @@ class GivenTeamRun(TeamRun):
                 is_lifelike=True,
             )
             body.heed(config.zones, self.traffic, self.terrain)
-            self._add(config, draw_clock(rng, config.membership.clock_drift), body)
+            # Wall clocks are set, as on one computer: a jump of the team's time after a restart
+            # would count as missed deadlines.
+            clock = replace(draw_clock(rng, config.membership.clock_drift), skew_s=0.0)
+            self._add(config, clock, body)
