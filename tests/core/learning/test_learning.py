@@ -16,7 +16,7 @@ from muster.core.learning.corrections import Corrections
 from muster.core.learning.learner import Learner
 from muster.core.learning.model import Parameter, TeamModel, Update, flaw_of, key
 from muster.core.learning.records import Job, Record
-from muster.core.types import Pose2D
+from muster.core.types import Pose2D, StorageError
 from muster.runtime.rollout.folder import ModelFolder
 
 WALK = key('g1', 'walk')
@@ -95,6 +95,31 @@ def test_a_robots_correction_outlives_its_process_but_not_a_reset(tmp_path):
         after.recall(folder.read_records())
         after.follow(TeamModel(resets=resets))
         assert after.pace(1.0) == pace
+
+
+@pytest.mark.parametrize(
+    'damage',
+    [
+        lambda data: b'',
+        lambda data: data[:-9],
+        lambda data: b'\xff' + data,
+        lambda data: b'[]',
+        lambda data: data.replace(b'"seconds":', b'"seconds":-'),
+    ],
+)
+def test_damaged_records_are_kept_and_reported(tmp_path, damage):
+    learner, folder = Learner('g1'), ModelFolder(tmp_path, 'r1')
+    assert folder.read_records() is None
+    learner.add(record(random.Random(6)))
+    for number in (1, 2):
+        folder.write_records(learner.memory)
+        assert folder.read_records() == learner.memory
+        path = folder.path / 'records.json'
+        path.write_bytes(damaged := damage(path.read_bytes()))
+        with pytest.raises(StorageError, match=f'records.damaged-{number}.json'):
+            folder.read_records()
+        assert folder.read_records() is None
+    assert [one.read_bytes() for one in folder.path.iterdir()] == [damaged] * 2
 
 
 def test_a_worn_robot_corrects_its_own_model_and_not_the_teams():

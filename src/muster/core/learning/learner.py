@@ -38,6 +38,13 @@ class Memory(msgspec.Struct, frozen=True):
     records: tuple[Record, ...]
     format_version: int = MODEL_STORE.version
 
+    @property
+    def is_sound(self) -> bool:
+        """A robot can have written it."""
+        return self.resets >= 0 and all(
+            one.job.is_sound and one.seconds > 0 for one in self.records
+        )
+
 
 class Learner:
     """For the life of a robot's process. Robots of one `kind` share what they learn."""

@@ -12,11 +12,13 @@ DATA/ROBOT/learning/
     files/SHA256            weights of users' own models, likewise
     NAME.npz                the newest version of each
     records.json            the robot's last tasks, from which it learns
+    records.damaged-N.json  such files that could not be read
 """
 
 from __future__ import annotations
 
 import fcntl
+import itertools
 import os
 from pathlib import Path
 from typing import IO, TypeVar
@@ -27,7 +29,7 @@ from muster.core.formats import MODEL_STORE, version_of
 from muster.core.learning.learner import Memory
 from muster.core.model_versions import LADDER_FILE
 from muster.core.rollout.agent import LadderStatus, ModelOrder
-from muster.core.types import UNREADABLE, ConfigurationError
+from muster.core.types import UNREADABLE, ConfigurationError, StorageError
 
 
 class Orders(msgspec.Struct, frozen=True):
@@ -51,7 +53,7 @@ class StoredStatus(msgspec.Struct, frozen=True):
     format_version: int = MODEL_STORE.version
 
 
-_Content = TypeVar('_Content', Orders, StoredStatus, Memory)
+_Content = TypeVar('_Content', Orders, StoredStatus)
 
 
 class ModelFolder:
@@ -74,7 +76,34 @@ class ModelFolder:
         _write(self.path / 'orders.json', orders, is_durable)
 
     def read_records(self) -> Memory | None:
-        return _read(self.path / 'records.json', Memory)
+        """None if there are none.
+
+        Raises
+        ------
+        StorageError
+            the file is damaged or unreadable. It has been renamed, so that it is not overwritten.
+        ConfigurationError
+            a newer release wrote it.
+        """
+        path = self.path / 'records.json'
+        try:
+            data = path.read_bytes()
+            MODEL_STORE.check(version_of(data), path)
+            memory = msgspec.json.decode(data, type=Memory)
+        except (FileNotFoundError, NotADirectoryError):
+            return None
+        except OSError as error:
+            cause = f'cannot be read ({error.strerror})'
+        except UNREADABLE as error:
+            cause = f'is damaged ({error})'
+        else:
+            if memory.is_sound:
+                return memory
+            cause = 'is damaged (it holds impossible values)'
+        raise StorageError(
+            f'{path} {cause}; {_set_aside(path)}. The robot learns on from the model of its team. '
+            'Check the disk; to have the records back, stop the robot and restore the file'
+        )
 
     def write_records(self, memory: Memory) -> None:
         _write(self.path / 'records.json', memory, is_durable=True)
@@ -118,6 +147,17 @@ class ModelFolder:
                 )
             fcntl.flock(presence, fcntl.LOCK_EX)
         return presence
+
+
+def _set_aside(path: Path) -> str:
+    """Rename a file without replacing another; returns what became of it."""
+    names = (path.with_suffix(f'.damaged-{number}.json') for number in itertools.count(1))
+    kept = next(one for one in names if not os.path.lexists(one))
+    try:
+        path.rename(kept)
+    except OSError as error:
+        return f'it cannot be renamed ({error.strerror})'
+    return f'it is kept as {kept.name}'
 
 
 def _is_locked(path: Path) -> bool:
