@@ -113,3 +113,26 @@ def test_a_step_runs_in_its_own_process_and_its_failures_are_told(tmp_path, monk
     assert '3' in robots.result(trial).failure
     robots.exchanges['r12'].path(weights).write_bytes(b'rot')
     assert 'damaged' in robots.result(fit).failure
+
+
+@pytest.mark.parametrize('count', [16, 64])
+def test_queries_for_new_weights_do_not_grow_with_the_team(tmp_path, count):
+    robots = Robots(tmp_path, *(f'r{number}' for number in range(count)))
+    weights = robots.files['r0'].write([np.ones(20_000, np.float32)])
+    lacking, under_way, queries = dict(robots.exchanges), [], 0
+    while lacking:
+        assert robots.now < 60
+        robots.now += 0.01
+        arrived, under_way = under_way, []
+        queries += sum(not recipient for _, recipient, _ in arrived)
+        for sender, recipient, message in arrived:
+            for name in [recipient] if recipient else sorted(robots.exchanges.keys() - {sender}):
+                replies = robots.exchanges[name].heard(sender, message, robots.now)
+                under_way += [(name, *one) for one in replies]
+        for name, exchange in lacking.items():
+            if round(robots.now * 100) % 5 == int(name[1:]) % 5:  # each polls in its own phase
+                exchange.want([weights], robots.now)
+                assert not exchange.missing
+                under_way += [(name, *one) for one in exchange.tick(robots.now)]
+        lacking = {name: one for name, one in lacking.items() if not one.path(weights).exists()}
+    assert 0 < queries <= 20 * (robots.now + 2)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import math
+from collections import deque
 from dataclasses import dataclass, field
 
 from muster.core.transfer.messages import (
@@ -30,6 +31,7 @@ STALL_S = 4.0
 """[s] without data after which a source is given up."""
 DISTRUST_S = 5.0
 """[s] for which a source is passed over that has sent a wrong piece."""
+KEPT_OFFERS = 32
 
 
 @dataclass
@@ -68,6 +70,8 @@ class Downloader:
         self._source = ''
         self._window = Window()
         self._distrusted: dict[str, float] = {}
+        self._offers: deque[str] = deque(maxlen=KEPT_OFFERS)
+        """Untried sources that have answered the last query."""
         self._available = 0
         """At the source."""
         self._next_offset = 0
@@ -81,6 +85,7 @@ class Downloader:
     def fetch(self, download: Download | None, now: float) -> None:
         """Go on with another file, or none."""
         self.download = download
+        self._offers.clear()
         self._restart(self._source if now - self._progress_at < STALL_S else '', now)
 
     def heard(self, sender: str, message: Offer | Busy | Data, now: float) -> list[bytes]:
@@ -89,16 +94,17 @@ class Downloader:
         if download is None or message.sha256 != download.sha256:
             return []
         if isinstance(message, Offer):
-            if not self._source and now >= self._distrusted.get(sender, -math.inf):
-                self._window = Window()
-                self._restart(sender, now)
+            if now >= self._distrusted.get(sender, -math.inf) and sender != self._source:
+                self._offers.append(sender)
+                if not self._source:
+                    self._take_offer(now)
         elif sender == self._source:
             if isinstance(message, Data):
                 return self._received(download, message, now)
-            self._restart('', now)
+            self._take_offer(now)
         return []
 
-    def tick(self, now: float) -> list[Outgoing]:
+    def tick(self, now: float, may_query: bool = True) -> list[Outgoing]:
         """What is to be sent. Call it after `heard`, and at `next_tick`."""
         download = self.download
         if download is None or download.have >= download.size:
@@ -107,8 +113,9 @@ class Downloader:
             self._restart('', now)
         if self._source:
             return [(self._source, one) for one in self._requests(download, now)]
-        if now < self._ask_at:
+        if now < self._ask_at or not may_query:
             return []
+        self._offers.clear()
         self._ask_at = now + self._query_s
         self._query_s = min(1.1 * self._query_s, MAX_QUERY_S)
         return [('', Query(download.sha256, download.have))]
@@ -118,6 +125,11 @@ class Downloader:
             return math.inf
         free_at = self.budget.free_at
         return min(now + POLL_S, free_at if free_at > now else math.inf)
+
+    def _take_offer(self, now: float) -> None:
+        """Robots that ask at once all try the first offer; the others save them a new query."""
+        self._window = Window()
+        self._restart(self._offers.popleft() if self._offers else '', now)
 
     def _restart(self, source: str, now: float) -> None:
         self._source, self._progress_at = source, now

@@ -32,8 +32,12 @@ class TokenBucket:
     def take(self, size: int, now: float) -> bool:
         if now < self.free_at:
             return False
-        self.free_at = max(self.free_at, now - self._burst_s) + size / self.rate
+        self.spend(size, now)
         return True
+
+    def spend(self, size: int, now: float) -> None:
+        """Count what has passed without asking."""
+        self.free_at = max(self.free_at, now - self._burst_s) + size / self.rate
 
 
 class Window:

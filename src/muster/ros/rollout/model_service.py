@@ -28,7 +28,8 @@ from muster.core.learning.status import Learning
 from muster.core.model_versions import Phase, Rollouts
 from muster.core.rollout.agent import LadderStatus, ModelOrder
 from muster.core.rollout.status import RobotModels, summaries_of
-from muster.core.transfer.messages import Message, Outgoing
+from muster.core.transfer.messages import Message, Outgoing, Query
+from muster.core.types import StorageError
 from muster.ros.base import names, qos
 from muster.ros.base.nodes import BaseNode
 from muster.ros.base.spinning import executor_for
@@ -83,7 +84,12 @@ class ModelService:
         learning = ModelFolder(folder.path.parents[1], robot, 'learning')
         self._weights = WeightExchange(learning, self._supplier.budgets)
         self._trainer = Trainer(robot, self._weights)
-        self._stored = coordination.memory = learning.read_records()
+        self._stored: Memory | None = None
+        self._is_unwritable = False
+        try:
+            self._stored = coordination.memory = learning.read_records()
+        except StorageError as error:
+            beside.get_logger().warning(str(error))
         self._executor: Executor | None = None
         self._link: FileLink | None = None
         self._told: object = None
@@ -123,8 +129,17 @@ class ModelService:
     def _store_records(self) -> None:
         if (memory := self._coordination.memory) is not self._stored and memory is not None:
             self._stored = memory
-            with contextlib.suppress(OSError):  # the next task writes them again
+            try:
                 self._weights.folder.write_records(memory)
+            except OSError as error:  # the next task writes them again
+                if not self._is_unwritable:
+                    self._beside.get_logger().warning(
+                        f'{self._weights.folder.path} cannot be written ({error.strerror}), so a '
+                        "restart would lose the robot's own correction: check the disk"
+                    )
+                self._is_unwritable = True
+            else:
+                self._is_unwritable = False
 
     def _follow(self, now: float) -> None:
         rollouts, orders, lease_until = self._coordination.model_state
@@ -170,6 +185,8 @@ class ModelService:
 
     def _heard(self, sender: str, message: Message) -> list[Outgoing]:
         part = self._weights if self._weights.concerns(message) else self._supplier
+        if isinstance(message, Query) and part is self._supplier:
+            self._weights.count_query(steady_now())
         return part.heard(sender, message, steady_now())
 
     def _raise_alert(self, rollouts: Rollouts, statuses: tuple[LadderStatus, ...]) -> None:

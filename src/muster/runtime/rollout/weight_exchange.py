@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import contextlib
-import math
 from collections.abc import Collection, Sequence
 from pathlib import Path
 
@@ -23,6 +22,11 @@ PATIENCE_S = 30.0
 """[s] without a new piece after which a file gives way to the others, for as long again."""
 KEPT_S = 120.0
 """[s] for which a file stays that nothing names any more: others may still be fetching it."""
+QUERIES_PER_S = 20.0
+"""Of the whole team. Queries reach every robot, so each counts all that it hears against this rate
+before it sends its own, as RTCP shares its bandwidth (RFC 3550, section 6.2)."""
+LONGEST_HOLD_S = 10.0
+"""[s] for which a flood of queries holds back the robot's own after it has ended."""
 
 
 class WeightExchange:
@@ -38,8 +42,10 @@ class WeightExchange:
         self._uploader = Uploader(self._store.available, self._store.read, budgets[1].rate)
         self._uploader.budget = budgets[1]
         self._fetching: ModelFile | None = None
-        self._progress_at = -math.inf
+        self._progress_at = 0.0
         self._unused_since: dict[str, float] = {}
+        self._queries = TokenBucket(QUERIES_PER_S, burst_s=0.5)
+        self._ticked_at = 0.0
 
     def path(self, file: ModelFile) -> Path:
         """It exists once the file is verified."""
@@ -77,7 +83,14 @@ class WeightExchange:
         is_fetched = download is not None and download.sha256 == message.sha256
         return is_fetched or self._store.available(message.sha256) > 0
 
+    def count_query(self, now: float) -> None:
+        """Somebody has asked everybody for a file. `heard` counts those that it is given."""
+        if self._queries.free_at < now + LONGEST_HOLD_S:
+            self._queries.spend(1, now)
+
     def heard(self, sender: str, message: Message, now: float) -> list[Outgoing]:
+        if isinstance(message, Query):
+            self.count_query(now)
         if isinstance(message, Query | Fetch):
             return self._uploader.heard(sender, message, now)
         download = self._downloader.download
@@ -94,7 +107,14 @@ class WeightExchange:
         return self.tick(now)
 
     def tick(self, now: float) -> list[Outgoing]:
-        return self._downloader.tick(now)
+        may_query = now >= self._queries.free_at
+        if not may_query:  # waiting for its turn says nothing about who has the file
+            self._progress_at = min(self._progress_at + (now - self._ticked_at), now)
+        self._ticked_at = now
+        messages = self._downloader.tick(now, may_query)
+        if any(isinstance(one, Query) for _, one in messages):
+            self.count_query(now)
+        return messages
 
     def next_tick(self, now: float) -> float:
         return self._downloader.next_tick(now)
