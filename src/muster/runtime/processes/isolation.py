@@ -6,19 +6,24 @@
 Simulated robots have the names and topics of real ones, so a simulation that discovers real robots
 commands their bodies. A sourced ROS shell widens discovery by default; only an explicit option
 does so here.
+
+Simulated robots also use no shared memory of Fast DDS, as real ones share none: a robot that is
+killed while it holds one of its locks would stall the others for longer than their leases last.
 """
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 
+from muster.runtime.files.share import share_folder
+
 RANGE = 'ROS_AUTOMATIC_DISCOVERY_RANGE'
+PROFILE_VARIABLES = ('FASTDDS_DEFAULT_PROFILES_FILE', 'FASTRTPS_DEFAULT_PROFILES_FILE')
 PEER_VARIABLES = (
     'ROS_STATIC_PEERS',
     'ROS_DISCOVERY_SERVER',
     'ROS2_EASY_MODE',
-    'FASTDDS_DEFAULT_PROFILES_FILE',
-    'FASTRTPS_DEFAULT_PROFILES_FILE',
+    *PROFILE_VARIABLES,
     'CYCLONEDDS_URI',
     'ZENOH_SESSION_CONFIG_URI',
     'ZENOH_CONFIG_OVERRIDE',
@@ -31,8 +36,17 @@ def simulation_environment(
 ) -> dict[str, str]:
     """The variables to set on top of `inherited` for every process of a simulation."""
     if allows_network:
-        return {RANGE: inherited.get(RANGE) or 'SUBNET'}
+        has_profile = any(map(inherited.get, PROFILE_VARIABLES))
+        profile = {} if has_profile else _without_shared_memory(inherited)
+        return {RANGE: inherited.get(RANGE) or 'SUBNET', **profile}
     local = {RANGE: 'LOCALHOST', **{name: '' for name in PEER_VARIABLES if inherited.get(name)}}
     if inherited.get('ROS_DISTRO') == 'humble':  # which knows no discovery range
         local['ROS_LOCALHOST_ONLY'] = '1'
-    return local
+    return local | _without_shared_memory(inherited)
+
+
+def _without_shared_memory(inherited: Mapping[str, str]) -> dict[str, str]:
+    """Fast DDS 3, since Kilted, has renamed the variable, and ROS warns of the old name."""
+    new, old = PROFILE_VARIABLES
+    name = old if inherited.get('ROS_DISTRO') in ('humble', 'iron', 'jazzy') else new
+    return {name: str(share_folder() / 'config' / 'dds' / 'no_shared_memory.xml')}
