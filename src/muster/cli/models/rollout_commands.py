@@ -64,7 +64,13 @@ def _gate_options(command: Callable[..., Any]) -> Callable[..., Any]:
     '--trained',
     default='',
     metavar='NAME',
-    help="Put the team's newest version of a model of `trains` into the ladder's first model.",
+    help="Put the team's newest version of a model of `trains` into the ladder's model.",
+)
+@click.option(
+    '--rung',
+    'rungs',
+    multiple=True,
+    help='With --trained: a rung that gets the weights; needed if rungs have different models.',
 )
 @click.option(
     '--tensor',
@@ -82,9 +88,10 @@ def rollout(ladder: str, canary: str, mbit_s: float, wait: bool, **options: Any)
     """
     from muster.cli.models.seeding import roll_out
 
-    how = {k: options.pop(k) for k in ('request_id', 'timeout', 'as_json', 'trained', 'tensors')}
-    if how['tensors'] and not how['trained']:
-        raise click.UsageError('--tensor needs --trained')
+    names = 'request_id', 'timeout', 'as_json', 'trained', 'rungs', 'tensors'
+    how = {name: options.pop(name) for name in names}
+    if (how['rungs'] or how['tensors']) and not how['trained']:
+        raise click.UsageError('--rung and --tensor need --trained')
     roll_out(ladder, Gates(**options), canary, mbit_s, wait, **how)
 
 

@@ -52,13 +52,14 @@ def roll_out(
     timeout: float,
     as_json: bool,
     trained: str = '',
+    rungs: Sequence[str] = (),
     tensors: Sequence[str] = (),
 ) -> None:
     """What `muster model rollout` does; FailedError if the version is rolled back meanwhile."""
     with tempfile.TemporaryDirectory() as scratch:
         ladder_file = find_config(ladder, 'ladders')
         if trained:
-            ladder_file = with_trained(ladder_file, trained, tensors, Path(scratch))
+            ladder_file = with_trained(ladder_file, trained, rungs, tensors, Path(scratch))
         package = make_package(ladder_file, Path(scratch))
         plan = RolloutPlan(
             ladder=package.ladder,

@@ -21,19 +21,20 @@ from muster.core.transfer.downloader import POLL_S
 from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import ConfigurationError
 from muster.ros.rollout.file_link import FileLink
-from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.rollout.folder import ModelFolder
 from muster.runtime.rollout.supplier import FIRST_RATE
 from muster.runtime.rollout.weight_exchange import WeightExchange
 
 
-def with_trained(ladder_file: Path, name: str, tensors: Sequence[str], scratch: Path) -> Path:
+def with_trained(
+    ladder_file: Path, name: str, rungs: Sequence[str], tensors: Sequence[str], scratch: Path
+) -> Path:
     """A copy of the ladder file in `scratch`, with the team's newest version of a model."""
     try:
-        from muster.runtime.ladder_builder.trained_weights import trained_ladder
+        from muster.runtime.ladder_builder.trained_weights import rungs_to_train, trained_ladder
     except ModuleNotFoundError as error:
         raise ConfigurationError(f'{error.name} is missing: pip install onnx') from error
-    _, models = read_ladder(ladder_file)
+    rungs = rungs_to_train(ladder_file, rungs)
     with Client() as team:
         team_name, learning = team.status().team.team, team.models().learning
     trained = learning.trained if learning is not None else {}
@@ -43,9 +44,10 @@ def with_trained(ladder_file: Path, name: str, tensors: Sequence[str], scratch: 
             f'{", ".join(trained) or "none"}; see `muster learning status`'
         )
     weights = _fetch(team_name, trained[name], scratch)
-    copy, replaced = trained_ladder(weights, ladder_file, scratch, tensors)
-    others = '; the other models of the ladder keep their weights' * (len(set(models)) > 1)
-    echo(f'{models[0].name} gets {name} as {", ".join(replaced)}{others}', err=True)
+    copy, replaced = trained_ladder(weights, ladder_file, scratch, rungs, tensors)
+    for rung, new in replaced.items():
+        outcome = f'gets {name} as {", ".join(new)}' if new else 'keeps its weights'
+        echo(f'rung {rung} {outcome}', err=True)
     return copy
 
 

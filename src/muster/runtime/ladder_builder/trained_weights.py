@@ -17,22 +17,54 @@ from muster.runtime.files.weights_file import read_weights
 from muster.runtime.inference.ladder_file import locate, read_ladder
 
 
-def trained_ladder(
-    weights: Path, ladder_file: Path, scratch: Path, names: Sequence[str] = ()
-) -> tuple[Path, list[str]]:
-    """A copy of a ladder file whose first model has the weights, and the tensors replaced."""
+def rungs_to_train(ladder_file: Path, named: Sequence[str] = ()) -> list[str]:
+    """The rungs that get the weights: those named, or all if the ladder has one model file.
+
+    Quantised and pruned rungs cannot take them, so a ladder is never updated in part unasked.
+    """
     ladder, models = read_ladder(ladder_file)
-    (scratch / 'trained').mkdir()
-    model, copy = (scratch / 'trained' / one.name for one in (models[0], ladder_file))
-    replaced = put_weights(weights, models[0], model, names)
+    rungs = [one.name for one in ladder.rungs]
+    if unknown := [one for one in named if one not in rungs]:
+        raise ConfigurationError(
+            f'--rung: {ladder_file.name} has no rung {unknown[0]!r}, only {", ".join(rungs)}'
+        )
+    if not named and not all(map(models[0].samefile, models)):
+        raise ConfigurationError(
+            f'--trained: the rungs of {ladder_file.name} ({", ".join(rungs)}) have different '
+            'models. Name each rung that is to get the weights with --rung; the others keep '
+            'theirs. To renew quantised rungs too, build a new ladder with `muster learning '
+            'export` and `muster model ladder`, and roll that out'
+        )
+    return [one for one in rungs if one in named or not named]
+
+
+def trained_ladder(
+    weights: Path,
+    ladder_file: Path,
+    scratch: Path,
+    rungs: Sequence[str],
+    names: Sequence[str] = (),
+) -> tuple[Path, dict[str, list[str]]]:
+    """A copy of a ladder file in which these rungs have the weights, and for each of its rungs
+    the tensors replaced."""
+    ladder, models = read_ladder(ladder_file)
     content = ladder.model_dump(mode='json', exclude_unset=True)
+    made: dict[Path, tuple[Path, list[str]]] = {}
+    replaced: dict[str, list[str]] = {}
     for rung, entry, path in zip(ladder.rungs, content['rungs'], models, strict=True):
-        if path == models[0]:
+        model, replaced[rung.name] = path, []
+        if rung.name in rungs:
+            if path not in made:
+                out = scratch / 'trained' / str(len(made)) / path.name
+                out.parent.mkdir(parents=True)
+                made[path] = out, put_weights(weights, path, out, names)
+            model, replaced[rung.name] = made[path]
             entry.pop('sha256', None)
-        entry['model'] = str((model if path == models[0] else path).absolute())
+        entry['model'] = str(model.absolute())
         if rung.trained_on:
             statistics = locate(ladder_file, rung, 'trained_on', rung.trained_on)
             entry['trained_on'] = str(statistics.absolute())
+    copy = scratch / 'trained' / ladder_file.name
     copy.write_text(yaml.safe_dump(content), encoding='utf-8')
     return copy, replaced
 
