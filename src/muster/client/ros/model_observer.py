@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Iterable
 
 import msgspec
 from rclpy.node import Node
@@ -33,6 +34,10 @@ class ModelObserver:
     def has_heard_all(self) -> bool:
         """Of the robots that are known to publish."""
         return len(self._told) >= self._node.count_publishers(self._topic)
+
+    def has_heard(self, robots: Iterable[str]) -> bool:
+        """Each of these has told of its models."""
+        return self._told.keys() >= set(robots)
 
     def models(self) -> Models:
         since = time.monotonic() - SILENT_S

@@ -64,6 +64,11 @@ def models(link: TeamLink) -> Job[Models]:
     observer = link.observer.models
     yield from link.found()
     yield from until(lambda: link.has_heard_all, LATCHED_S)
+    team = link.observer.team
+    alive = [one.robot for one in team.robots if one.is_alive] if team is not None else []
+    # A robot's publisher of models may be discovered after its others. All have one if they learn.
+    since = time.monotonic() if observer.models().learning else observer.opened_at
+    yield from until(lambda: observer.has_heard(alive), since + 2 * LATCHED_S - time.monotonic())
     yield from until(lambda: observer.has_heard_all, 2 * LATCHED_S)
     return observer.models()
 
