@@ -19,32 +19,25 @@ import random
 import statistics
 import sys
 import tempfile
-from collections import Counter
 from collections.abc import Callable, Sequence
-from functools import partial
 from pathlib import Path
 
 os.environ.update(OMP_NUM_THREADS='1', OPENBLAS_NUM_THREADS='1')
 sys.path.insert(0, str(Path(__file__).parents[1] / 'tests'))  # the teams are those of the tests
 
-import msgspec
 import numpy as np
 from core.learning.federation import Federation
 from harness import Peer, Report, parser, publish
 from simulation.learning_team import SPEED, LearningTeam
 from simulation_errands import run_errands
 
-from muster.core.coordinator.base.effects import Send
-from muster.core.coordinator.base.wire import decode_message, unpack
 from muster.core.learning.averaging import average
 from muster.core.learning.learner import Learner
 from muster.core.learning.model import Parameter, TeamModel, Update, key, values_of
 from muster.core.learning.own_models import Fit, fed_avg
 from muster.core.learning.records import Job, Record
 from muster.core.learning.regression import fit
-from muster.core.membership.units import LearningGrant, LearningReport
 from muster.core.model_versions import ModelFile
-from muster.core.raft.messages import Append
 from muster.core.types import TaskState, separation
 
 KINDS = ('g1', 't1') * 3
@@ -183,41 +176,15 @@ def deadlines(name: str, load: str, seeds: int, seconds: int) -> dict[str, float
 
 
 def traffic(squads: int) -> dict[str, float]:
-    """[B/s] of learning that a robot sends and receives, while each gets a task every 10 s.
-
-    It counts updates, and models in grants and log entries, before compression.
-    """
+    """[B/s] of learning that a robot sends and receives, while each gets a task every 10 s."""
     with tempfile.TemporaryDirectory() as folder:
         team = LearningTeam(Path(folder), SQUAD * squads, squads, columns=SQUAD * squads // 2 + 1)
     team.work(20)
-    total: Counter[str] = Counter()
-    for robot in team.run.robots.values():
-        robot._send = partial(_count, total, robot.name, robot._send)
-    number = team.run.ledger.learned.number
-    team.work(TRAFFIC_S)
-    if team.run.ledger.learned.number == number:
-        raise RuntimeError('the team has learned nothing, so its traffic says nothing')
-    rates = [total[name] / TRAFFIC_S for name in team.run.robots]
+    rates = team.learning_traffic(TRAFFIC_S)
     return {
         f'learning_bytes_per_robot_s_{len(rates)}': statistics.fmean(rates),
         f'learning_bytes_busiest_s_{len(rates)}': max(rates),
     }
-
-
-def _count(total: Counter[str], sender: str, send: Callable[[Send], None], effect: Send) -> None:
-    for kind, payload in unpack(effect.kind, effect.payload):
-        match message := decode_message(kind, payload):
-            case Update():
-                parts = [message]
-            case LearningReport(update=part) | LearningGrant(learned=part):
-                parts = [part]
-            case Append(entries=entries):
-                parts = [one for one in entries if b'set_model' in one.data[:32]]
-            case _:
-                continue
-        size = sum(len(msgspec.msgpack.encode(one)) for one in parts)
-        total.update({sender: size, effect.recipient: size})
-    send(effect)
 
 
 def difference_from_flower() -> float:

@@ -6,12 +6,21 @@
 from __future__ import annotations
 
 import random
+from collections import Counter
+from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
+import msgspec
 import yaml
 from traffic.floors import hall
 
+from muster.core.coordinator.base.effects import Send
+from muster.core.coordinator.base.wire import decode_message, unpack
+from muster.core.learning.model import Update
+from muster.core.membership.units import LearningGrant, LearningReport
+from muster.core.raft.messages import Append
 from muster.core.types import Response, SteerLearning, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
@@ -43,7 +52,8 @@ class LearningTeam:
             }
             for n in range(robots)
         ]
-        contents = {'team': 't', 'world': 'w.yaml', 'robots': entries, 'learning': learning}
+        contents = {'team': 't', 'world': 'w.yaml', 'robots': entries}
+        contents |= {} if learning else {'learning': False}
         contents |= {'skills': {'go_to': {}}, 'motion': {'speed': SPEED}, **more}
         (folder / 'w.yaml').write_text(yaml.safe_dump(world))
         (folder / 't.yaml').write_text(yaml.safe_dump(contents))
@@ -79,6 +89,18 @@ class LearningTeam:
                 self.submit(robot=name)
             self.wait(10.0)
 
+    def learning_traffic(self, seconds: float) -> list[float]:
+        """[B/s] that each robot sends and receives during so much work: updates, and models in
+        grants and log entries, before compression. Call it once."""
+        total: Counter[str] = Counter()
+        for robot in self.run.robots.values():
+            robot._send = partial(_count, total, robot.name, robot._send)
+        number = self.run.ledger.learned.number
+        self.work(seconds)
+        if self.run.ledger.learned.number == number:
+            raise RuntimeError('the team has learned nothing, so its traffic says nothing')
+        return [total[name] / seconds for name in self.run.robots]
+
     def answer(self, request_id: str) -> Response:
         deadline = self.run.agenda.now + 20.0
         while request_id not in self.run.operators.answers:
@@ -95,3 +117,19 @@ class LearningTeam:
         """[m/s] that each running robot plans with."""
         up = (one.coordinator for one in self.run.robots.values() if one.coordinator)
         return [one.config.own_motion.at(one.report.pace).speed for one in up]
+
+
+def _count(total: Counter[str], sender: str, send: Callable[[Send], None], effect: Send) -> None:
+    for kind, payload in unpack(effect.kind, effect.payload):
+        match message := decode_message(kind, payload):
+            case Update():
+                parts = [message]
+            case LearningReport(update=part) | LearningGrant(learned=part):
+                parts = [part]
+            case Append(entries=entries):
+                parts = [one for one in entries if b'set_model' in one.data[:32]]
+            case _:
+                continue
+        size = sum(len(msgspec.msgpack.encode(one)) for one in parts)
+        total.update({sender: size, effect.recipient: size})
+    send(effect)

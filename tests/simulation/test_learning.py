@@ -4,15 +4,19 @@
 """A team that learns, in virtual time: failovers, a power cut, squads and operators."""
 
 import math
+import re
 from dataclasses import replace
 
+import msgspec
 import pytest
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.wire import encode_message
+from muster.core.hierarchy.base.plan import MOST_SEATS
 from muster.core.hierarchy.base.summary import guess
 from muster.core.learning.model import Parameter, Update
+from muster.core.learning.rounds import ROUND_S
 from muster.core.ledger.features import SUPPORTED
 from muster.core.types import (
     MISSION,
@@ -53,6 +57,21 @@ def test_the_model_outlives_a_failover_and_a_power_cut(tmp_path, robots, squads)
     assert team.speeds() == [TRUE] * robots
 
 
+@pytest.mark.slow
+@pytest.mark.timeout(900)
+def test_traffic_is_bounded_by_the_sizes_of_squads_and_groups(tmp_path, breadth):
+    squads, size, most = breadth(16, soak=32), 3, 4
+    team = LearningTeam(
+        tmp_path, size * squads, squads, columns=squads, between_squads={'most_squads': most}
+    )
+    team.work(20)
+    busiest = max(team.learning_traffic(30))
+    # An update from each member and a model back, and the model to each seat of the group.
+    messages = 2 * (size + most) + MOST_SEATS
+    assert messages < 2 * squads, 'one leader of all squads would exceed it'
+    assert busiest * ROUND_S <= messages * len(msgspec.msgpack.encode(team.run.ledger.learned))
+
+
 def test_operators_freeze_reset_and_thaw(tmp_path):
     team = LearningTeam(tmp_path)
     team.work(40)
@@ -86,6 +105,8 @@ def test_a_deadline_that_only_the_stated_speed_meets_is_not_promised(tmp_path, l
     assert (state is TaskState.EXECUTING) == (not learning)
     summary = team.run.robots['r0'].coordinator.explain(task_id).summary
     assert ('muster learning status' in summary) == learning
+    factors = [float(one) for one in re.findall(r'([\d.]+) times', summary)]
+    assert factors == [pytest.approx(2, rel=0.2)] * learning
     assert team.steer('freeze').accepted == learning
 
 
@@ -147,6 +168,24 @@ def test_a_team_learns_once_its_last_robot_of_an_older_release_is_upgraded(tmp_p
     old.boot()
     team.work(40)
     assert team.speeds() == [TRUE] * 3
+
+
+def test_a_task_under_way_when_learning_begins_is_measured_from_its_start(tmp_path):
+    team = LearningTeam(tmp_path, old='r0', columns=14)
+    old = team.run.robots['r0']
+    task_id = team.answer(team.submit('p13_2')).task_id
+    team.wait(8)
+    old.crash()
+    old.config = replace(old.config, features=SUPPORTED)
+    old.boot()
+    own = team.run.robots['r2'].coordinator
+    assert own.learning_status() is None
+    team.wait(10)
+    assert own.learning_status() is not None
+    assert team.run.ledger.tasks[task_id].state is TaskState.EXECUTING
+    team.wait(15)
+    (record,) = own.learning_memory().records
+    assert record.seconds > 20
 
 
 def test_cancelled_work_teaches_nothing(tmp_path):

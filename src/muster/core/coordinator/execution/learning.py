@@ -98,7 +98,7 @@ class OwnLearning:
     def ended(self, event: SkillEnded, now: Instant) -> None:
         """Learn from an attempt that succeeded and that nobody tried to stop."""
         done = self._measurement
-        if done is None or done.job is None:
+        if done is None or done.job is None or not self._is_enabled:
             return
         running, job = done.running, done.job
         if (running.task_id, running.attempt) != (event.task_id, event.attempt):
@@ -117,17 +117,18 @@ class OwnLearning:
         self, running: Running | None, report: RobotReport, leader: RobotId, now: Instant
     ) -> None:
         """Follow the ledger and the body, and take part in a round if sampled."""
+        # First, since the team may begin to learn while a task is under way.
+        if running is None:
+            self._measurement = None
+        elif self._measurement is None or self._measurement.running is not running:
+            job = self._job(running, report)
+            self._measurement = _Measurement(running, job, now.node, report, report.battery)
         self._is_enabled = self._is_enabled or self._ledger.all_have(Feature.LEARNING)
         if not self._is_enabled:
             return
         if self._ledger.learned is not self._learner.team:
             self._learner.follow(self._ledger.learned)
             self._refresh()
-        if running is None:
-            self._measurement = None
-        elif self._measurement is None or self._measurement.running is not running:
-            job = self._job(running, report)
-            self._measurement = _Measurement(running, job, now.node, report, report.battery)
         # Updates leave in the middle of a round, when the leader's last decision has arrived.
         if leader and (number := round(now.node / ROUND_S)) != self._round:
             self._round = number

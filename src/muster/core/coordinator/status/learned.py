@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 
 import msgspec
@@ -12,7 +13,7 @@ import msgspec
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.learning.corrections import Corrections
-from muster.core.learning.model import TeamModel
+from muster.core.learning.model import WALK, TeamModel, parts
 from muster.core.types import TaskSpec
 
 
@@ -27,6 +28,14 @@ def with_learned(
         stated_s = spec.duration_s or skill.duration_s
         work_s = Corrections(model).work_s(spec.kind, stated_s, bool(spec.duration_s))
         words.append(f'Its work is stated as {stated_s:.1f} s, and learned as {work_s:.1f} s.')
+    walking = (
+        f'{math.exp(one.value):.2f} times as long as stated for {kind}'
+        for name, one in model.parameters.items()
+        for kind, quantity, _ in [parts(name)]
+        if quantity == WALK
+    )
+    if spec.stops and (said := '; '.join(walking)):
+        words.append(f'Walking takes {said}.')
     error = model.errors[-1]
     words.append(
         f'Learned durations (version {model.version}) were recently off by {error.learned:.0%}, '
