@@ -88,12 +88,15 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
 
     install_learner(tmp_path, CLIENT, monkeypatch)
     text = robots.team_file.read_text().replace('[walk]}\nskills', '[walk, grip]}\nskills')
-    robots.team_file.write_text(
-        f'{text}learning: true\nmotion: {{speed: {STATED}}}\ntrains: [grip]\n'
-    )
+    robots.team_file.write_text(f'{text}motion: {{speed: {STATED}}}\ntrains: [grip]\n')
+    (damaged := tmp_path / 'r3/learning/records.json').parent.mkdir(parents=True)
+    damaged.write_text('{"kind"')
     for robot in ALL:
         robots.start(robot, prelude=SHORT_ROUNDS)
     wire.until(lambda: wire.team and sum(one.is_fit for one in wire.team.robots) == 3, 'all fit')
+    wire.until(lambda: 'features_enabled' in wire.kinds(), 'the beginning of learning')
+    assert damaged.with_name('records.damaged-1.json').read_text() == '{"kind"'
+    assert 'records.damaged-1.json' in robots.log_file('r3').read_text()
     assert walk('first', 'east') == 1
     life = wire.status['r3'].incarnation
     robots.kill('r3')

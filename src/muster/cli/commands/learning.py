@@ -42,7 +42,7 @@ def status(as_json: bool) -> None:
     if as_json:
         print_json({'learning': msgspec.to_builtins(learned)})
     elif learned is None:
-        echo('the team does not learn: set `learning: true` for every robot')
+        echo('the team does not learn: a robot has `learning: false`, or an older release')
     else:
         _show(learned)
 

@@ -246,7 +246,7 @@ class Team(Strict):
     between_squads: BetweenSquads = BetweenSquads()
     allocation: Allocation = Allocation()
     retention: Retention = Retention()
-    learning: bool = False
+    learning: bool = True
     """Whether robots learn durations and energy from their work, and plan with them."""
     trains: tuple[str, ...] = Field(default=(), max_length=MAX_MODELS)
     """Users' own models to train: names of entry points in the group `muster.learners`."""
@@ -278,7 +278,7 @@ class Team(Strict):
         if self.motion.flaw:
             yield f'motion: {self.motion.flaw}'
         if self.trains and not self.learning:
-            yield 'trains is set but learning is not: add `learning: true`'
+            yield 'trains needs learning: take out `learning: false`'
         if self.operators and not self.keys:
             yield (
                 'operators is set but keys is not, so anybody could pose as a robot that forwards '

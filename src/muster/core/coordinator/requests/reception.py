@@ -69,7 +69,7 @@ NO_ROLLOUTS = (
     'roll-outs need every robot of the team to have run a release that knows them: upgrade or '
     'start the others, or have them leave'
 )
-NO_LEARNING = 'the team does not learn: set `learning: true` in the team file of every robot'
+NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
 
 
 class Reception:
