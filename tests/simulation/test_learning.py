@@ -65,11 +65,16 @@ def test_traffic_is_bounded_by_the_sizes_of_squads_and_groups(tmp_path, breadth)
         tmp_path, size * squads, squads, columns=squads, between_squads={'most_squads': most}
     )
     team.work(20)
+    models = []  # one with a candidate is twice as large
+    for second in range(30):
+        team.run.agenda.at(
+            team.run.agenda.now + second, lambda: models.append(team.run.ledger.learned)
+        )
     busiest = max(team.learning_traffic(30))
     # An update from each member and a model back, and the model to each seat of the group.
     messages = 2 * (size + most) + MOST_SEATS
     assert messages < 2 * squads, 'one leader of all squads would exceed it'
-    assert busiest * ROUND_S <= messages * len(msgspec.msgpack.encode(team.run.ledger.learned))
+    assert busiest * ROUND_S <= messages * max(map(len, map(msgspec.msgpack.encode, models)))
 
 
 def test_operators_freeze_reset_and_thaw(tmp_path):
