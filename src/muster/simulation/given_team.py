@@ -96,7 +96,7 @@ class GivenTeamRun(TeamRun):
             self._watch_crowd(first.aisles, first.spots)
         energy = EnergyReferee(self.agenda, first.roadmap, first.motion, first.skills, first.docks)
         for name in names:
-            config = self._team.configs[name]
+            config = replace(self._team.configs[name], archive_s=0.0)  # there is no archive here
             motion = energy.own[name] = config.own_motion
             body = Body(
                 name,

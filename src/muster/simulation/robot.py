@@ -119,9 +119,8 @@ class SimulatedRobot:
     _keyring: Keyring | None = None
     _doorkeeper: Doorkeeper | None = None
 
-    @property
-    def name(self) -> RobotId:
-        return self.config.me
+    def __post_init__(self) -> None:
+        self.name: RobotId = self.config.me
 
     @property
     def coordinator(self) -> Coordinator | None:
@@ -340,7 +339,7 @@ class SimulatedRobot:
                     self._search(effect)
                 case Warn(code='files_differ' | 'unknown_work' as code, is_active=True):
                     self.shared.bites[f'alerts: {code}'] += 1
-        self.shared.referee.observe(self.config.me)
+        self.shared.referee.observe(self.name)
 
     def _search(self, effect: Search) -> None:
         """Search for a fixed number of steps, and be done when the time for it is over. Compiled

@@ -16,6 +16,7 @@ import dataclasses
 import math
 import random
 from collections.abc import Callable, Iterable, Sequence
+from itertools import starmap
 
 import msgspec
 
@@ -454,7 +455,7 @@ class Coordinator:
 
     def _on_envelope(self, event: EnvelopeReceived, now: Instant) -> None:
         letters = unpack(event.kind, event.payload)
-        messages = [decode_message(kind, payload) for kind, payload in letters]
+        messages = list(starmap(decode_message, letters))
         kinds = set(map(type, messages))
         if not _ABOUT_NAMES.isdisjoint(kinds):
             self._hear_namesakes(event.sender, messages, now)

@@ -16,6 +16,7 @@ import random
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
+from itertools import starmap
 
 import msgspec
 
@@ -399,7 +400,7 @@ class Host:
         if floor is None:
             raise ProtocolError(f'{self.config.me} has no part in a group {event.group!r}')
         letters = unpack(event.kind, event.payload)
-        messages = [decode_message(kind, payload) for kind, payload in letters]
+        messages = list(starmap(decode_message, letters))
         if event.sender == self.config.me:
             raise ProtocolError(f'{event.sender!r} is this robot itself')
         if (

@@ -65,9 +65,10 @@ class LogIdentities:
 
     def contradicts(self, known: KnownLog) -> bool:
         """Whether a peer has recorded a start of this member that this log does not hold."""
-        if known.incarnation not in self._marks and known.incarnation > max(self._marks):
-            return True
-        return bool(known.mark) and self._marks.get(known.incarnation, known.mark) != known.mark
+        mark = self._marks.get(known.incarnation)
+        if mark is None:
+            return known.incarnation > max(self._marks)
+        return bool(known.mark) and mark != known.mark
 
     def scan(self, records: Iterable[object]) -> None:
         """Take records from entries that are not applied yet: a restarted member applies nothing

@@ -115,9 +115,9 @@ class Outbox:
     def send_instead(self, recipient: RobotId, message: PeerMessage, patience_s: float) -> None:
         """As `send`, to a peer. It takes the place of the last message that was sent like this, if
         that still waits."""
-        self._post.withdraw(recipient, self._replaceable)
-        self._replaceable = encode_message(message)
-        self._post.add(recipient, self._replaceable, patience_s)
+        old, self._replaceable = self._replaceable, encode_message(message)
+        if not self._post.exchange(recipient, old, self._replaceable):
+            self._post.add(recipient, self._replaceable, patience_s)
 
     def call_name(self, message: PeerMessage) -> None:
         """Tell whoever else may have this robot's name."""

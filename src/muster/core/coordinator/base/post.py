@@ -45,10 +45,13 @@ class Post:
             self._patience_s[recipient] = patience_s
         self.due = -math.inf
 
-    def withdraw(self, recipient: RobotId, letter: Letter) -> None:
-        """Take back a letter if it still waits, to add its successor."""
-        if letter in self._letters.get(recipient, ()):
-            self._letters[recipient].remove(letter)
+    def exchange(self, recipient: RobotId, old: Letter, new: Letter) -> bool:
+        """Put a letter in the place of another; False if that does not wait any more."""
+        letters = self._letters.get(recipient)
+        if letters is None or old not in letters:
+            return False
+        letters[letters.index(old)] = new
+        return True
 
     def collect(self, now: float) -> list[Send]:
         """Envelopes that must leave now."""
