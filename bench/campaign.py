@@ -86,20 +86,31 @@ def timed(
     return results, len(results) / (time.monotonic() - began)
 
 
+def _for_any_version(staged: Path, folder: Path, **of_team: object) -> Path:
+    """A copy of a run's scenario with only the fields that every release knows."""
+    team, scenario = (
+        yaml.safe_load((staged / f'{name}.yaml').read_text()) for name in ('team', 'scenario')
+    )
+    for items, fields in (
+        (team['robots'], ('name', 'capabilities', 'start')),
+        (scenario['tasks'], ('name', 'at', 'kind', 'stops')),
+    ):
+        items[:] = [{field: one[field] for field in fields} for one in items]
+    folder.mkdir()
+    shutil.copy(ROOT / 'config' / 'worlds' / 'warehouse.yaml', folder / 'world.yaml')
+    (folder / 'team.yaml').write_text(yaml.safe_dump(team | of_team))
+    (folder / 'scenario.yaml').write_text(yaml.safe_dump(scenario))
+    return folder / 'scenario.yaml'
+
+
 def virtual_speeds(folder: Path, work_s: float, against: str, rounds: int) -> dict[str, float]:
     """Virtual seconds per processor second for ten busy robots, and over another version's."""
-    plan = plan_of(folder, 3000, work_s, robots=10, drain_s=work_s)
-    stage_run(plan, {}, 0, folder)
-    scenario, plain = folder / 'scenario.yaml', folder / 'plain'
-    plain.mkdir()
-    for name in ('scenario.yaml', 'team.yaml', 'world.yaml'):
-        shutil.copy(folder / name, plain)
-    team = yaml.safe_load((plain / 'team.yaml').read_text())
-    (plain / 'team.yaml').write_text(yaml.safe_dump({**team, 'learning': False}))
+    stage_run(plan_of(folder, 3000, work_s, robots=10, drain_s=work_s), {}, 0, folder)
+    scenario = _for_any_version(folder, folder / 'default')
     players = {
         'this version': (ROOT, scenario),
         against: (source_of(against, folder / 'peer'), scenario),
-        'without learning': (ROOT, plain / 'scenario.yaml'),
+        'without learning': (ROOT, _for_any_version(folder, folder / 'plain', learning=False)),
     }
     own, peer, without = time_in_turns(players, work_s, rounds).values()
     return {

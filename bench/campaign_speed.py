@@ -49,7 +49,8 @@ def time_in_turns(
         for _ in range(rounds + 1):  # the first loads or compiles the kernels
             for name, process in processes.items():
                 assert process.stdin is not None and process.stdout is not None
-                print(file=process.stdin, flush=True)
+                with suppress(BrokenPipeError):
+                    os.write(process.stdin.fileno(), b'\n')
                 if not (line := process.stdout.readline()):
                     raise SystemExit(f'{name} could not play the scenario')
                 speeds[name].append(seconds / float(line))
