@@ -329,8 +329,7 @@ class Coordinator:
         self._leader_alert.tick(self._leader, now.steady)
         if self._leader:
             self.file_check.tick(now.steady)
-        if now.steady >= self._worked_at + WORK_S:
-            self._work_due = -math.inf
+        self._poll_work(now.steady)
         return self._finish()
 
     def next_tick(self) -> float:
@@ -423,8 +422,9 @@ class Coordinator:
         is_news = self._performer.sensed(report, event.whereabouts)
         if event.cargo is not None:
             self._performer.carried(*event.cargo)
-        if is_news or event.cargo is not None or now.steady >= self._worked_at + WORK_S:
+        if is_news or event.cargo is not None:
             self._work_due = -math.inf
+        self._poll_work(now.steady)
         self._position_alert.sensed(report, now.steady)
 
     def _on_own_event(self, event: Event, now: Instant) -> None:
@@ -656,8 +656,12 @@ class Coordinator:
                     self._deliver(self.config.me, replica.incarnation, message, now)
         return self._outbox.drain(now.steady)
 
+    def _poll_work(self, now: float) -> None:
+        if self._worked_at + WORK_S <= now < self._work_due:
+            self._work_due = now
+
     def _work(self, now: Instant) -> None:
-        self._performer.tick(now)
+        self._performer.tick(now, has_news=self._work_due == -math.inf)
         if self._learning is not None:
             state = self._performer.state
             self._learning.tick(state.running, state.report, self._leader, now)

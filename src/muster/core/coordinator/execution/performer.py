@@ -65,6 +65,8 @@ from muster.core.types import (
 PAUSED = 'the team is paused'
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
 NO_WORK = Prospect()
+IDLE_LOOK_S = 0.35
+"""[s] between looks at the body of a robot that has nothing ahead of it, if nothing happens."""
 
 
 class Performer:
@@ -95,6 +97,7 @@ class Performer:
         self._described_at = -1
         """The ledger's index when it was last compared with the description."""
         self._leader: RobotId = ''
+        self._look_due = -math.inf
         self._cargo: tuple[TaskId, Cargo] | None = None
         self._mission: MissionRun | None = None
 
@@ -212,8 +215,18 @@ class Performer:
 
     # What follows from it
 
-    def tick(self, now: Instant) -> None:
-        """Bring body, schedule and leader in line with ledger, lease and time."""
+    def tick(self, now: Instant, has_news: bool = True) -> None:
+        """Bring body, schedule and leader in line with ledger, lease and time.
+
+        Parameters
+        ----------
+        has_news : False if only time has passed since the last call.
+        """
+        if not has_news and self._can_wait(now.steady):
+            self.heartbeats.tick(self._leader, now)
+            self.state.claims.tick(self._leader, now.steady)
+            return
+        self._look_due = now.steady + IDLE_LOOK_S
         leader = self._replica.leader
         if leader != self._leader:
             self._leader = leader
@@ -240,6 +253,19 @@ class Performer:
             self.state.claims.make(self._description)
         self.heartbeats.tick(leader, now)
         self.state.claims.tick(leader, now.steady)
+
+    def _can_wait(self, now: float) -> bool:
+        """Nothing that depends on time is urgent: the lease runs, and no task, step or turn is
+        waited for."""
+        state = self.state
+        return (
+            now < self._look_due
+            and now < self.lease.expires_at()
+            and now < state.charging.next_tick()
+            and state.has_lease
+            and bool(self._leader)
+            and not (state.schedule or self._mission or self._replica.ledger.reservations)
+        )
 
     def _would_work_alone(self, now: Instant) -> bool:
         is_paused = self._replica.ledger.duty.pause is not Pause.NONE

@@ -277,6 +277,8 @@ class Agent:
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed."""
+        if self.unit.replica.applied_index == self._looked_index:
+            return self._report_due  # idle looks wait for that
         return min(self._report_due, self._look_due())
 
     def _look_due(self) -> float:

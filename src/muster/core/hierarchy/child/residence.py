@@ -120,9 +120,10 @@ class Residence:
 
     def next_tick(self, now: float) -> float:
         """Steady time at which `tick` is next needed."""
-        due = now + LOOK_S if self.orphan.beginning else self.orphan.next_tick()
-        of_squad = self.coordinator.next_tick()
-        return of_squad if of_squad < due else due
+        due = self.coordinator.next_tick()
+        if not self.orphan.is_seeking:
+            return due  # these ticks are frequent enough to notice when it should be
+        return min(due, now + LOOK_S if self.orphan.beginning else self.orphan.next_tick())
 
     def leave_if_due(self, now: Instant) -> list[Effect]:
         """Let go of the squad when another one has admitted this robot, as soon as its body is at
