@@ -60,7 +60,7 @@ def said_above_squads(team: TeamRun) -> int:
 
 def test_groups_above_squads_talk_less_too() -> None:
     said = []
-    for bytes_per_s in (1e9, 20_000.0):
+    for bytes_per_s in (1e9, 18_000.0):
         team = idle(6, 2, bytes_per_s)
         before = said_above_squads(team)
         team.agenda.run(11.0)
