@@ -81,8 +81,8 @@ MUTANTS = (
     Mutant(
         'keeps its vote when the term changes',
         f'{RAFT}/state.py',
-        "            self.term = term\n            self.voted_for = ''",
-        '            self.term = term',
+        "            self.term = term\n            self.vote_for('')",
+        '            self.term = term\n            self.vote_for(self.voted_for)',
     ),
     Mutant(
         'forgets term and vote when it restarts',
@@ -124,7 +124,7 @@ MUTANTS = (
     Mutant(
         'follows leaders of earlier terms',
         f'{RAFT}/node.py',
-        'if message.term < self.term:\n            # The sender',
+        'if message.term < self._state.term:\n            # The sender',
         'if False:\n            # The sender',
     ),
     Mutant(
@@ -179,8 +179,8 @@ MUTANTS = (
     Mutant(
         'counts itself before its own disk has answered',
         f'{RAFT}/leader.py',
-        'one.match_index, state.durability.index)',
-        'one.match_index, self._log.last_index)',
+        '_MATCH_INDEX, state.durability.index)',
+        '_MATCH_INDEX, self._log.last_index)',
     ),
     Mutant(
         'commits what half of the members hold',
@@ -191,14 +191,15 @@ MUTANTS = (
     Mutant(
         'elects with half of the members',
         f'{RAFT}/membership.py',
-        '2 * sum(robot in robots for robot in voters) > len(voters)',
-        '2 * sum(robot in robots for robot in voters) >= len(voters)',
+        '2 * sum(map(robots.__contains__, voters)) <= len(voters)',
+        '2 * sum(map(robots.__contains__, voters)) < len(voters)',
     ),
     Mutant(
         'applies entries before they are committed',
         f'{RAFT}/node.py',
-        """        committed = tuple(self.log.slice(self._handed_out + 1, self.commit_index + 1))
-        self._handed_out = self.commit_index
+        """        if self._handed_out < state.commit_index:
+            committed = tuple(state.log.slice(self._handed_out + 1, state.commit_index + 1))
+        self._handed_out = state.commit_index
 """,
         """        committed = tuple(self.log.slice(self._handed_out + 1, self.log.last_index + 1))
         self._handed_out = self.log.last_index

@@ -60,10 +60,9 @@ class Membership(msgspec.Struct, frozen=True):
 
     def reached_by_quorum(self, value_of: Callable[[RobotId], float]) -> float:
         """The greatest value that a majority of every set of voters has reached."""
-        reached = sorted(map(value_of, self.voters))[(len(self.voters) - 1) // 2]
+        reached = _reached_by_majority(value_of, self.voters)
         if self.outgoing:
-            before = sorted(map(value_of, self.outgoing))[(len(self.outgoing) - 1) // 2]
-            return min(reached, before)
+            return min(reached, _reached_by_majority(value_of, self.outgoing))
         return reached
 
     def joint_towards(self, voters: Iterable[RobotId], learners: Iterable[RobotId]) -> Membership:
@@ -76,3 +75,9 @@ class Membership(msgspec.Struct, frozen=True):
 
     def _sets(self) -> tuple[tuple[RobotId, ...], ...]:
         return (self.voters, self.outgoing) if self.outgoing else (self.voters,)
+
+
+def _reached_by_majority(
+    value_of: Callable[[RobotId], float], voters: tuple[RobotId, ...]
+) -> float:
+    return sorted(map(value_of, voters), reverse=True)[len(voters) // 2]
