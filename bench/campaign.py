@@ -33,7 +33,9 @@ from muster.simulation.workers.executors import Workers, open_workers
 
 RELEASE = '866afaf9'
 WORKERS = 2
-SEEDS, QUICK_SEEDS = 10, 4
+SEEDS, QUICK_SEEDS = 40, 4
+"""With fewer, the start of the processes decides the comparison."""
+ROUNDS = 10
 WORK_S, QUICK_WORK_S = 40.0, 20.0
 DASK = (sys.executable, '-m', 'dask')
 LOOPBACK = ('--host', '127.0.0.1', '--no-dashboard', '--dashboard-address', '127.0.0.1:0')
@@ -129,7 +131,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         work_s, seeds = (QUICK_WORK_S, QUICK_SEEDS) if options.quick else (WORK_S, SEEDS)
-        speeds = virtual_speeds(folder, work_s, options.against, rounds=seeds)
+        speeds = virtual_speeds(folder, work_s, options.against, min(seeds, ROUNDS))
         plan = plan_of(folder, 200, work_s, axes={'robots': [2, 3]}, seeds=seeds)
         with open_workers(WORKERS) as workers:
             local, pool_rate = timed(workers, plan)
