@@ -14,11 +14,11 @@ from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-from muster.core.inference.verdict import Values
-from muster.runtime.inference.network import open_network
-from muster.runtime.inference.onnx_network import OnnxNetwork
-from muster.runtime.inference.profiling import made_up
-from muster.runtime.inference.shared_arrays import SharedArrays
+from muster.models.selection.verdict import Values
+from muster.models.serving.network import open_network
+from muster.models.serving.onnx_network import OnnxNetwork
+from muster.models.serving.profiling import made_up
+from muster.models.serving.shared_arrays import SharedArrays
 from muster.runtime.processes.child_process import SINGLE_THREADED
 
 

@@ -22,11 +22,11 @@ from pathlib import Path
 
 from questions import questions
 
-from muster.core.inference.verdict import Values
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.network import open_network
-from muster.runtime.inference.priority import take_priority
-from muster.runtime.inference.respondent import Respondent
+from muster.models.selection.verdict import Values
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.network import open_network
+from muster.models.serving.priority import take_priority
+from muster.models.serving.respondent import Respondent
 
 Asks = Callable[[tuple[Values, ...]], bool]
 """Whether a question was answered anew."""

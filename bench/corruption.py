@@ -17,10 +17,10 @@ import onnx
 import sight_quality
 import walk_quality
 
-from muster.core.inference.verdict import Values
-from muster.runtime.inference.messages import Load
-from muster.runtime.inference.model import Model
-from muster.runtime.inference.network import Network, open_bytes
+from muster.models.selection.verdict import Values
+from muster.models.serving.messages import Load
+from muster.models.serving.model import Model
+from muster.models.serving.network import Network, open_bytes
 
 Outcome = Callable[[Network], Values]
 """Numbers that say what a network does at its work."""

@@ -35,12 +35,12 @@ from sight_quality import pictures
 from splitting import measure as measure_split
 from walk_quality import measure
 
-from muster.core.inference.sharing.balance import BALANCES
-from muster.core.inference.sharing.caller import Terms
+from muster.models.selection.sharing.balance import BALANCES
+from muster.models.selection.sharing.caller import Terms
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.network import DenseNetwork, open_network
+from muster.models.serving.respondent import Respondent
 from muster.runtime.files.share import find_config
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.network import DenseNetwork, open_network
-from muster.runtime.inference.respondent import Respondent
 from muster.simulation.questions import Squad, spend
 
 LADDER = 'g1_walk'

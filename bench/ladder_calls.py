@@ -18,10 +18,10 @@ import yaml
 from bare_process import bare_process
 from questions import questions
 
-from muster.core.inference.verdict import Values
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.network import open_network
-from muster.runtime.inference.respondent import Respondent
+from muster.models.selection.verdict import Values
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.network import open_network
+from muster.models.serving.respondent import Respondent
 
 REST_S = 0.005
 BARE = 'bare'

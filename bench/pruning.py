@@ -17,8 +17,8 @@ import numpy as np
 from numpy.typing import NDArray
 from walk_quality import Quality, measure
 
-from muster.core.inference.verdict import Values
-from muster.runtime.inference.network import DenseNetwork
+from muster.models.selection.verdict import Values
+from muster.models.serving.network import DenseNetwork
 
 EACH = 3
 """Of so many questions, one is kept to prune by."""

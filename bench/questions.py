@@ -10,9 +10,9 @@ from pathlib import Path
 
 import numpy as np
 
-from muster.core.inference.verdict import Values
-from muster.runtime.inference.ladder_file import read_ladder, read_trainings
-from muster.runtime.inference.network import open_network
+from muster.models.selection.verdict import Values
+from muster.models.serving.ladder_file import read_ladder, read_trainings
+from muster.models.serving.network import open_network
 
 COUNT = 16
 NOISE = 1e-4

@@ -17,8 +17,8 @@ from questions import questions
 from tests.runtime.rollout.fleet import Fleet
 
 from muster.core.model_versions import Gates
+from muster.models.rollout.managed_ladder import ManagedLadder
 from muster.runtime.files.share import find_config
-from muster.runtime.rollout.managed_ladder import ManagedLadder
 
 PERIOD_S, DEADLINE_S = 0.02, 0.01
 

@@ -10,7 +10,7 @@ import time
 
 import numpy as np
 
-from muster.runtime.inference.network import Network
+from muster.models.serving.network import Network
 from muster.skills.pictures import Picture
 from muster_sim.sight.scenes import Seen, scenes
 from muster_sim.sight.score import Score, score

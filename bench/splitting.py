@@ -25,16 +25,16 @@ import numpy as np
 import onnx
 from onnx import helper, numpy_helper
 
-from muster.core.inference.splitting.plans import Host, Plan, plans
-from muster.core.inference.splitting.recipe import read_recipe
-from muster.core.inference.verdict import Values
-from muster.runtime.inference.cutting import Cuttable
-from muster.runtime.inference.messages import Load
-from muster.runtime.inference.model import Model
-from muster.runtime.inference.model_process import ModelProcess, Seat
-from muster.runtime.inference.own_model import OwnModel
-from muster.runtime.inference.priority import take_priority
-from muster.runtime.inference.split_files import write_parts
+from muster.models.selection.splitting.plans import Host, Plan, plans
+from muster.models.selection.splitting.recipe import read_recipe
+from muster.models.selection.verdict import Values
+from muster.models.serving.cutting import Cuttable
+from muster.models.serving.messages import Load
+from muster.models.serving.model import Model
+from muster.models.serving.model_process import ModelProcess, Seat
+from muster.models.serving.own_model import OwnModel
+from muster.models.serving.priority import take_priority
+from muster.models.serving.split_files import write_parts
 
 Robot = OwnModel | Seat
 ROWS, WIDTH = 64, 1024

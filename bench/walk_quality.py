@@ -12,8 +12,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.models.serving.network import Network
 from muster.runtime.files.world_file import World as Floor
-from muster.runtime.inference.network import Network
 from muster_sim.bodies.battery import PowerModel
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World

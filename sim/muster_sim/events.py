@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from muster.core.inference.governor import Change
+from muster.models.selection.governor import Change
 
 
 @dataclass(frozen=True)

@@ -25,8 +25,8 @@ import numpy as np
 import pybullet
 from numpy.typing import ArrayLike, NDArray
 
-from muster.core.inference.governor import Change
 from muster.core.types import Pose2D
+from muster.models.selection.governor import Change
 from muster.runtime.faults.failures import Failure
 from muster_sim import checkpoint, rotations
 from muster_sim.bodies.battery import Batteries

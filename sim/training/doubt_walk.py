@@ -22,7 +22,7 @@ from numpy.typing import NDArray
 from observe_walk import ROUND_S
 from practice import ROBOTS
 
-from muster.core.inference.training import Strangeness, Training
+from muster.models.selection.training import Strangeness, Training
 
 TICKS_PER_SECOND = 50
 BREAKS_AT = 2 * TICKS_PER_SECOND

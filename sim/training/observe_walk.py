@@ -19,9 +19,9 @@ import numpy as np
 from numpy.typing import NDArray
 from practice import floor, walk
 
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.network import open_network
 from muster.runtime.files.share import find_config
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.network import open_network
 from muster_sim.walking.walking_policy import Network
 
 ROUND_S = 10.0

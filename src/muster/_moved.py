@@ -122,18 +122,55 @@ MOVES = {
     ('muster_sim', 'muster_sim.walking'): (
         'gait locomotion policy_file walking_ladder walking_policy'
     ),
+    ('muster.core.inference', 'muster.models.selection'): (
+        'governor hits ladder latency memory recent signature slowness training verdict'
+    ),
+    ('muster.core.inference.sharing', 'muster.models.selection.sharing'): (
+        'balance caller colleague counter'
+    ),
+    ('muster.core.inference.splitting', 'muster.models.selection.splitting'): ('plans recipe'),
+    ('muster.runtime.inference', 'muster.models.serving'): (
+        'cut_points cutting dispatcher indices ladder_file loaded_rungs messages model '
+        'model_cache model_line model_process network onnx_network onnx_weights own_model '
+        'priority profiling respondent shared_arrays split_files stale_outputs training_file '
+        'worker worker_pool'
+    ),
+    ('muster.runtime.ladder_builder', 'muster.models.building'): (
+        'builder measuring metrics onnx_files quantise report samples selection trained_weights'
+    ),
+    ('muster.runtime.rollout', 'muster.models.rollout'): (
+        'folder managed_ladder package store supplier trainer training_step versions '
+        'weight_exchange'
+    ),
 }
-"""Released modules by the package that they were in, and the one that they are in now."""
+"""Released modules by the package that they were in, and the one that they went to."""
 
-MOVED = {
-    f'{old}.{name}': f'{new}.{name}'
-    for (old, new), names in MOVES.items()
-    for name in names.split()
-} | {
+RENAMES = {
     'muster_sim.skills': 'muster.skills',
     'muster_sim.worlds.roadmap': 'muster.sites.derivation',
     'muster_sim.worlds.world_text': 'muster.sites.writing',
+    'muster.core.inference': 'muster.models.selection',
+    'muster.core.inference.sharing': 'muster.models.selection.sharing',
+    'muster.core.inference.splitting': 'muster.models.selection.splitting',
+    'muster.runtime.inference': 'muster.models.serving',
+    'muster.runtime.ladder_builder': 'muster.models.building',
+    'muster.runtime.rollout': 'muster.models.rollout',
 }
+"""Released packages that moved as a whole, and modules whose own name changed."""
+
+_NEXT = RENAMES | {
+    f'{old}.{name}': f'{new}.{name}'
+    for (old, new), names in MOVES.items()
+    for name in names.split()
+}
+
+
+def _present_path(path: str) -> str:
+    """Follow a module through all its moves."""
+    return _present_path(_NEXT[path]) if path in _NEXT else path
+
+
+MOVED = {old: _present_path(old) for old in _NEXT}
 
 
 class _OldPaths:

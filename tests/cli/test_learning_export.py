@@ -11,8 +11,8 @@ from click.testing import CliRunner
 
 from muster.cli.commands.learning import learning
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.ladder_builder.trained_weights import rungs_to_train, trained_ladder
+from muster.models.building.trained_weights import rungs_to_train, trained_ladder
+from muster.models.serving.ladder_file import read_ladder
 
 
 def test_weights_replace_the_named_tensor_and_are_never_guessed(tmp_path):

@@ -18,8 +18,8 @@ from click.testing import CliRunner, Result
 from onnx import helper, numpy_helper
 
 from muster.cli.main import cli
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.respondent import Respondent
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.respondent import Respondent
 
 SIZE = 64
 RANDOM = np.random.default_rng(0)

@@ -11,7 +11,7 @@ import numpy as np
 from click.testing import CliRunner
 
 from muster.cli.main import cli
-from muster.runtime.inference.training_file import read_training
+from muster.models.serving.training_file import read_training
 
 
 def test_statistics_are_written_for_a_ladder_file(tmp_path: Path) -> None:

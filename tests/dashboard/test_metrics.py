@@ -16,12 +16,12 @@ from diagnostic_msgs.msg import DiagnosticArray
 from msgspec.structs import replace
 from prometheus_client.parser import text_string_to_metric_families
 
-from muster.core.inference.ladder import Rung
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec, TaskState
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.metrics.tasks import MOST_KINDS
 from muster.invariants import Record
+from muster.models.selection.ladder import Rung
 from muster.ros.inference.inference_node import _status
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team

@@ -10,13 +10,13 @@ import pytest
 from pydantic import BaseModel
 
 from muster.core.types import ConfigurationError
+from muster.models.serving.ladder_file import LadderFile
 from muster.runtime.files import limits
 from muster.runtime.files.health_file import HealthFile
 from muster.runtime.files.model_messages import PATTERNS
 from muster.runtime.files.scenario_file import Scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
-from muster.runtime.inference.ladder_file import LadderFile
 from muster.sites.checking import check_file
 from muster.sites.loading import load_site
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import numpy as np
 
-from muster.runtime.rollout.managed_ladder import ManagedLadder
+from muster.models.rollout.managed_ladder import ManagedLadder
 
 with ManagedLadder(Path(sys.argv[1]), Path(sys.argv[2]), sys.argv[3]) as ladder:
     version, random = None, np.random.default_rng()

@@ -22,9 +22,9 @@ from muster_msgs.msg import BodyLimits, Event, Tensor
 from muster_msgs.srv import Infer
 from wire import PATIENCE_S, Wire
 
+from muster.models.serving.ladder_file import read_ladder, read_trainings
 from muster.ros.base import names, qos
 from muster.runtime.files.share import find_config
-from muster.runtime.inference.ladder_file import read_ladder, read_trainings
 
 pytestmark = [pytest.mark.ros]
 

@@ -20,9 +20,9 @@ from rclpy.task import Future
 from tiny_models import VOCABULARY, write_echo, write_encoder, write_ladder
 from wire import PATIENCE_S, Wire
 
+from muster.models.serving.priority import BACKGROUND_NICE
 from muster.ros.base import names, qos
 from muster.ros.inference.tensors import from_named, to_named
-from muster.runtime.inference.priority import BACKGROUND_NICE
 
 pytestmark = [pytest.mark.ros]
 

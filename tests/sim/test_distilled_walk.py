@@ -12,8 +12,8 @@ import pytest
 from numpy.typing import NDArray
 
 import muster_sim
-from muster.core.inference.verdict import Values
-from muster.runtime.inference.network import Network, open_network
+from muster.models.selection.verdict import Values
+from muster.models.serving.network import Network, open_network
 
 from .stage import Stage, open_floor
 

@@ -11,11 +11,11 @@ import numpy as np
 import pytest
 from numpy.typing import NDArray
 
-from muster.core.inference.training import Strangeness, Training
-from muster.core.inference.verdict import Values
+from muster.models.selection.training import Strangeness, Training
+from muster.models.selection.verdict import Values
+from muster.models.serving.ladder_file import read_ladder, read_trainings
+from muster.models.serving.network import Network, open_network
 from muster.runtime.files.share import find_config
-from muster.runtime.inference.ladder_file import read_ladder, read_trainings
-from muster.runtime.inference.network import Network, open_network
 
 from .stage import Stage, open_floor
 

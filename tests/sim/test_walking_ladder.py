@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from muster.core.health.handicaps import Handicap
-from muster.core.inference.governor import SAFE
+from muster.models.selection.governor import SAFE
 from muster.runtime.faults.failures import Failure
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.world import World

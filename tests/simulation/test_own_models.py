@@ -9,7 +9,7 @@ import numpy as np
 import pytest
 
 from muster.core.coordinator.base.events import ModelTrained
-from muster.runtime.rollout.training_step import WeightFiles, run_step
+from muster.models.rollout.training_step import WeightFiles, run_step
 from simulation.learning_team import LearningTeam
 
 

@@ -58,6 +58,7 @@ from muster.dashboard.recording.mcap_file import McapFile, Said
 from muster.dashboard.web.answers import RefusalError, understood
 from muster.dashboard.web.desk import Estop, SignIn
 from muster.invariants.record import Record, encode_line, read_history
+from muster.models.serving.ladder_file import read_ladder
 from muster.open_rmf.errors import RequestError
 from muster.open_rmf.requests import Fleet, request_of
 from muster.ros.base.diagnostics import closed_lanes_in, keys_in, resources_in, squad_view_of
@@ -71,7 +72,6 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.weights_file import read_weights
 from muster.runtime.files.world_file import read_world
-from muster.runtime.inference.ladder_file import read_ladder
 from muster.runtime.storage.wal_format import (
     SegmentHeader,
     encode_frame,

@@ -16,8 +16,8 @@ from dataclasses import dataclass
 from importlib.util import find_spec
 from pathlib import Path
 
-from muster.core.inference.ladder import Ladder
 from muster.core.types import ConfigurationError
+from muster.models.selection.ladder import Ladder
 
 TICK_S = 0.02
 """[s] period of the walking policy (50 Hz), and of everything that is read or commanded."""

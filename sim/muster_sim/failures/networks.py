@@ -10,7 +10,7 @@ import abc
 from collections.abc import Iterator, Mapping
 from typing import ClassVar
 
-from muster.core.inference.ladder import Ladder
+from muster.models.selection.ladder import Ladder
 from muster.runtime.faults.failures import Failure
 from muster_sim.failures.injuries import Injuries
 from muster_sim.failures.injury import Bodies, Injury, Motion

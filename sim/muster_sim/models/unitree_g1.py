@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.core.inference.ladder import Ladder, Rung
+from muster.models.selection.ladder import Ladder, Rung
 from muster_sim.bodies.robot_model import TICK_S, Asset, JointDefaults, RobotModel, both_sides
 
 _G1_LEG = {

@@ -6,8 +6,8 @@ too."""
 
 from __future__ import annotations
 
+from muster.models.serving.respondent import Respondent
 from muster.runtime.files.share import find_config
-from muster.runtime.inference.respondent import Respondent
 from muster.skills.pictures import Picture
 from muster.skills.sightings import Sighting, question, sightings
 

@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
-from muster.core.inference.governor import Change
+from muster.models.selection.governor import Change
 from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.walking.onboard_network import OnboardNetwork

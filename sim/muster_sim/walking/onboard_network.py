@@ -16,8 +16,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
-from muster.core.inference.governor import Change
 from muster.core.types import ConfigurationError
+from muster.models.selection.governor import Change
 from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.robot_model import PHYSICS_STEP_S, STEPS_PER_TICK
 from muster_sim.walking.walking_policy import ACTION_SCALE

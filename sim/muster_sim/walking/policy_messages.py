@@ -15,7 +15,7 @@ import struct
 
 import msgspec
 
-from muster.core.inference.governor import Change
+from muster.models.selection.governor import Change
 
 PACKET_BYTES = 65536
 

@@ -20,11 +20,11 @@ from pathlib import Path
 import msgspec
 import numpy as np
 
-from muster.core.inference.governor import Change
 from muster.core.types import ConfigurationError
+from muster.models.rollout.managed_ladder import ManagedLadder
+from muster.models.selection.governor import Change
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster.runtime.rollout.managed_ladder import ManagedLadder
 from muster_sim.walking.policy_messages import PACKET_BYTES, PolicyReply, peer_of, policy_address
 
 IDLE_S = 0.03

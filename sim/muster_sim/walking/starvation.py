@@ -18,7 +18,7 @@ from multiprocessing.connection import Connection
 
 import psutil
 
-from muster.runtime.inference.priority import take_priority
+from muster.models.serving.priority import take_priority
 from muster.runtime.processes.child_process import ChildProcess, run_child
 
 MODULE = 'muster_sim.walking.starvation'

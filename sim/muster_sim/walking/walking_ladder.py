@@ -3,7 +3,7 @@
 
 """Which network each robot walks by: the best that its own computer has the time for.
 
-On a robot, `muster.runtime.inference` asks models in processes of their own, by the clock. Here
+On a robot, `muster.models.serving` asks models in processes of their own, by the clock. Here
 the same governor decides in simulated time, and a call takes as long as a simulated computer needs
 for it, so a run can be repeated. An answer that comes too late is not used: the last one stands
 in, and when that is too old, the robot holds its posture.
@@ -18,8 +18,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.health.handicaps import Handicap
-from muster.core.inference.governor import Change, Governor
-from muster.runtime.inference.network import open_network
+from muster.models.selection.governor import Change, Governor
+from muster.models.serving.network import open_network
 from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.robot_model import RobotModel
 from muster_sim.walking.walking_policy import Network

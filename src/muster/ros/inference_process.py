@@ -17,8 +17,8 @@ import threading
 from collections.abc import Sequence
 from pathlib import Path
 
-from muster.core.inference.sharing.balance import BALANCES
-from muster.core.inference.sharing.caller import Terms
+from muster.models.selection.sharing.balance import BALANCES
+from muster.models.selection.sharing.caller import Terms
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -20,6 +20,8 @@ from rclpy.signals import SignalHandlerOptions
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.types import StorageError
+from muster.models.rollout.folder import ModelFolder
+from muster.models.rollout.trainer import require_installed
 from muster.ros.base import names
 from muster.ros.base.authority import Authority
 from muster.ros.base.fuse import Fuse
@@ -36,8 +38,6 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
-from muster.runtime.rollout.folder import ModelFolder
-from muster.runtime.rollout.trainer import require_installed
 from muster.runtime.skills import installed_skills
 
 SWITCH_S = 0.0005

@@ -3,7 +3,7 @@
 
 """A squad whose robots answer each other's questions, in virtual time.
 
-The machines are those that robots run (`muster.core.inference.sharing`). Models are numbers: how
+The machines are those that robots run (`muster.models.selection.sharing`). Models are numbers: how
 long an answer takes. So a day of questions takes a moment, and the same seed gives the same day.
 """
 
@@ -15,10 +15,10 @@ from dataclasses import dataclass, field
 from functools import partial
 from random import Random
 
-from muster.core.inference.sharing.caller import Caller, Deed, Put, Settled, Terms, Withdraw
-from muster.core.inference.sharing.colleague import Told
-from muster.core.inference.sharing.counter import Counter, Waiting
 from muster.core.types import RobotId
+from muster.models.selection.sharing.caller import Caller, Deed, Put, Settled, Terms, Withdraw
+from muster.models.selection.sharing.colleague import Told
+from muster.models.selection.sharing.counter import Counter, Waiting
 from muster.simulation.agenda import Agenda
 
 Takes = Callable[[Random, float], float]

@@ -14,9 +14,9 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from muster.core.inference.governor import SAFE, Change, Governor
-from muster.core.inference.ladder import Ladder, Rung
 from muster.core.types import ConfigurationError
+from muster.models.selection.governor import SAFE, Change, Governor
+from muster.models.selection.ladder import Ladder, Rung
 
 PERIOD_S = 0.02
 LADDER = Ladder(

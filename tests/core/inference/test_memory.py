@@ -9,8 +9,8 @@ import numpy as np
 from hypothesis import given
 from hypothesis import strategies as st
 
-from muster.core.inference.memory import Memory
-from muster.core.inference.verdict import Values
+from muster.models.selection.memory import Memory
+from muster.models.selection.verdict import Values
 
 
 def row(*values: float) -> tuple[Values, ...]:

@@ -13,8 +13,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from muster.core.inference.sharing.balance import BALANCES
-from muster.core.inference.sharing.caller import (
+from muster.core.types import ConfigurationError
+from muster.models.selection.sharing.balance import BALANCES
+from muster.models.selection.sharing.caller import (
     EARLY_HEDGES,
     Caller,
     Put,
@@ -22,9 +23,8 @@ from muster.core.inference.sharing.caller import (
     Terms,
     Withdraw,
 )
-from muster.core.inference.sharing.colleague import Told
-from muster.core.inference.sharing.counter import Counter
-from muster.core.types import ConfigurationError
+from muster.models.selection.sharing.colleague import Told
+from muster.models.selection.sharing.counter import Counter
 from muster.simulation.questions import Day, Squad, Takes, spend
 
 QUICK = Told(waited_s=0.0, took_s=0.02, waiting=0)

@@ -8,8 +8,14 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
-from muster.core.inference.splitting.plans import Host, Part, Plan, plans
-from muster.core.inference.splitting.recipe import below, beside, micro_batches, read_recipe, waves
+from muster.models.selection.splitting.plans import Host, Part, Plan, plans
+from muster.models.selection.splitting.recipe import (
+    below,
+    beside,
+    micro_batches,
+    read_recipe,
+    waves,
+)
 
 MB = 1_000_000
 DETECTOR = (

@@ -9,8 +9,8 @@ import numpy as np
 import pytest
 from numpy.typing import NDArray
 
-from muster.core.inference.training import MOST_STRANGE, Strangeness, Training
 from muster.core.types import ConfigurationError
+from muster.models.selection.training import MOST_STRANGE, Strangeness, Training
 
 
 def seen(count: int, seed: int = 0) -> NDArray[np.float32]:

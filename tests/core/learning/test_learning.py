@@ -17,7 +17,7 @@ from muster.core.learning.learner import Learner
 from muster.core.learning.model import Parameter, TeamModel, Update, flaw_of, key
 from muster.core.learning.records import Job, Record
 from muster.core.types import Pose2D, StorageError
-from muster.runtime.rollout.folder import ModelFolder
+from muster.models.rollout.folder import ModelFolder
 
 WALK = key('g1', 'walk')
 HERE, THERE = Pose2D(1.0, 1.0), Pose2D(31.0, 1.0)

@@ -13,14 +13,14 @@ import onnx
 import pytest
 from onnx import helper, numpy_helper
 
-from muster.core.inference.splitting.plans import Host, Plan, plans
-from muster.core.inference.splitting.recipe import beside, read_recipe
-from muster.core.inference.verdict import Values
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.cutting import Cuttable
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.network import open_network
-from muster.runtime.inference.split_files import write_parts
+from muster.models.selection.splitting.plans import Host, Plan, plans
+from muster.models.selection.splitting.recipe import beside, read_recipe
+from muster.models.selection.verdict import Values
+from muster.models.serving.cutting import Cuttable
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.network import open_network
+from muster.models.serving.split_files import write_parts
 
 SIZES = (6, 40, 30, 5)
 FLOAT = onnx.TensorProto.FLOAT

@@ -26,13 +26,13 @@ from tiny_models import (
     write_onnx,
 )
 
-from muster.core.inference.governor import SAFE, Change
-from muster.core.inference.signature import InputError
-from muster.runtime.inference.indices import check_indices, table_sizes
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.network import open_network
-from muster.runtime.inference.respondent import Respondent
-from muster.runtime.inference.stale_outputs import StaleOutputGuard
+from muster.models.selection.governor import SAFE, Change
+from muster.models.selection.signature import InputError
+from muster.models.serving.indices import check_indices, table_sizes
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.network import open_network
+from muster.models.serving.respondent import Respondent
+from muster.models.serving.stale_outputs import StaleOutputGuard
 
 IDS, MASK = np.array([[1, 2, 3]]), np.array([[1, 1, 0]])
 HIDDEN = [[10.0, 21.0, 0.0]]

@@ -11,9 +11,9 @@ import numpy as np
 import onnx.parser
 import pytest
 
-from muster.runtime.inference.messages import Load
-from muster.runtime.inference.model import RELOADED, SCALES, Model
-from muster.runtime.inference.network import open_network
+from muster.models.serving.messages import Load
+from muster.models.serving.model import RELOADED, SCALES, Model
+from muster.models.serving.network import open_network
 
 
 def test_a_changed_weight_is_noticed_though_only_rare_questions_show_it(tmp_path: Path) -> None:
@@ -37,7 +37,7 @@ def write(path: Path, weights: str, layers: str) -> Path:
 def test_a_weight_of_onnx_runtime_is_noticed_that_only_negative_numbers_show(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr('muster.runtime.inference.model.RECHECK_S', 0.0)
+    monkeypatch.setattr('muster.models.serving.model.RECHECK_S', 0.0)
     layers = 'z = Mul(x, w) y = Relu(z)'
     model = Model(Load(write(tmp_path / 'sound.onnx', 'float w = {-1}', layers)))
     model._network, _ = open_network(write(tmp_path / 'wrong.onnx', 'float w = {-9}', layers))
@@ -61,7 +61,7 @@ def test_a_model_that_refuses_some_probes_or_throws_dice_is_not_doubted(
 def test_a_bound_model_computes_in_place_until_it_is_loaded_again(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr('muster.runtime.inference.model.RECHECK_S', 0.0)
+    monkeypatch.setattr('muster.models.serving.model.RECHECK_S', 0.0)
     model = Model(Load(write(tmp_path / 'sound.onnx', 'float w = {2}', 'y = Mul(x, w)')))
     model._network, _ = open_network(
         write(tmp_path / 'bad.onnx', 'float w = {9}', 'y = Mul(x, w)')

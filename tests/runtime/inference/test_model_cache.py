@@ -17,11 +17,11 @@ import psutil
 import pytest
 import yaml
 
-from muster.runtime.inference import model_process
-from muster.runtime.inference.messages import Load
-from muster.runtime.inference.model_cache import ModelCache
-from muster.runtime.inference.model_process import ModelProcess, Seat
-from muster.runtime.inference.respondent import Answer, Respondent
+from muster.models.serving import model_process
+from muster.models.serving.messages import Load
+from muster.models.serving.model_cache import ModelCache
+from muster.models.serving.model_process import ModelProcess, Seat
+from muster.models.serving.respondent import Answer, Respondent
 
 PATIENCE_S = 60.0
 ONES = np.ones((1, 3), np.float32)

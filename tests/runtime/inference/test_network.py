@@ -13,9 +13,9 @@ import numpy as np
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.messages import Load
-from muster.runtime.inference.model import Model
-from muster.runtime.inference.network import open_network
+from muster.models.serving.messages import Load
+from muster.models.serving.model import Model
+from muster.models.serving.network import open_network
 
 onnx = pytest.importorskip('onnx')
 

@@ -19,13 +19,13 @@ import psutil
 import pytest
 import yaml
 
-from muster.core.inference.governor import SAFE, Change
-from muster.core.inference.training import MOST_STRANGE, Training
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.model import RELOADED
-from muster.runtime.inference.own_model import OwnModel
-from muster.runtime.inference.respondent import Answer, Respondent
-from muster.runtime.inference.training_file import write_training
+from muster.models.selection.governor import SAFE, Change
+from muster.models.selection.training import MOST_STRANGE, Training
+from muster.models.serving.model import RELOADED
+from muster.models.serving.own_model import OwnModel
+from muster.models.serving.respondent import Answer, Respondent
+from muster.models.serving.training_file import write_training
 
 DEADLINE_S = 0.25
 """Long enough for busy machines."""
@@ -130,7 +130,7 @@ def test_when_a_models_process_dies_the_next_answers_and_a_new_one_takes_over(
 def test_who_waits_for_a_model_that_takes_long_to_load_learns_which(
     two_rungs: Path, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr('muster.runtime.inference.model_process.SLOW_S', 0.0)
+    monkeypatch.setattr('muster.models.serving.model_process.SLOW_S', 0.0)
     with asking(two_rungs) as asker:
         assert asker.ask_until(lambda answer: not answer.is_old).rung == 'double'
     assert 'double.npz is still being loaded, and has 60 s left' in caplog.text
@@ -479,7 +479,7 @@ def test_weights_that_change_in_memory_are_noticed_and_told(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Those of the first layer too, which zeros would not show."""
-    monkeypatch.setattr('muster.runtime.inference.model.RECHECK_S', 0.0)
+    monkeypatch.setattr('muster.models.serving.model.RECHECK_S', 0.0)
     write_model(tmp_path / 'double.npz', 2.0)
     write_model(tmp_path / 'plain.npz', 1.0)
     rungs = [

@@ -18,9 +18,9 @@ import psutil
 import pytest
 from tiny_models import PATIENCE_S, SLEEPER, VOCABULARY, wait_until, write_encoder, write_ladder
 
-from muster.runtime.inference import worker_pool
-from muster.runtime.inference.respondent import Respondent
-from muster.runtime.inference.worker_pool import Request, Result, WorkerPool
+from muster.models.serving import worker_pool
+from muster.models.serving.respondent import Respondent
+from muster.models.serving.worker_pool import Request, Result, WorkerPool
 
 
 def submit(pool: WorkerPool, *inputs: object) -> Future[Result]:

@@ -12,8 +12,8 @@ import numpy as np
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.runtime.ladder_builder.onnx_files import InputSpec
-from muster.runtime.ladder_builder.samples import read_samples
+from muster.models.building.onnx_files import InputSpec
+from muster.models.building.samples import read_samples
 
 X = InputSpec('x', np.dtype('float32'), (None, 3))
 TOKENS = [InputSpec(name, np.dtype('int64'), (None, None)) for name in ('ids', 'mask')]

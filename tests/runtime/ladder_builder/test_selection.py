@@ -8,8 +8,8 @@ from __future__ import annotations
 import numpy as np
 import pytest
 
-from muster.runtime.ladder_builder.metrics import METRICS
-from muster.runtime.ladder_builder.selection import Candidate, select
+from muster.models.building.metrics import METRICS
+from muster.models.building.selection import Candidate, select
 
 
 @pytest.mark.parametrize(

@@ -18,10 +18,10 @@ from muster.core.rollout.agent import RolloutAgent
 from muster.core.rollout.stages import StagePlanner
 from muster.core.transfer.messages import Fetch, Query
 from muster.core.transfer.uploader import Uploader
-from muster.runtime.rollout.folder import ModelFolder
-from muster.runtime.rollout.managed_ladder import ManagedLadder
-from muster.runtime.rollout.package import make_package
-from muster.runtime.rollout.supplier import ModelSupplier
+from muster.models.rollout.folder import ModelFolder
+from muster.models.rollout.managed_ladder import ManagedLadder
+from muster.models.rollout.package import make_package
+from muster.models.rollout.supplier import ModelSupplier
 
 QUICK = Gates(stage_s=0.2, min_calls=20)
 HASTE = 8.0

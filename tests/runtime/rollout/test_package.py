@@ -16,9 +16,9 @@ from tiny_models import write_ladder
 
 from muster.core.model_versions import LADDER_FILE
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.network import open_network
-from muster.runtime.rollout.package import make_package
+from muster.models.rollout.package import make_package
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.network import open_network
 
 X = np.ones(2, np.float32)
 TEXT = """
@@ -117,7 +117,7 @@ def test_weights_that_are_not_whole_within_the_models_folder_are_refused(tmp_pat
 
 def test_a_missing_onnx_package_is_named(tmp_path, monkeypatch):
     write_model(tmp_path)
-    monkeypatch.delitem(sys.modules, 'muster.runtime.inference.onnx_weights', raising=False)
+    monkeypatch.delitem(sys.modules, 'muster.models.serving.onnx_weights', raising=False)
     monkeypatch.setitem(sys.modules, 'onnx', None)
     with pytest.raises(ConfigurationError, match='pip install onnx'):
         make_package(write_ladder(tmp_path, 'sum', 'net.onnx'), tmp_path)

@@ -19,10 +19,10 @@ from muster.core.model_versions import LADDER_FILE, Phase, Stage
 from muster.core.rollout.plans import version_of
 from muster.core.transfer.messages import Data
 from muster.core.types import ConfigurationError
-from muster.runtime.inference.respondent import Respondent
-from muster.runtime.rollout import versions
-from muster.runtime.rollout.managed_ladder import ManagedLadder
-from muster.runtime.rollout.store import describe
+from muster.models.rollout import versions
+from muster.models.rollout.managed_ladder import ManagedLadder
+from muster.models.rollout.store import describe
+from muster.models.serving.respondent import Respondent
 
 from .fleet import QUICK, Fleet, Robot, write_ladder
 
@@ -261,7 +261,7 @@ def test_a_version_with_which_the_process_dies_twice_has_failed(tmp_path):
     own = ladder(tmp_path / 'own')
     dies = (
         'import os, sys, time; from pathlib import Path\n'
-        'from muster.runtime.rollout.managed_ladder import ManagedLadder\n'
+        'from muster.models.rollout.managed_ladder import ManagedLadder\n'
         'ladder = ManagedLadder(Path(sys.argv[1]), Path(sys.argv[2]), "a")\n'
         'while ladder._versions._candidate is None: time.sleep(0.01)\n'
         'os._exit(9)'

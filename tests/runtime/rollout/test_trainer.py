@@ -12,10 +12,10 @@ from muster.core.learning.own_models import Fit, OwnModel, Training
 from muster.core.model_versions import ModelFile
 from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import ConfigurationError
-from muster.runtime.rollout.folder import ModelFolder
-from muster.runtime.rollout.trainer import Trainer, require_installed
-from muster.runtime.rollout.training_step import WeightFiles
-from muster.runtime.rollout.weight_exchange import KEPT_S, WeightExchange
+from muster.models.rollout.folder import ModelFolder
+from muster.models.rollout.trainer import Trainer, require_installed
+from muster.models.rollout.training_step import WeightFiles
+from muster.models.rollout.weight_exchange import KEPT_S, WeightExchange
 
 RATE = 2e6
 PACKAGE = """

@@ -10,7 +10,7 @@ import importlib.util
 import time
 from pathlib import Path
 
-import muster.runtime.inference  # noqa: F401 (the settings of ONNX Runtime)
+import muster.models.serving  # noqa: F401 (the settings of ONNX Runtime)
 from muster.cli.checkup.findings import Finding
 from muster.cli.checkup.mending import set_up
 

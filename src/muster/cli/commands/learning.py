@@ -83,7 +83,7 @@ def export(weights: Path, model: Path, out: Path, tensor: tuple[str, ...], as_js
     tensors by their shapes.
     """
     try:
-        from muster.runtime.ladder_builder.trained_weights import put_weights
+        from muster.models.building.trained_weights import put_weights
     except ModuleNotFoundError as error:
         raise click.ClickException(f'{error.name} is missing: pip install onnx') from error
     replaced = put_weights(weights, model, out, tensor)

@@ -15,8 +15,8 @@ from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 if TYPE_CHECKING:
     from rich.table import Table
 
-    from muster.core.inference.splitting.plans import Plan
-    from muster.core.inference.verdict import Values
+    from muster.models.selection.splitting.plans import Plan
+    from muster.models.selection.verdict import Values
 
 WORDS = {
     'whole': 'do not split it',
@@ -89,10 +89,10 @@ def split(
     Each of its layers is timed on this computer; the robots are taken to be as fast. Needs the
     Python package onnx.
     """
-    from muster.core.inference.splitting.plans import Host, plans
     from muster.core.types import ConfigurationError
-    from muster.runtime.inference.cutting import Cuttable
-    from muster.runtime.inference.split_files import write_parts
+    from muster.models.selection.splitting.plans import Host, plans
+    from muster.models.serving.cutting import Cuttable
+    from muster.models.serving.split_files import write_parts
 
     room_bytes = 1e6 * room_mb if room_mb is not None else float('inf')
     others = (
@@ -127,8 +127,8 @@ def split(
 
 
 def _example(model: Path, samples: Path) -> list[Values]:
-    from muster.runtime.ladder_builder.onnx_files import read_inputs
-    from muster.runtime.ladder_builder.samples import read_samples
+    from muster.models.building.onnx_files import read_inputs
+    from muster.models.building.samples import read_samples
 
     inputs = read_inputs(model)
     (sample,) = read_samples(samples, inputs, most=1)

@@ -31,9 +31,9 @@ def statistics(questions: Path, write: Path, as_json: bool) -> None:
     """
     import numpy as np
 
-    from muster.core.inference.training import Training
     from muster.core.types import ConfigurationError
-    from muster.runtime.inference.training_file import write_training
+    from muster.models.selection.training import Training
+    from muster.models.serving.training_file import write_training
 
     try:
         rows = np.load(questions, allow_pickle=False)

@@ -81,8 +81,8 @@ def ladder(as_json: bool, **options: Any) -> None:
     from rich.table import Table
     from rich.text import Text
 
-    from muster.runtime.ladder_builder.builder import BuildOptions, build_ladder
-    from muster.runtime.ladder_builder.report import table
+    from muster.models.building.builder import BuildOptions, build_ladder
+    from muster.models.building.report import table
 
     if as_json:
         print_json(build_ladder(BuildOptions(**options)))

@@ -31,10 +31,10 @@ from muster.core.rollout.status import Models, RolloutSummary
 from muster.core.transfer.messages import Fetch, Message, Outgoing, Query
 from muster.core.transfer.uploader import Uploader
 from muster.core.types import ConfigurationError, StartRollout
+from muster.models.rollout.package import Package, make_package
+from muster.models.rollout.supplier import BYTES_PER_MBIT
 from muster.ros.rollout.file_link import FileLink
 from muster.runtime.files.share import find_config
-from muster.runtime.rollout.package import Package, make_package
-from muster.runtime.rollout.supplier import BYTES_PER_MBIT
 
 LOOK_S = 0.2
 START_S = 20.0

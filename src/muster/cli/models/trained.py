@@ -20,10 +20,10 @@ from muster.core.model_versions import ModelFile
 from muster.core.transfer.downloader import POLL_S
 from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import ConfigurationError
+from muster.models.rollout.folder import ModelFolder
+from muster.models.rollout.supplier import FIRST_RATE
+from muster.models.rollout.weight_exchange import WeightExchange
 from muster.ros.rollout.file_link import FileLink
-from muster.runtime.rollout.folder import ModelFolder
-from muster.runtime.rollout.supplier import FIRST_RATE
-from muster.runtime.rollout.weight_exchange import WeightExchange
 
 
 def with_trained(
@@ -31,7 +31,7 @@ def with_trained(
 ) -> Path:
     """A copy of the ladder file in `scratch`, with the team's newest version of a model."""
     try:
-        from muster.runtime.ladder_builder.trained_weights import rungs_to_train, trained_ladder
+        from muster.models.building.trained_weights import rungs_to_train, trained_ladder
     except ModuleNotFoundError as error:
         raise ConfigurationError(f'{error.name} is missing: pip install onnx') from error
     rungs = rungs_to_train(ladder_file, rungs)

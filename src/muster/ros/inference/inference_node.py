@@ -22,11 +22,16 @@ from muster_msgs.msg import BodyLimits
 from muster_msgs.srv import Infer, InferTensors
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
-from muster.core.inference.governor import Change
-from muster.core.inference.sharing.caller import Terms
-from muster.core.inference.signature import InputError
-from muster.core.inference.splitting.recipe import read_recipe
 from muster.core.types import ConfigurationError
+from muster.models.rollout.managed_ladder import ManagedLadder
+from muster.models.selection.governor import Change
+from muster.models.selection.sharing.caller import Terms
+from muster.models.selection.signature import InputError
+from muster.models.selection.splitting.recipe import read_recipe
+from muster.models.serving.ladder_file import read_ladder
+from muster.models.serving.model_cache import ModelCache
+from muster.models.serving.respondent import BAD_INPUT, Respondent
+from muster.models.serving.worker_pool import gives_way
 from muster.ros.base import names, qos
 from muster.ros.base.diagnostics import Level
 from muster.ros.base.nodes import BaseLifecycleNode
@@ -39,11 +44,6 @@ from muster.ros.inference.model_exchange import ModelExchange
 from muster.ros.inference.model_news import ModelNews
 from muster.ros.inference.model_parts import ask_parts
 from muster.ros.inference.tensors import arguments, as_float32, with_types
-from muster.runtime.inference.ladder_file import read_ladder
-from muster.runtime.inference.model_cache import ModelCache
-from muster.runtime.inference.respondent import BAD_INPUT, Respondent
-from muster.runtime.inference.worker_pool import gives_way
-from muster.runtime.rollout.managed_ladder import ManagedLadder
 
 PERIOD_S = 1.0
 """[s] between two reports on the state of the models."""

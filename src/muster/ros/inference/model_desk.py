@@ -12,10 +12,10 @@ from muster_msgs.srv import InferTensors
 from rclpy.executors import Executor
 from rclpy.task import Future
 
-from muster.core.inference.verdict import Values
+from muster.models.selection.verdict import Values
+from muster.models.serving.respondent import Respondent
+from muster.models.serving.worker_pool import Request, Result, WorkerPool
 from muster.ros.inference.tensors import to_named
-from muster.runtime.inference.respondent import Respondent
-from muster.runtime.inference.worker_pool import Request, Result, WorkerPool
 
 
 class ModelDesk:

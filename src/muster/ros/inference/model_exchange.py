@@ -3,7 +3,7 @@
 
 """Has a robot's questions answered by whichever robot of some is likely to be in time.
 
-Who is asked, and what is done about slow answers, is decided by `muster.core.inference.sharing`.
+Who is asked, and what is done about slow answers, is decided by `muster.models.selection.sharing`.
 Robots are asked by `infer_tensors`; the one that asks may be among them. A robot of release 0.1.0
 has only `infer`, and gets the requests that came by that service, which lose nothing on the way.
 """
@@ -22,16 +22,16 @@ from rclpy.client import Client
 from rclpy.node import Node
 from rclpy.task import Future
 
-from muster.core.inference.governor import SAFE
-from muster.core.inference.sharing.caller import Caller, Deed, Put, Settled, Terms, Withdraw
-from muster.core.inference.sharing.colleague import Told
 from muster.core.types import RobotId
+from muster.models.selection.governor import SAFE
+from muster.models.selection.sharing.caller import Caller, Deed, Put, Settled, Terms, Withdraw
+from muster.models.selection.sharing.colleague import Told
+from muster.models.serving.respondent import BAD_INPUT
 from muster.ros.base import names, qos
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.faults.simulated_radio import SimulatedRadio
 from muster.ros.inference.tensors import as_float32, with_types
-from muster.runtime.inference.respondent import BAD_INPUT
 
 TICK_S = 0.002
 """[s] between two looks at whether an answer is late, while there are open questions."""

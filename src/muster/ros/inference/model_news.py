@@ -9,8 +9,8 @@ from builtin_interfaces.msg import Time
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Report
-from muster.core.inference.governor import Change
 from muster.core.types import RobotId, Severity
+from muster.models.selection.governor import Change
 from muster.ros.base.notice_board import NoticeBoard
 
 

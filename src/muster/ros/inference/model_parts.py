@@ -13,9 +13,9 @@ from muster_msgs.srv import InferTensors
 from rclpy.executors import Executor
 from rclpy.task import Future
 
-from muster.core.inference.governor import SAFE
-from muster.core.inference.splitting.recipe import Recipe, below, beside, micro_batches, waves
-from muster.core.inference.verdict import Values
+from muster.models.selection.governor import SAFE
+from muster.models.selection.splitting.recipe import Recipe, below, beside, micro_batches, waves
+from muster.models.selection.verdict import Values
 from muster.ros.base.steady import steady_now
 from muster.ros.inference.tensors import as_array, as_tensor, from_named, to_named
 

@@ -14,8 +14,8 @@ import numpy as np
 from muster_msgs.msg import NamedTensor, Tensor
 from numpy.typing import ArrayLike
 
-from muster.core.inference.signature import InputError
-from muster.core.inference.verdict import Values
+from muster.models.selection.signature import InputError
+from muster.models.selection.verdict import Values
 
 DTYPES = (
     *('bool', 'int8', 'int16', 'int32', 'int64', 'uint8', 'uint16', 'uint32', 'uint64'),

@@ -30,16 +30,16 @@ from muster.core.rollout.agent import LadderStatus, ModelOrder
 from muster.core.rollout.status import RobotModels, summaries_of
 from muster.core.transfer.messages import Message, Outgoing, Query
 from muster.core.types import StorageError
+from muster.models.rollout.folder import ModelFolder
+from muster.models.rollout.supplier import ModelSupplier
+from muster.models.rollout.trainer import Trainer
+from muster.models.rollout.weight_exchange import WeightExchange
 from muster.ros.base import names, qos
 from muster.ros.base.nodes import BaseNode
 from muster.ros.base.spinning import executor_for
 from muster.ros.base.steady import steady_now
 from muster.ros.faults.simulated_radio import SimulatedRadio
 from muster.ros.rollout.file_link import FileLink
-from muster.runtime.rollout.folder import ModelFolder
-from muster.runtime.rollout.supplier import ModelSupplier
-from muster.runtime.rollout.trainer import Trainer
-from muster.runtime.rollout.weight_exchange import WeightExchange
 
 PERIOD_S = 0.2
 PUBLISH_S, LEARNING_PUBLISH_S = 1.0, 4.0

@@ -1,0 +1,8 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Models on robots: `selection` decides which one answers, `serving` runs them, `building` makes
+ladders, and `rollout` changes their versions.
+
+May import `runtime` and `core`; `selection` does no I/O and imports only `core.types`.
+"""

@@ -1,0 +1,285 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Builds a ladder's folder: the models, the ladder file, a table and a plot.
+
+Everything is made in a temporary folder and moved at the end, so a failed build leaves nothing.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import math
+import re
+import tempfile
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from muster.core.types import ConfigurationError
+from muster.models.building.measuring import Measurement, Outputs, measure
+from muster.models.building.metrics import METRICS, find_metric
+from muster.models.building.onnx_files import copy_model, read_inputs
+from muster.models.building.quantise import QuantisationError, Quantiser
+from muster.models.building.report import write_plot, write_table
+from muster.models.building.samples import Sample, read_samples
+from muster.models.building.selection import FULL, Candidate, select
+from muster.runtime.files.text_file import warn
+
+DYNAMIC, STATIC = 'int8_dynamic', 'int8_static'
+TABLE, PLOT = 'report.md', 'report.png'
+FEW_SAMPLES = 20
+DEADLINE_MARGIN = 3.0
+"""Default deadline over the slowest sample: a rung is only promoted if it needs half of it."""
+LEAST_DEADLINE_S = 0.01
+
+
+@dataclass(frozen=True)
+class BuildOptions:
+    """The arguments of `muster model ladder`. None selects the default."""
+
+    model: Path
+    samples: Path
+    smaller: tuple[Path, ...] = ()
+    name: str | None = None
+    folder: Path | None = None
+    metric: str = 'agreement'
+    least_quality: float | None = None
+    deadline_s: float | None = None
+    period_s: float | None = None
+    most_samples: int = 200
+    may_overwrite: bool = False
+
+
+@dataclass(frozen=True)
+class BuiltLadder:
+    """The files that were written, and the measurements behind them."""
+
+    ladder: Path
+    table: Path
+    plot: Path
+    metric: str
+    deadline_s: float
+    candidates: tuple[Candidate, ...]
+
+
+def build_ladder(
+    options: BuildOptions, progress: Callable[[str], None] = lambda step: None
+) -> BuiltLadder:
+    """Build a ladder. Raises ConfigurationError for unusable arguments, models or samples."""
+    name = _ladder_name(options)
+    folder = options.folder or Path(f'{name}_ladder')
+    _check_numbers(options)
+    smaller = _rung_names(options.smaller)
+    try:
+        models = (f'{rung}.onnx' for rung in (FULL, DYNAMIC, STATIC, *smaller))
+        _check_targets(options, [folder / one for one in (f'{name}.yaml', TABLE, PLOT, *models)])
+        beside = next(one for one in (folder, *folder.absolute().parents) if one.exists())
+        with tempfile.TemporaryDirectory(prefix='.muster-ladder-', dir=beside) as scratch:
+            made = Path(scratch)
+            candidates, ladder, method = _build(options, name, smaller, made, progress)
+            write_table(candidates, options.metric, method, made / TABLE)
+            write_plot(candidates, options.metric, name, made / PLOT)
+            text = yaml.safe_dump(ladder, sort_keys=False)
+            (made / f'{name}.yaml').write_text(text, encoding='utf-8')
+            folder.mkdir(parents=True, exist_ok=True)
+            for file in (*(one['model'] for one in ladder['rungs']), TABLE, PLOT, f'{name}.yaml'):
+                (made / file).replace(folder / file)
+    except OSError as error:
+        raise ConfigurationError(
+            f'{folder} cannot be written: {error.strerror}; choose another folder with --out'
+        ) from error
+    ladder_file, table, plot = (folder / one for one in (f'{name}.yaml', TABLE, PLOT))
+    return BuiltLadder(ladder_file, table, plot, options.metric, ladder['deadline_s'], candidates)
+
+
+def _build(
+    options: BuildOptions,
+    name: str,
+    smaller: Mapping[str, Path],
+    folder: Path,
+    progress: Callable[[str], None],
+) -> tuple[tuple[Candidate, ...], dict[str, Any], str]:
+    """The judged candidates, the content of the ladder file, and a sentence on the method."""
+    metric = find_metric(options.metric)
+    inputs = read_inputs(options.model)
+    samples = read_samples(options.samples, inputs, options.most_samples)
+    if len(samples) < FEW_SAMPLES:
+        warn(f'only {len(samples)} samples: give {FEW_SAMPLES} or more for reliable figures')
+    models = {rung: folder / f'{rung}.onnx' for rung in (FULL, *smaller)}
+    copy_model(options.model, models[FULL])
+    for rung, path in smaller.items():
+        copy_model(path, models[rung], like=options.model)
+        _check_inputs(path, models[rung], options.model, samples)
+    feeds = [{one.name: sample[one.name] for one in inputs} for sample in samples]
+    # Scoring static quantisation on its calibration samples would flatter it.
+    calibration, held_out = feeds[1::2] or feeds, samples[::2]
+    failed = _quantise(models, calibration, progress)
+    progress(f'measuring {len(models)} models on {len(held_out)} samples')
+    requests = {2 * at + 1: list(feed.values()) for at, feed in enumerate(feeds[::2])}
+    results = measure(models, requests)
+    if results[FULL].failure:
+        raise ConfigurationError(
+            f'{options.model} {results[FULL].failure}; check the samples in {options.samples}'
+        )
+    reference = results[FULL].outputs
+    measured = [
+        _candidate(rung, models[rung], result, lambda own: metric(own, reference, held_out))
+        for rung, result in results.items()
+    ]
+    if measured[0].quality is None:
+        raise ConfigurationError(f'--metric {options.metric}: {measured[0].dropped}')
+    least = options.least_quality
+    if least is None:
+        least = measured[0].quality / 2 if options.metric in METRICS else -math.inf
+    candidates = tuple(select([*measured, *failed], least))
+    rungs = {one.name: models[one.name] for one in candidates if not one.dropped}
+    method = (
+        f'`{options.model.name}` on one CPU thread: measured on {len(held_out)} samples, '
+        f'calibrated on {len(calibration)}.'
+    )
+    return candidates, _ladder_file(options, name, rungs, results), method
+
+
+def _quantise(
+    models: dict[str, Path], calibration: Sequence[Sample], progress: Callable[[str], None]
+) -> list[Candidate]:
+    """Add the quantised models to `models`; returns those that cannot be made."""
+    folder, failed = models[FULL].parent, []
+    quantiser = Quantiser(models[FULL], folder / 'quantiser-input.onnx')
+    methods: dict[str, Callable[[Path], None]] = {
+        DYNAMIC: quantiser.dynamic,
+        STATIC: lambda target: quantiser.static(target, calibration),
+    }
+    for rung, write in methods.items():
+        progress(f'making {rung}')
+        try:
+            write(folder / f'{rung}.onnx')
+            models[rung] = folder / f'{rung}.onnx'
+        except QuantisationError as error:
+            failed.append(Candidate(rung, dropped=' '.join(str(error).split())))
+    return failed
+
+
+def _candidate(
+    rung: str, model: Path, result: Measurement, score: Callable[[Sequence[Outputs]], float]
+) -> Candidate:
+    if result.failure:
+        return Candidate(rung, dropped=result.failure)
+    try:
+        quality = float(score(result.outputs))
+    except Exception as error:  # the user's metric may raise anything
+        return Candidate(rung, dropped=f'the metric raised {type(error).__name__}: {error}')
+    if not math.isfinite(quality):
+        return Candidate(rung, dropped=f'the metric is {quality}, but must be a finite number')
+    return Candidate(
+        rung,
+        quality,
+        median_ms=1e3 * result.median_s,
+        slowest_ms=1e3 * max(result.seconds),
+        memory_mb=result.memory_bytes / 1e6,
+        file_mb=model.stat().st_size / 1e6,
+    )
+
+
+def _ladder_file(
+    options: BuildOptions,
+    name: str,
+    rungs: Mapping[str, Path],
+    results: Mapping[str, Measurement],
+) -> dict[str, Any]:
+    slowest_s = max(results[FULL].seconds)
+    usual_s = max(LEAST_DEADLINE_S, float(f'{DEADLINE_MARGIN * slowest_s:.2g}'))
+    deadline_s = options.deadline_s or min(usual_s, options.period_s or math.inf)
+    late = [rung for rung in rungs if results[rung].median_s > deadline_s]
+    if late:
+        warn(
+            f'on this computer the deadline of {deadline_s:g} s is too short for {", ".join(late)}'
+        )
+    ladder: dict[str, Any] = {
+        'ladder': name,
+        'period_s': options.period_s or deadline_s,
+        'deadline_s': deadline_s,
+    }
+    outputs = results[FULL].outputs
+    distinct = {b''.join(array.tobytes() for array in one) for one in outputs}
+    if len(distinct) < len(outputs) or all(one.dtype.kind != 'f' for one in outputs[0]):
+        ladder['stuck_calls'] = 0  # equal outputs, such as class numbers, are normal for it
+    ladder['rungs'] = [
+        {'name': rung, 'model': path.name, 'sha256': hashlib.sha256(path.read_bytes()).hexdigest()}
+        for rung, path in rungs.items()
+    ]
+    return ladder
+
+
+def _check_inputs(source: Path, copy: Path, full: Path, samples: Sequence[Sample]) -> None:
+    own, wanted = read_inputs(copy), read_inputs(full)
+    if [one.dtype for one in own] != [one.dtype for one in wanted] or not all(
+        one.accepts(sample[other.name].shape)
+        for one, other in zip(own, wanted, strict=True)
+        for sample in samples
+    ):
+        raise ConfigurationError(
+            f'{source} takes {", ".join(map(str, own))}, but {full} takes '
+            f'{", ".join(map(str, wanted))}; export it with the same inputs'
+        )
+
+
+def _check_numbers(options: BuildOptions) -> None:
+    given = {
+        '--deadline': options.deadline_s,
+        '--period': options.period_s,
+        '--min-quality': options.least_quality,
+    }
+    for option, value in given.items():
+        if value is not None and not math.isfinite(value):
+            raise ConfigurationError(f'{option} is {value}, but must be a finite number')
+    if (options.deadline_s or 0.0) > (options.period_s or math.inf):
+        raise ConfigurationError(
+            f'--deadline is {options.deadline_s:g} s, but must be at most --period '
+            f'({options.period_s:g} s)'
+        )
+
+
+def _check_targets(options: BuildOptions, targets: Sequence[Path]) -> None:
+    sources = (options.model, options.samples, *options.smaller)
+    for target in targets:
+        if not target.exists():
+            continue
+        if target.is_dir() or any(target.samefile(one) for one in sources):
+            raise ConfigurationError(
+                f'{target} is one of your inputs, or a folder; choose another folder with --out'
+            )
+        if not options.may_overwrite:
+            raise ConfigurationError(
+                f'{target} exists; choose another folder with --out, or replace it with --force'
+            )
+
+
+def _ladder_name(options: BuildOptions) -> str:
+    if options.name is not None and options.name != _identifier(options.name):
+        raise ConfigurationError(
+            f'--name is {options.name!r}, but must be lower-case letters, digits and underscores, '
+            f'such as {_identifier(options.name)!r}'
+        )
+    return options.name or _identifier(options.model.stem)
+
+
+def _rung_names(models: Sequence[Path]) -> dict[str, Path]:
+    """The user's models by rung name: the file's stem, numbered where that is taken."""
+    named: dict[str, Path] = {}
+    for path in models:
+        name, number = _identifier(path.stem), 1
+        while name in (FULL, DYNAMIC, STATIC, *named):
+            number += 1
+            name = f'{_identifier(path.stem)}_{number}'
+        named[name] = path
+    return named
+
+
+def _identifier(text: str) -> str:
+    name = re.sub(r'[^a-z0-9_]+', '_', text.lower())
+    return name if name[:1].isalpha() else f'model_{name}'.rstrip('_')

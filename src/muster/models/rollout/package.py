@@ -1,0 +1,157 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Makes a version of a user's ladder file, and checks that a received one holds data only."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from dataclasses import dataclass
+from pathlib import Path
+
+import yaml
+
+from muster.core.model_versions import LADDER_FILE, Version
+from muster.core.rollout.plans import DATA_ONLY, MAX_VERSION_BYTES, version_of
+from muster.core.types import ConfigurationError
+from muster.models.rollout.store import describe, read_range
+from muster.models.serving.ladder_file import LadderFile, locate, read_ladder
+from muster.runtime.files.yaml_file import read_yaml
+
+DATA_SUFFIXES = ('.onnx', '.npz')
+
+
+@dataclass(frozen=True)
+class Package:
+    """A version on the operator's computer, ready to be served."""
+
+    ladder: str
+    version: Version
+    ladder_file: Path
+    """As robots will have it, beside links to its models."""
+    paths: dict[str, Path]
+    indexes: dict[str, bytes]
+    """Both by hash."""
+
+    def available(self, sha256: str) -> int:
+        sizes = (file.size for file in self.version.files if file.sha256 == sha256)
+        return len(self.indexes.get(sha256, b'')) or next(sizes, 0)
+
+    def read(self, sha256: str, offset: int, length: int) -> bytes:
+        if sha256 in self.indexes:
+            return self.indexes[sha256][offset : offset + length]
+        return read_range(self.paths[sha256], offset, length)
+
+
+def make_package(ladder_file: Path, scratch: Path) -> Package:
+    """Gather a ladder file and all that it names. `scratch` is a folder that outlasts the package.
+
+    Raises
+    ------
+    ConfigurationError
+        the ladder has a mistake, holds code, is too large, or a model is corrupt or not the one
+        it asks for.
+    """
+    ladder, models = read_ladder(ladder_file)
+    sources: dict[str, Path] = {}
+    content = ladder.model_dump(mode='python', exclude_unset=True)
+    content['rungs'] = [dict(rung) for rung in content['rungs']]
+    for rung, entry, model in zip(ladder.rungs, content['rungs'], models, strict=True):
+        named = {'model': model}
+        if rung.trained_on:
+            named['trained_on'] = locate(ladder_file, rung, 'trained_on', rung.trained_on)
+        for path in named.values():
+            _require_data(f'{ladder_file.name}: rung {rung.name!r}', path.name)
+            _require_size(path)
+        if rung.sha256 and rung.sha256 != (found := describe(model, model.name)[0].sha256):
+            raise ConfigurationError(
+                f'{ladder_file.name}: the model of rung {rung.name!r} is corrupt, or not the one '
+                f'that its sha256 names: the file has {found}'
+            )
+        for field, path in named.items():
+            name = re.sub(r'[^A-Za-z0-9_.-]|^[.-]', '_', path.name)
+            entry[field] = _add(sources, _in_one_file(path, scratch), name)
+    described = {name: describe(path, name) for name, path in sources.items()}
+    for entry in content['rungs']:
+        entry['sha256'] = described[entry['model']][0].sha256
+    sources[LADDER_FILE] = scratch / LADDER_FILE
+    sources[LADDER_FILE].write_text(yaml.safe_dump(content), encoding='utf-8')
+    described[LADDER_FILE] = describe(sources[LADDER_FILE], LADDER_FILE)
+    return Package(
+        ladder.ladder,
+        version_of(file for file, _ in described.values()),
+        sources[LADDER_FILE],
+        {file.sha256: sources[name] for name, (file, _) in described.items()},
+        {file.index_sha256: index for file, index in described.values()},
+    )
+
+
+def read_received(ladder_file: Path, version: Version) -> LadderFile:
+    """A version's ladder file, before any of its models is opened.
+
+    Raises
+    ------
+    ConfigurationError
+        it has a mistake, or names anything but the version's own data files.
+    """
+    ladder = read_yaml(ladder_file, LadderFile)
+    names = {file.name for file in version.files}
+    for rung in ladder.rungs:
+        for name in filter(None, (rung.model, rung.trained_on)):
+            _require_data(f'rung {rung.name!r}', name)
+            if name not in names:
+                raise ConfigurationError(
+                    f'rung {rung.name!r} names {name}, which is not a file of the version'
+                )
+    return ladder
+
+
+def _require_data(where: str, name: str) -> None:
+    if not name.endswith(DATA_SUFFIXES):
+        raise ConfigurationError(f'{where}: {name} is no .onnx or .npz file, and {DATA_ONLY}')
+
+
+def _require_size(path: Path) -> None:
+    try:
+        size = path.stat().st_size
+    except OSError as error:
+        raise ConfigurationError(f'{path} cannot be read: {error.strerror}') from error
+    if size > MAX_VERSION_BYTES:
+        raise ConfigurationError(
+            f'{path} has {size / 1e6:,.0f} MB, but a version may have '
+            f'{MAX_VERSION_BYTES / 1e6:,.0f}; quantize the model'
+        )
+
+
+def _add(sources: dict[str, Path], path: Path, name: str) -> str:
+    """Returns the name of the file in the version: another one where this one is taken."""
+    while not sources.setdefault(name, path).samefile(path):
+        name = f'_{name}'
+    return name
+
+
+def _in_one_file(model: Path, scratch: Path) -> Path:
+    """The model itself, or a copy with its external weights inside."""
+    if model.suffix != '.onnx':
+        return model
+    try:
+        # Not at the top: robots only receive versions, and need no `onnx` for that.
+        from muster.models.serving.onnx_weights import embed_weights, read_graph, serialised
+    except ImportError as error:
+        raise ConfigurationError(
+            f'rolling out {model.name} needs the Python package onnx: pip install onnx'
+        ) from error
+    content = read_graph(model)
+    if not embed_weights(content, model):
+        return model
+    data = serialised(content, model)
+    copy = scratch / f'{hashlib.sha256(data).hexdigest()}.onnx'
+    try:
+        copy.write_bytes(data)
+    except OSError as error:
+        raise ConfigurationError(
+            f'{model.name} cannot be joined with its weights in {scratch}: {error.strerror}; make '
+            'room there, or set TMPDIR'
+        ) from error
+    return copy
