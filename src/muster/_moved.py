@@ -142,6 +142,11 @@ MOVES = {
         'folder managed_ladder package store supplier trainer training_step versions '
         'weight_exchange'
     ),
+    ('muster.cli.terminal', 'muster.client'): ('exits'),
+    ('muster.cli.lookout', 'muster.dashboard.server'): (
+        'address certificate follower own_folder port service'
+    ),
+    ('muster.cli.orders', 'muster.client.orders'): ('columns export reading sending'),
 }
 """Released modules by the package that they were in, and the one that they went to."""
 
@@ -155,6 +160,7 @@ RENAMES = {
     'muster.runtime.inference': 'muster.models.serving',
     'muster.runtime.ladder_builder': 'muster.models.building',
     'muster.runtime.rollout': 'muster.models.rollout',
+    'muster.cli.lookout': 'muster.dashboard.server',
 }
 """Released packages that moved as a whole, and modules whose own name changed."""
 

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from muster.cli.main import COMMANDS, cli
-from muster.cli.terminal.exits import (
+from muster.client.exits import (
     ExitCode,
     FailedError,
     NoTeamError,

@@ -13,7 +13,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from muster.cli.main import cli
-from muster.cli.terminal.exits import ExitCode
+from muster.client.exits import ExitCode
 from muster.runtime.access.key_file import read_keys
 
 SSH = """#!/bin/sh

@@ -8,7 +8,7 @@ import msgspec
 import psutil
 import pytest
 
-from muster.cli.terminal.exits import NoTeamError
+from muster.client.exits import NoTeamError
 from muster.client.ros.live_runs import (
     LiveRun,
     LiveRuns,

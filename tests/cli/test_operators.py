@@ -12,10 +12,10 @@ import pytest
 from click.testing import CliRunner, Result
 from dashboard.certificates import certificate_for
 
-from muster.cli.lookout.certificate import Certificate
-from muster.cli.lookout.own_folder import DEEDS, REFUSALS, own_folder
 from muster.cli.main import cli
 from muster.core.types import ConfigurationError
+from muster.dashboard.server.certificate import Certificate
+from muster.dashboard.server.own_folder import DEEDS, REFUSALS, own_folder
 
 
 @pytest.fixture(autouse=True)

@@ -10,8 +10,8 @@ from datetime import datetime
 
 import pytest
 
-from muster.cli.orders.export import tasks_csv
-from muster.cli.orders.reading import read_orders
+from muster.client.orders.export import tasks_csv
+from muster.client.orders.reading import read_orders
 from muster.core.ledger.task import Task
 from muster.core.types import ConfigurationError, Pose2D, Stop, TaskSpec
 from muster.runtime.files.table import Table

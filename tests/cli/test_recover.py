@@ -15,7 +15,7 @@ from click.testing import CliRunner, Result
 from runtime.disked_team import DiskedTeam
 
 from muster.cli.main import cli
-from muster.cli.terminal.exits import ExitCode
+from muster.client.exits import ExitCode
 from muster.core.coordinator.base.effects import Warn
 from muster.runtime.storage.wal import WriteAheadLog
 

@@ -12,7 +12,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from muster.cli.main import cli
-from muster.cli.terminal.exits import ExitCode
+from muster.client.exits import ExitCode
 from muster.runtime.files.share import share_folder
 
 SHIPPED = sorted(path.stem for path in (share_folder() / 'config' / 'scenarios').glob('*.yaml'))

@@ -21,7 +21,7 @@ from dashboard.certificates import certificate_for
 from muster_msgs.msg import Event
 
 from muster.cli.arguments.options import account
-from muster.cli.terminal.exits import ExitCode
+from muster.client.exits import ExitCode
 from muster.client.ros.live_runs import team_environment
 from muster.client.ros.ros_session import RosSession
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys

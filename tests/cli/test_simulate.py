@@ -15,7 +15,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from muster.cli.main import cli
-from muster.cli.terminal.exits import ExitCode
+from muster.client.exits import ExitCode
 from muster.core.raft.leader import Leader
 from muster.simulation.consensus.run import GroupRun
 

@@ -13,7 +13,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from muster.cli.main import cli
-from muster.cli.terminal.exits import ExitCode
+from muster.client.exits import ExitCode
 from muster.core.coordinator.base.replica import Boot, encode_records
 from muster.core.raft import Entry, HardState
 from muster.core.types import StorageError

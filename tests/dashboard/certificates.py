@@ -8,7 +8,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from muster.cli.lookout.certificate import Certificate
+from muster.dashboard.server.certificate import Certificate
 
 
 def certificate_for(name: str, folder: Path) -> Certificate:

@@ -18,7 +18,7 @@ import pytest
 from aiohttp import CookieJar, web
 from aiohttp.test_utils import TestClient, TestServer
 
-from muster.cli.lookout.certificate import Certificate
+from muster.dashboard.server.certificate import Certificate
 from muster.dashboard.web.access import COOKIE, SIGNED_IN_S, Access
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.blame import LOGGER

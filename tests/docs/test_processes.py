@@ -10,7 +10,7 @@ import ast
 import click
 import pytest
 
-from muster.cli.terminal.exits import ExitCode
+from muster.client.exits import ExitCode
 from muster.ros import robot_process
 from muster_sim.main import cli as simulator
 

@@ -15,7 +15,7 @@ from test_trust import has_keys
 from wire import PATIENCE_S, Body, RobotProcesses, Wire
 
 from muster.cli.arguments.options import account
-from muster.cli.terminal.exits import RefusedError
+from muster.client.exits import RefusedError
 from muster.client.ros.archive_reader import read_actions
 from muster.client.ros.brakes import Brakes, Pull
 from muster.client.ros.team_link import TeamLink

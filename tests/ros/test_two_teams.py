@@ -13,7 +13,7 @@ import pytest
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
 from wire import PATIENCE_S, Body, RobotProcesses, Wire
 
-from muster.cli.terminal.exits import NoTeamError
+from muster.client.exits import NoTeamError
 from muster.client.ros.brakes import Brakes, Pull
 from muster.client.ros.inquiry import Inquiry
 from muster.client.ros.team_link import TeamLink

@@ -24,8 +24,8 @@ from typing import Any
 import click
 
 from muster import __version__
-from muster.cli.terminal.exits import ExitCode, code_of
 from muster.cli.terminal.output import echo
+from muster.client.exits import ExitCode, code_of
 from muster.core.types import ConfigurationError, MusterError
 from muster.runtime.files.text_file import InputWarning
 from muster.runtime.preparation import prepare_at_first_use

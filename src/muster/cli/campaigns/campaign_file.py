@@ -269,7 +269,7 @@ class _Spelling:
 
 def _arrivals(path: Path, spelling: _Spelling, first_level: str) -> tuple[dict[str, Any], ...]:
     """An order arrives at its `not_before`. Dates count from the earliest arrival in the list."""
-    from muster.cli.orders.reading import in_words, read_orders
+    from muster.client.orders.reading import in_words, read_orders
 
     orders = read_orders(path)
     starts = [one.times.get('earliest_start_s') for one in orders]

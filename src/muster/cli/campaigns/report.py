@@ -23,7 +23,7 @@ from muster.cli.campaigns.charts import MOST_LINES, Line, chart
 from muster.cli.campaigns.staging import described
 from muster.cli.campaigns.store import Store
 from muster.cli.campaigns.wording import SHOWN, limits, tally, verdict
-from muster.cli.terminal.exits import FailedError
+from muster.client.exits import FailedError
 from muster.runtime.files.table import as_text
 
 MOST_ROWS = 2000

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from muster.cli.campaigns.campaign_file import METRICS, Plan, label
 from muster.cli.campaigns.running import BROKEN, CRASHED, HUNG, OK, Job, Outcome
-from muster.cli.terminal.exits import FailedError
+from muster.client.exits import FailedError
 from muster.core.types import ConfigurationError
 
 Values = Sequence[float | None]

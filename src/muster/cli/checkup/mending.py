@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 from muster.cli.checkup.findings import Finding
-from muster.cli.terminal.output import echo
+from muster.dashboard.output import echo
 
 
 def mend(
@@ -45,7 +45,7 @@ def mend(
 
 def set_up(*targets: str) -> tuple[str, ...]:
     """The command that sets a checkout up, or that completes an installation."""
-    root = Path(__file__).parents[4]
+    root = Path(__file__).parents[3]
     is_checkout = (root / 'tools/bootstrap').is_dir() and (root / 'Makefile').is_file()
     return (
         ('make', '-C', str(root), *targets, 'setup') if is_checkout else (sys.argv[0], 'prepare')

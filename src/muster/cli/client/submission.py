@@ -13,8 +13,8 @@ import click
 from muster.cli.arguments.options import new_request_id, timeout_option
 from muster.cli.arguments.task_options import check_together
 from muster.cli.client.order import ask
-from muster.cli.terminal.exits import FailedError, LeftAloneError
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.client.exits import FailedError, LeftAloneError
 
 if TYPE_CHECKING:
     from muster.core.ledger.task import Task

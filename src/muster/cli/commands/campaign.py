@@ -16,9 +16,9 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.workers import scheduler_option
-from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.cli.terminal.run_progress import RunProgress
+from muster.client.exits import ExitCode
 
 if TYPE_CHECKING:
     from muster.cli.campaigns.running import Job

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.arguments.import_options import import_options
-from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.client.exits import ExitCode
 
 if TYPE_CHECKING:
     pass

@@ -54,9 +54,9 @@ def dashboard(
     """
     import asyncio
 
-    from muster.cli.lookout.certificate import Certificate
-    from muster.cli.lookout.port import free_port
-    from muster.cli.lookout.service import serve
+    from muster.dashboard.server.certificate import Certificate
+    from muster.dashboard.server.port import free_port
+    from muster.dashboard.server.service import serve
 
     if (certificate is None) is not (private_key is None):
         raise click.UsageError('--certificate and --private-key go together')

@@ -11,8 +11,8 @@ import click
 
 from muster.cli.arguments.options import dashboard_option, gui_option, network_option, rate_option
 from muster.cli.arguments.site_options import site_options
-from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import json_option
+from muster.client.exits import ExitCode
 
 
 @click.command()

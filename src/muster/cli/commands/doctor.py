@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.arguments.options import timeout_option
-from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.client.exits import ExitCode
 
 if TYPE_CHECKING:
     from muster.cli.checkup.findings import Finding

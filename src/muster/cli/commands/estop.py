@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.options import account, timeout_option
-from muster.cli.terminal.exits import NoTeamError, OutcomeUnknownError, RefusedError
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.client.exits import NoTeamError, OutcomeUnknownError, RefusedError
 
 if TYPE_CHECKING:
     from muster.client.ros.brakes import Brakes, Pull

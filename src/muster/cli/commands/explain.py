@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.options import timeout_option
-from muster.cli.terminal.exits import NoTeamError, RefusedError
 from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.client.exits import NoTeamError, RefusedError
 
 if TYPE_CHECKING:
     from diagnostic_msgs.msg import DiagnosticStatus

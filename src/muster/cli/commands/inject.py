@@ -12,8 +12,8 @@ import click
 
 from muster.cli.arguments.options import timeout_option
 from muster.cli.arguments.quantities import Angle, Duration
-from muster.cli.terminal.exits import FailedError, OutcomeUnknownError, RefusedError
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.client.exits import FailedError, OutcomeUnknownError, RefusedError
 from muster.core.types import ConfigurationError
 from muster.runtime.faults.failures import (
     FAILURES,

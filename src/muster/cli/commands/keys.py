@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from muster.cli.terminal.exits import ExitCode, FailedError, RefusedError
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.client.exits import ExitCode, FailedError, RefusedError
 
 if TYPE_CHECKING:
     from diagnostic_msgs.msg import DiagnosticArray

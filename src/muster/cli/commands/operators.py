@@ -98,7 +98,7 @@ def log(last: int, as_json: bool) -> None:
     """Show what was asked for through the page, by whom and when; refusals too."""
     import msgspec
 
-    from muster.cli.lookout.own_folder import DEEDS, REFUSALS, own_folder
+    from muster.dashboard.server.own_folder import DEEDS, REFUSALS, own_folder
 
     lines = [line for name in (DEEDS, REFUSALS) for line in _newest(own_folder() / name, last)]
     deeds = sorted(map(msgspec.json.decode, lines), key=itemgetter('at'))
@@ -118,7 +118,7 @@ def log(last: int, as_json: bool) -> None:
 @json_option
 def link(port: int | None, as_json: bool) -> None:
     """Print the address of a page that you serve here, for a browser that is to steer."""
-    from muster.cli.lookout.address import plain_address, signed_in
+    from muster.dashboard.server.address import plain_address, signed_in
     from muster.runtime.processes.process_specs import DASHBOARD_PORT
 
     address = signed_in(plain_address(port or DASHBOARD_PORT))
@@ -221,7 +221,7 @@ def _newest(log: Path, count: int) -> deque[str]:
 
 
 def _file() -> OperatorsFile:
-    from muster.cli.lookout.own_folder import OPERATORS, own_folder
+    from muster.dashboard.server.own_folder import OPERATORS, own_folder
     from muster.runtime.access.operators import OperatorsFile
 
     return OperatorsFile(own_folder() / OPERATORS)

@@ -76,7 +76,7 @@ def record(
       muster record --also '/.*/odom' --also /team/markers
     """
     from muster.cli.runs.recorder import Order, mend_files, record_team
-    from muster.cli.terminal.exits import FailedError
+    from muster.client.exits import FailedError
     from muster.dashboard.recording.folder import Limits
 
     if mend:

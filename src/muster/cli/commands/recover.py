@@ -12,8 +12,8 @@ from pathlib import Path
 
 import click
 
-from muster.cli.terminal.exits import RefusedError
 from muster.cli.terminal.output import echo, json_option, print_json
+from muster.client.exits import RefusedError
 
 ACCEPT = '--i-accept-data-loss'
 

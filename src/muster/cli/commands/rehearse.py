@@ -17,10 +17,10 @@ from muster.cli.arguments.seeds import Seeds
 from muster.cli.arguments.site_options import site_options
 from muster.cli.arguments.workers import scheduler_option
 from muster.cli.runs.preflight import check_before_run
-from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import echo, json_option
 from muster.cli.terminal.run_progress import RunProgress
 from muster.cli.terminal.simulation_report import failure_text, team_summary
+from muster.client.exits import ExitCode
 
 
 @click.command()

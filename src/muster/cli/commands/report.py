@@ -41,8 +41,8 @@ def report(run: Path, out: Path | None, team_file: str, as_json: bool) -> None:
     from muster.cli.play import report as rendering
     from muster.cli.play.judgement import judge_folder, plain
     from muster.cli.runs.reporting import read_story, write_page
-    from muster.cli.terminal.exits import ExitCode
     from muster.cli.terminal.output import print_json, print_rich
+    from muster.client.exits import ExitCode
 
     target = out or (run if run.is_dir() else run.parent) / 'report.html'
     story = read_story(run, team_file)

@@ -20,7 +20,6 @@ import click
 from muster.cli.arguments.quantities import Duration
 from muster.cli.arguments.seeds import Seeds
 from muster.cli.arguments.workers import scheduler_option
-from muster.cli.terminal.exits import ExitCode
 from muster.cli.terminal.output import echo, json_option
 from muster.cli.terminal.run_progress import RunProgress
 from muster.cli.terminal.simulation_report import (
@@ -29,6 +28,7 @@ from muster.cli.terminal.simulation_report import (
     headline,
     team_summary,
 )
+from muster.client.exits import ExitCode
 from muster.runtime.processes.stop_signals import StopSignals
 
 if TYPE_CHECKING:

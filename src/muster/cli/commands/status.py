@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 import click
 
-from muster.cli.terminal.exits import NoTeamError
 from muster.cli.terminal.output import json_option, print_json, print_rich
+from muster.client.exits import NoTeamError
 
 if TYPE_CHECKING:
     from muster.client.ros.team_link import TeamLink

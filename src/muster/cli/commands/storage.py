@@ -12,8 +12,8 @@ from typing import Any
 
 import click
 
-from muster.cli.terminal.exits import ExitCode, FailedError, RefusedError
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.client.exits import ExitCode, FailedError, RefusedError
 
 ACCEPT = '--i-accept-data-loss'
 

@@ -13,8 +13,8 @@ import click
 
 from muster.cli.arguments.options import asked_again, new_request_id
 from muster.cli.arguments.quantities import Duration
-from muster.cli.terminal.exits import FailedError, LeftAloneError
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.client.exits import FailedError, LeftAloneError
 
 if TYPE_CHECKING:
     from muster.core.ledger.task import Task
@@ -80,7 +80,7 @@ def submit_all(
       muster submit-all partition --faults
       muster submit-all my_shift.yaml --request-id monday_early --json
     """
-    from muster.cli.orders.reading import SUFFIXES, WORKBOOKS
+    from muster.client.orders.reading import SUFFIXES, WORKBOOKS
 
     if scenario.lower().endswith((*SUFFIXES, *WORKBOOKS)):
         from muster.cli.orders.submission import submit_orders

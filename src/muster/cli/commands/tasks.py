@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.task_options import label_option
-from muster.cli.terminal.exits import RefusedError
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
+from muster.client.exits import RefusedError
 
 if TYPE_CHECKING:
     from muster.client import Client
@@ -78,7 +78,7 @@ def tasks(
         print_json([task_fields(task) for task in shown])
         return
     if as_csv:
-        from muster.cli.orders.export import tasks_csv
+        from muster.client.orders.export import tasks_csv
 
         click.echo(tasks_csv(shown).encode(errors='replace'), nl=False)
     elif not shown:
@@ -121,7 +121,7 @@ def _show_actions(actions: list[Action], as_json: bool) -> None:
     from rich.table import Table
     from rich.text import Text
 
-    from muster.cli.orders.export import YEAR_2001_S
+    from muster.client.orders.export import YEAR_2001_S
 
     if as_json:
         print_json(actions)

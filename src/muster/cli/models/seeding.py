@@ -18,10 +18,10 @@ from rich.filesize import decimal
 from muster.cli.arguments.options import new_request_id
 from muster.cli.client.order import ask
 from muster.cli.models.trained import with_trained
-from muster.cli.terminal.exits import FailedError
 from muster.cli.terminal.output import echo, print_json
 from muster.client import Client
 from muster.client.errors import LeftAloneError
+from muster.client.exits import FailedError
 from muster.client.ros.live_runs import team_environment
 from muster.client.ros.model_observer import ModelObserver
 from muster.client.ros.ros_session import RosSession

@@ -11,9 +11,9 @@ import uuid
 from collections.abc import Sequence
 from pathlib import Path
 
-from muster.cli.terminal.exits import FailedError
 from muster.cli.terminal.output import echo
 from muster.client import Client
+from muster.client.exits import FailedError
 from muster.client.ros.live_runs import team_environment
 from muster.client.ros.ros_session import RosSession
 from muster.core.model_versions import ModelFile

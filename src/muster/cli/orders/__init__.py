@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Order lists: reading them from CSV and JSON Lines, sending them, and exporting tasks.
+"""Submits an order list, and prints what became of it.
 
 May import the layers of `cli` below it; no command.
 """

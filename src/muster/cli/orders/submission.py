@@ -12,11 +12,11 @@ from pathlib import Path
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
-from muster.cli.orders.reading import Order, in_words, read_orders
-from muster.cli.orders.sending import Outcome, Sender
 from muster.cli.terminal.output import echo, print_json
 from muster.client import Client
 from muster.client.errors import LeftAloneError, NoTeamError, OutcomeUnknownError, RefusedError
+from muster.client.orders.reading import Order, in_words, read_orders
+from muster.client.orders.sending import Outcome, Sender
 
 BATCH = 'order'
 LINE_EVERY = 1000

@@ -15,7 +15,7 @@ from functools import partial
 
 from muster.cli.play.director import Ask, Break, Director, Scene
 from muster.cli.play.simulated_time import SimulatedTime
-from muster.cli.terminal.exits import FailedError, NoTeamError
+from muster.client.exits import FailedError, NoTeamError
 from muster.client.ros.archive_reader import archived_tasks, has_left_ledger
 from muster.client.ros.requester import Bite
 from muster.client.ros.team_link import TeamLink

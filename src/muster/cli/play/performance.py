@@ -16,8 +16,6 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.cli.lookout.address import shown_address
-from muster.cli.lookout.port import free_port
 from muster.cli.play.director import Director, random_kill
 from muster.cli.play.judgement import judge_folder, plain
 from muster.cli.play.player import Player
@@ -25,8 +23,10 @@ from muster.cli.play.report import report
 from muster.cli.play.summary import RunFacts, RunSummary, progress_bounds
 from muster.cli.runs.preflight import check_before_run
 from muster.cli.runs.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
-from muster.cli.terminal.exits import FailedError
-from muster.cli.terminal.output import echo, print_json, print_rich
+from muster.client.exits import FailedError
+from muster.dashboard.output import echo, print_json, print_rich
+from muster.dashboard.server.address import shown_address
+from muster.dashboard.server.port import free_port
 from muster.dashboard.views import Board, View, view_of
 from muster.invariants.record import RUN_ENDED, RUN_READY, RUN_STARTED
 from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario

@@ -10,7 +10,7 @@ import time
 
 from rosgraph_msgs.msg import Clock
 
-from muster.cli.terminal.exits import RefusedError
+from muster.client.exits import RefusedError
 from muster.client.ros.readings import seconds
 from muster.client.ros.ros_session import RosSession
 from muster.ros.base import qos

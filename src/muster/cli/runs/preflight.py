@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from muster.cli.terminal.output import echo
+from muster.dashboard.output import echo
 
 if TYPE_CHECKING:
     from muster.runtime.files.team_file import Team

@@ -13,10 +13,8 @@ from dataclasses import dataclass
 from itertools import chain
 from pathlib import Path
 
-from muster.cli.lookout.address import plain_address, shown_address
-from muster.cli.lookout.port import free_port
-from muster.cli.terminal.exits import FailedError
 from muster.cli.terminal.output import echo, print_json
+from muster.client.exits import FailedError
 from muster.client.ros.live_runs import LiveRuns, given_domain, run_folder
 from muster.client.ros.ros_session import RosSession
 from muster.client.ros.team_link import FIND_S
@@ -24,6 +22,8 @@ from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import kept_plan
 from muster.dashboard.recording.folder import said_in
 from muster.dashboard.recording.player import Player
+from muster.dashboard.server.address import plain_address, shown_address
+from muster.dashboard.server.port import free_port
 from muster.ros.base.names import TEAM_STATUS
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import dashboard_spec

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from muster.cli.runs.team_run import new_folder
-from muster.cli.terminal.exits import FailedError
 from muster.cli.terminal.output import echo, print_json
+from muster.client.exits import FailedError
 from muster.client.ros.live_runs import LiveRuns, given_domain, run_folder, team_environment
 from muster.client.ros.ros_session import RosSession
 from muster.core.types import ConfigurationError

@@ -12,7 +12,7 @@ from typing import Any
 import msgspec
 
 from muster.cli.play.summary import facts_of
-from muster.cli.terminal.exits import FailedError
+from muster.client.exits import FailedError
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import kept_plan
 from muster.dashboard.recording.folder import files_in, said_in

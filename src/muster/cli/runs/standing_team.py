@@ -9,14 +9,14 @@ import random
 import sys
 from pathlib import Path
 
-from muster.cli.lookout.address import plain_address, shown_address
-from muster.cli.lookout.port import free_port
 from muster.cli.play.director import Director
 from muster.cli.play.player import Player
 from muster.cli.runs.preflight import check_before_run
 from muster.cli.runs.team_run import RunPlan, TeamRun, new_folder
-from muster.cli.terminal.exits import FailedError
-from muster.cli.terminal.output import echo, print_json
+from muster.client.exits import FailedError
+from muster.dashboard.output import echo, print_json
+from muster.dashboard.server.address import plain_address, shown_address
+from muster.dashboard.server.port import free_port
 from muster.dashboard.views import Board, view_of
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import find_config

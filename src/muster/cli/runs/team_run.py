@@ -16,7 +16,7 @@ from pathlib import Path
 from types import TracebackType
 
 from muster.cli.runs.name_check import require_unused_names
-from muster.cli.terminal.exits import FailedError
+from muster.client.exits import FailedError
 from muster.client.ros.live_runs import LiveRun, LiveRuns, run_folder
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.ros_session import RosSession

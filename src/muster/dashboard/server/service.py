@@ -16,14 +16,14 @@ from aiohttp import web
 
 from muster.api.server import add_api
 from muster.api.tokens import Tokens
-from muster.cli.arguments.options import account
-from muster.cli.lookout.address import is_loopback, shown_address
-from muster.cli.lookout.certificate import Certificate
-from muster.cli.lookout.follower import Follower
-from muster.cli.lookout.own_folder import DEEDS, OPERATORS, REFUSALS, own_folder
-from muster.cli.terminal.output import echo, print_json
+from muster.client.identity import account
 from muster.client.ros.live_runs import LiveRuns, run_folder
 from muster.core.types import ConfigurationError
+from muster.dashboard.output import echo, print_json
+from muster.dashboard.server.address import is_loopback, shown_address
+from muster.dashboard.server.certificate import Certificate
+from muster.dashboard.server.follower import Follower
+from muster.dashboard.server.own_folder import DEEDS, OPERATORS, REFUSALS, own_folder
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.blame import LOGGER

@@ -11,9 +11,9 @@ from urllib.parse import quote
 
 import msgspec
 
-from muster.cli.orders.reading import Order
 from muster.client import Client
 from muster.client.identity import new_request_id
+from muster.client.orders.reading import Order
 from muster.core.ledger.receipts import REUSED
 from muster.core.types import Check, Request, Response, Submit, TaskId, TaskSpec
 

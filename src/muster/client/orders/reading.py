@@ -17,9 +17,9 @@ from typing import Any
 
 import msgspec
 
-from muster.cli.orders.columns import Columns, LocalTime, is_header
 from muster.client.errors import InvalidRequestError
 from muster.client.models import MissionModel, TaskModel, parse_work
+from muster.client.orders.columns import Columns, LocalTime, is_header
 from muster.core.ledger.receipts import task_number
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.runtime.files.limits import MAX_ITEMS, MAX_MISTAKES

@@ -4,5 +4,5 @@
 """What `muster dashboard` does beside serving the page: it looks out for a team, follows it, and
 runs the page's errands.
 
-May import `client`, `arguments` and `terminal`; no command.
+May import the rest of `dashboard`, and everything below it.
 """

@@ -8,7 +8,7 @@ from __future__ import annotations
 import socket
 from typing import TextIO
 
-from muster.cli.lookout.own_folder import own_folder
+from muster.dashboard.server.own_folder import own_folder
 from muster.runtime.access.house_key import house_key
 
 _NAMES = {'127.0.0.1': 'localhost', '0.0.0.0': '', '::': ''}
