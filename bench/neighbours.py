@@ -26,8 +26,8 @@ import yaml
 from harness import percentile
 from muster_msgs.srv import InferTensors
 
-from muster.cli.checkup.discovery import private_environment
 from muster.client.ros.ros_session import RosSession
+from muster.doctor.discovery import private_environment
 from muster.ros.base import names, qos
 from muster.ros.inference.tensors import to_named
 

@@ -147,6 +147,11 @@ MOVES = {
         'address certificate follower own_folder port service'
     ),
     ('muster.cli.orders', 'muster.client.orders'): ('columns export reading sending'),
+    ('muster.cli.checkup', 'muster.doctor'): (
+        'discovery disk echo findings interfaces leftovers mending models robot_stop '
+        'robot_topics rounds signatures world'
+    ),
+    ('muster.cli.fleet', 'muster.rmf_adapter'): ('adapter interfaces server_link service topics'),
 }
 """Released modules by the package that they were in, and the one that they went to."""
 
@@ -161,6 +166,8 @@ RENAMES = {
     'muster.runtime.ladder_builder': 'muster.models.building',
     'muster.runtime.rollout': 'muster.models.rollout',
     'muster.cli.lookout': 'muster.dashboard.server',
+    'muster.cli.checkup': 'muster.doctor',
+    'muster.cli.fleet': 'muster.rmf_adapter',
 }
 """Released packages that moved as a whole, and modules whose own name changed."""
 

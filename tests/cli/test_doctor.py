@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from muster.cli.checkup import disk, interfaces, leftovers, models, rounds
-from muster.cli.checkup.discovery import check_discovery
-from muster.cli.checkup.findings import Finding
-from muster.cli.checkup.mending import mend
-from muster.cli.checkup.world import check_world
 from muster.cli.main import cli
+from muster.doctor import disk, interfaces, leftovers, models, rounds
+from muster.doctor.discovery import check_discovery
+from muster.doctor.findings import Finding
+from muster.doctor.mending import mend
+from muster.doctor.world import check_world
 
 
 def well(name: str) -> Finding:
@@ -182,8 +182,8 @@ def test_two_processes_hear_each_other():
 @pytest.mark.team
 @pytest.mark.ros
 def test_two_processes_in_different_domains_do_not(monkeypatch):
-    monkeypatch.setattr('muster.cli.checkup.discovery.FIND_S', 2.0)
-    monkeypatch.setattr('muster.cli.checkup.discovery.subprocess.Popen', _in_another_domain())
+    monkeypatch.setattr('muster.doctor.discovery.FIND_S', 2.0)
+    monkeypatch.setattr('muster.doctor.discovery.subprocess.Popen', _in_another_domain())
     finding = check_discovery()
     assert not finding.is_well
     assert 'firewall' in finding.remedy

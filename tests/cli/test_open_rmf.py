@@ -27,13 +27,13 @@ import pytest
 from aiohttp import web
 from click.testing import CliRunner
 
-from muster.cli.fleet import interfaces, server_link, topics
-from muster.cli.fleet.adapter import Terms
-from muster.cli.fleet.server_link import ServerLink
-from muster.cli.fleet.service import relay
-from muster.cli.fleet.topics import QUALITY, RmfTopics
 from muster.cli.main import cli
 from muster.client.ros.live_runs import LiveRuns
+from muster.rmf_adapter import interfaces, server_link, topics
+from muster.rmf_adapter.adapter import Terms
+from muster.rmf_adapter.server_link import ServerLink
+from muster.rmf_adapter.service import relay
+from muster.rmf_adapter.topics import QUALITY, RmfTopics
 
 FAKE = Path(__file__).with_name('fake_team.py')
 PATIENCE_S = 60.0

@@ -18,8 +18,8 @@ from click.testing import CliRunner
 from nav_msgs.msg import Odometry
 from wire import RobotProcesses, Wire
 
-from muster.cli.checkup.robot_stop import stop_time
 from muster.cli.main import cli
+from muster.doctor.robot_stop import stop_time
 from muster.ros.base import qos
 
 pytestmark = pytest.mark.ros

@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from muster.cli.checkup.signatures import check_operator_key
 from muster.cli.main import cli
 from muster.core.types import Cancel, ConfigurationError, Leave, Pause, Request, SetPause
+from muster.doctor.signatures import check_operator_key
 from muster.runtime.access.signers import FRESH_S, Verifier, read_signers
 from muster.runtime.access.signing_key import SigningKey, own_key, own_key_path, request_content
 from muster.runtime.files.share import find_config

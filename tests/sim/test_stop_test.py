@@ -11,7 +11,7 @@ from types import SimpleNamespace
 import pytest
 from nav_msgs.msg import Odometry
 
-from muster.cli.checkup import robot_stop
+from muster.doctor import robot_stop
 from muster.runtime.files.team_file import Coordination
 from muster.runtime.skills import Twist2D
 from muster_sim.process.pace import Pace

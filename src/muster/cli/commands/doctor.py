@@ -18,7 +18,7 @@ from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import ExitCode
 
 if TYPE_CHECKING:
-    from muster.cli.checkup.findings import Finding
+    from muster.doctor.findings import Finding
 
 
 @click.command()
@@ -58,9 +58,9 @@ def doctor(fix: bool, yes: bool, as_json: bool, robot: str | None = None, **opti
       muster doctor --robot g1_1
       muster doctor --robot g1_1 --stop-test
     """
-    from muster.cli.checkup.findings import findings_table
-    from muster.cli.checkup.mending import mend
-    from muster.cli.checkup.rounds import examine
+    from muster.doctor.findings import findings_table
+    from muster.doctor.mending import mend
+    from muster.doctor.rounds import examine
 
     if fix and as_json and not yes:
         raise click.UsageError('--fix asks, and --json leaves no room for that; give --yes too')
@@ -98,10 +98,10 @@ def _examine_robot(
         raise click.UsageError(f'--robot takes a name such as g1_1, not {robot!r}')
     if not 1.0 <= listen <= 600.0:
         raise click.UsageError(f'--listen takes 1 to 600 seconds, not {listen:g}')
-    from muster.cli.checkup.robot_stop import SPEED, check_stop
-    from muster.cli.checkup.robot_topics import RobotTopics
     from muster.client.ros.live_runs import LiveRuns, run_folder, team_environment
     from muster.client.ros.ros_session import RosSession
+    from muster.doctor.robot_stop import SPEED, check_stop
+    from muster.doctor.robot_topics import RobotTopics
     from muster.runtime.files.share import find_config
     from muster.runtime.files.team_file import Coordination, read_team
 

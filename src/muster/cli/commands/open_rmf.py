@@ -43,13 +43,13 @@ def open_rmf(fleet: str, level: str, server: str, beside_dispatcher: bool) -> No
     It may run on any computer that hears the team, before the team does or after. Needs the ROS
     package rmf_task_msgs.
     """
-    from muster.cli.fleet.interfaces import task_messages
+    from muster.rmf_adapter.interfaces import task_messages
 
     messages = task_messages()
 
-    from muster.cli.fleet.adapter import Terms
-    from muster.cli.fleet.service import serve
     from muster.client.ros.team_link import team_environment
+    from muster.rmf_adapter.adapter import Terms
+    from muster.rmf_adapter.service import serve
 
     terms = Terms(fleet=fleet, level=level, is_alone=not beside_dispatcher)
     environment = team_environment()

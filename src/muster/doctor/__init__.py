@@ -4,5 +4,5 @@
 """What `muster doctor` examines. Each check is a function that gives a finding and never
 raises.
 
-May import the layers of `cli` below it; no command.
+May import `dashboard` and everything below it.
 """

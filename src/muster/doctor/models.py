@@ -11,8 +11,8 @@ import time
 from pathlib import Path
 
 import muster.models.serving  # noqa: F401 (the settings of ONNX Runtime)
-from muster.cli.checkup.findings import Finding
-from muster.cli.checkup.mending import set_up
+from muster.doctor.findings import Finding
+from muster.doctor.mending import set_up
 
 NAME = 'models'
 POLICY = ('holosoma_inference', 'models/loco/g1_29dof', '*.onnx')

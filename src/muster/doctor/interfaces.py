@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import importlib
 
-from muster.cli.checkup.findings import Finding
-from muster.cli.checkup.mending import set_up
+from muster.doctor.findings import Finding
+from muster.doctor.mending import set_up
 
 NAME = 'interfaces'
 MODULES = {

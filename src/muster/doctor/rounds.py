@@ -7,14 +7,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from muster.cli.checkup.discovery import check_discovery
-from muster.cli.checkup.disk import check_disk
-from muster.cli.checkup.findings import Finding
-from muster.cli.checkup.interfaces import check_interfaces
-from muster.cli.checkup.leftovers import check_leftovers
-from muster.cli.checkup.models import check_models
-from muster.cli.checkup.signatures import check_operator_key
-from muster.cli.checkup.world import check_world
+from muster.doctor.discovery import check_discovery
+from muster.doctor.disk import check_disk
+from muster.doctor.findings import Finding
+from muster.doctor.interfaces import check_interfaces
+from muster.doctor.leftovers import check_leftovers
+from muster.doctor.models import check_models
+from muster.doctor.signatures import check_operator_key
+from muster.doctor.world import check_world
 
 CHECKS: dict[str, Callable[[], Finding]] = {
     'interfaces': check_interfaces,

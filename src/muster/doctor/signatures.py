@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from muster.cli.checkup.findings import Finding
 from muster.core.types import ConfigurationError
+from muster.doctor.findings import Finding
 from muster.runtime.access.signing_key import own_key, own_key_path
 
 NAME = 'operator key'

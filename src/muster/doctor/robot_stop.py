@@ -19,9 +19,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import accumulate, pairwise
 
-from muster.cli.checkup.findings import Finding
-from muster.cli.checkup.robot_topics import LONGEST_GAP_S, RobotTopics
 from muster.core.types import MusterError, Pose2D
+from muster.doctor.findings import Finding
+from muster.doctor.robot_topics import LONGEST_GAP_S, RobotTopics
 from muster.ros.base import names
 from muster.ros.skills.localisation import pose_from_msg
 from muster.ros.skills.velocity_output import VelocityOutput

@@ -10,9 +10,9 @@ import tempfile
 import time
 from pathlib import Path
 
-from muster.cli.checkup.discovery import private_environment
-from muster.cli.checkup.findings import Finding
 from muster.core.types import MusterError
+from muster.doctor.discovery import private_environment
+from muster.doctor.findings import Finding
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions, process_specs

@@ -10,8 +10,8 @@ import subprocess
 import sys
 import time
 
-from muster.cli.checkup.findings import Finding
 from muster.client.ros.live_runs import DOMAINS, domains_in_use
+from muster.doctor.findings import Finding
 
 NAME = 'discovery'
 FIND_S = 30.0
@@ -34,7 +34,7 @@ def check_discovery() -> Finding:
     """Call to a second process, and hear its echo."""
     environment = private_environment()
     process = subprocess.Popen(
-        [sys.executable, '-m', 'muster.cli.checkup.echo'],
+        [sys.executable, '-m', 'muster.doctor.echo'],
         env={**os.environ, **environment},
         stdin=subprocess.DEVNULL,
         stdout=subprocess.DEVNULL,
@@ -57,8 +57,8 @@ def _call(environment: dict[str, str], process: subprocess.Popen[str]) -> float 
     """[s] until the echo was heard; None if it was not."""
     from std_msgs.msg import String
 
-    from muster.cli.checkup.echo import CALL, ECHO
     from muster.client.ros.ros_session import RosSession
+    from muster.doctor.echo import CALL, ECHO
 
     heard: list[str] = []
     started = time.monotonic()

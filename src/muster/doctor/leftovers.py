@@ -14,7 +14,7 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-from muster.cli.checkup.findings import Finding
+from muster.doctor.findings import Finding
 
 NAME = 'shared memory'
 FOLDER = Path('/dev/shm')

@@ -17,8 +17,8 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from sensor_msgs.msg import BatteryState
 from std_msgs.msg import Bool
 
-from muster.cli.checkup.findings import Finding
 from muster.client.ros.ros_session import RosSession
+from muster.doctor.findings import Finding
 from muster.ros.base import names
 from muster.ros.skills.battery import SILENCE_S, BatteryGauge
 from muster.ros.skills.localisation import Localisation, pose_from_msg

@@ -13,16 +13,16 @@ from functools import partial
 
 from rclpy.executors import Executor
 
-from muster.cli.fleet.adapter import Audience, FleetAdapter, Terms
-from muster.cli.fleet.interfaces import TaskMessages, fleet_messages
-from muster.cli.fleet.server_link import ServerLink
-from muster.cli.fleet.topics import RmfTopics, open_node
 from muster.client.asynchronous import AsyncClient
 from muster.client.errors import NoTeamError
 from muster.client.ros.ros_session import RosSession
 from muster.client.ros.transport import RosTransport
 from muster.core.types import Request, Response
 from muster.open_rmf.desk import PATIENCE_S
+from muster.rmf_adapter.adapter import Audience, FleetAdapter, Terms
+from muster.rmf_adapter.interfaces import TaskMessages, fleet_messages
+from muster.rmf_adapter.server_link import ServerLink
+from muster.rmf_adapter.topics import RmfTopics, open_node
 from muster.runtime.processes.stop_signals import StopSignals
 
 LOOK_S = 0.1

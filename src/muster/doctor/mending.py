@@ -11,8 +11,8 @@ import sys
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
-from muster.cli.checkup.findings import Finding
 from muster.dashboard.output import echo
+from muster.doctor.findings import Finding
 
 
 def mend(

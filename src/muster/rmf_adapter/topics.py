@@ -19,8 +19,8 @@ from rclpy.qos import DurabilityPolicy, HistoryPolicy, QoSProfile, ReliabilityPo
 from rclpy.subscription import Subscription
 from std_msgs.msg import String
 
-from muster.cli.fleet.interfaces import TaskMessages
 from muster.core.types import RequestId
+from muster.rmf_adapter.interfaces import TaskMessages
 
 REQUESTS = 'task_api_requests'
 RESPONSES = 'task_api_responses'

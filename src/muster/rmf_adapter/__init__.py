@@ -3,5 +3,5 @@
 
 """What `muster open-rmf` does: a team on one side, the tools of Open-RMF on the other.
 
-May import the layers of `cli` below it; no command.
+May import `dashboard` and everything below it.
 """

@@ -12,7 +12,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from muster.cli.checkup.findings import Finding
+from muster.doctor.findings import Finding
 
 NAME = 'disk'
 APPENDS = 50

@@ -13,7 +13,6 @@ from typing import Any, Protocol
 
 import msgspec
 
-from muster.cli.fleet.topics import FLEET_UPDATE, TASK_LOG, TASK_UPDATE, ApiRequest, RmfTopics
 from muster.client.ros.team_link import TeamLink
 from muster.core.ledger.task import Task
 from muster.core.types import Request, RequestId, Response, Severity, TaskId
@@ -21,6 +20,7 @@ from muster.invariants.record import Record
 from muster.open_rmf.desk import PATIENCE_S, ApiDesk
 from muster.open_rmf.requests import Fleet, is_addressed
 from muster.open_rmf.states import fleet_state, task_log, task_state
+from muster.rmf_adapter.topics import FLEET_UPDATE, TASK_LOG, TASK_UPDATE, ApiRequest, RmfTopics
 
 FLEET_S = 1.0
 """[s] between two looks at the robots."""
