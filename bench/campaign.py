@@ -26,9 +26,9 @@ import yaml
 from campaign_speed import ROOT, median_ratio, source_of, time_in_turns
 from harness import Peer, Report, exit_status, parser, publish
 
-from muster.cli.campaigns.campaign_file import Plan, read_campaign
-from muster.cli.campaigns.running import Job, Outcome, run_job
-from muster.cli.campaigns.staging import stage_run
+from muster.scenarios.campaigns.campaign_file import Plan, read_campaign
+from muster.scenarios.campaigns.running import Job, Outcome, run_job
+from muster.scenarios.campaigns.staging import stage_run
 from muster.simulation.workers.executors import Workers, open_workers
 
 RELEASE = '866afaf9'

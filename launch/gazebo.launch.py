@@ -25,12 +25,12 @@ from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
 from launch_ros.actions import Node
 from launch_ros.substitutions import ExecutableInPackage
 
-from muster.cli.runs.name_check import require_unused_names
 from muster.core.types import ConfigurationError
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.isolation import simulation_environment
+from muster.scenarios.runs.name_check import require_unused_names
 from muster_sim.gazebo.bridge import bridge_config
 from muster_sim.gazebo.sdf import world_sdf
 

@@ -21,10 +21,10 @@ from launch.actions import (
 from launch.substitutions import LaunchConfiguration, ThisLaunchFileDir
 from launch_ros.actions import Node
 
-from muster.cli.runs.name_check import require_unused_names
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import SimulatorOptions, process_specs
+from muster.scenarios.runs.name_check import require_unused_names
 
 ARGUMENTS = (
     DeclareLaunchArgument(

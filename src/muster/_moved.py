@@ -152,6 +152,14 @@ MOVES = {
         'robot_topics rounds signatures world'
     ),
     ('muster.cli.fleet', 'muster.rmf_adapter'): ('adapter interfaces server_link service topics'),
+    ('muster.cli.play', 'muster.scenarios.play'): (
+        'director guest judgement performance player rehearsal rehearsal_faults '
+        'rehearsal_fields report simulated_time summary'
+    ),
+    ('muster.cli.campaigns', 'muster.scenarios.campaigns'): (
+        'analysis campaign_file charts report running staging store study wording'
+    ),
+    ('muster.cli.runs', 'muster.scenarios.runs'): ('team_run standing_team name_check preflight'),
 }
 """Released modules by the package that they were in, and the one that they went to."""
 
@@ -168,6 +176,8 @@ RENAMES = {
     'muster.cli.lookout': 'muster.dashboard.server',
     'muster.cli.checkup': 'muster.doctor',
     'muster.cli.fleet': 'muster.rmf_adapter',
+    'muster.cli.play': 'muster.scenarios.play',
+    'muster.cli.campaigns': 'muster.scenarios.campaigns',
 }
 """Released packages that moved as a whole, and modules whose own name changed."""
 

@@ -24,18 +24,18 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from muster.cli.campaigns.analysis import estimates, smallest_teams, team_of
-from muster.cli.campaigns.campaign_file import METRICS, read_campaign
-from muster.cli.campaigns.report import write_report
-from muster.cli.campaigns.running import OK, Job, Outcome, play, run_job
-from muster.cli.campaigns.staging import check_plan, idle_docks, stage_run
-from muster.cli.campaigns.store import open_store
-from muster.cli.campaigns.study import complete
 from muster.cli.main import cli as program
-from muster.cli.play.rehearsal import Rehearsal
 from muster.core.raft.timing import LAN
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
+from muster.scenarios.campaigns.analysis import estimates, smallest_teams, team_of
+from muster.scenarios.campaigns.campaign_file import METRICS, read_campaign
+from muster.scenarios.campaigns.report import write_report
+from muster.scenarios.campaigns.running import OK, Job, Outcome, play, run_job
+from muster.scenarios.campaigns.staging import check_plan, idle_docks, stage_run
+from muster.scenarios.campaigns.store import open_store
+from muster.scenarios.campaigns.study import complete
+from muster.scenarios.play.rehearsal import Rehearsal
 from muster.simulation.workers.executors import ClusterError, Workers
 
 from .conftest import MUSTER

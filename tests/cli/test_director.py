@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from muster.cli.play.director import Ask, Break, Director, Restart, Scene, random_kill
 from muster.runtime.files.scenario_file import Arrival, Fault, Scenario
+from muster.scenarios.play.director import Ask, Break, Director, Restart, Scene, random_kill
 
 ROBOTS = ('a', 'b', 'c')
 

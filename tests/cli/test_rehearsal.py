@@ -14,12 +14,12 @@ import pytest
 import yaml
 from pydantic import BaseModel
 
-from muster.cli.play.rehearsal import Rehearsal
-from muster.cli.play.rehearsal_fields import HONOURED, IGNORED, ignored_in
 from muster.runtime.faults.failures import FAILURES, Lasts
 from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
+from muster.scenarios.play.rehearsal import Rehearsal
+from muster.scenarios.play.rehearsal_fields import HONOURED, IGNORED, ignored_in
 from muster.simulation.run import RunResult
 
 PLACES = {'a': (0, 0), 'b': (4, 0), 'c': (4, 3), 'd': (0, 3)}

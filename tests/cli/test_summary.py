@@ -7,12 +7,12 @@ import pytest
 from click.testing import CliRunner
 
 from muster.cli.main import cli
-from muster.cli.play.summary import progress_bounds, summarise
 from muster.core.types import ConfigurationError
 from muster.invariants import encode_line
 from muster.invariants.record import PROCESS_GIVEN_UP
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.scenarios.play.summary import progress_bounds, summarise
 
 from .sample_run import sample_run
 

@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterator
 from functools import cache
 
-from muster.cli.play import summary
 from muster.core import types
 from muster.dashboard import recorder
 from muster.invariants import record
+from muster.scenarios.play import summary
 
 from .pages import DOCS, REFERENCE, ROOT, table, unquoted
 

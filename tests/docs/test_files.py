@@ -10,12 +10,12 @@ from typing import Any
 import pytest
 from pydantic import BaseModel
 
-from muster.cli.campaigns import campaign_file
 from muster.models.serving import ladder_file
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files import health_file, scenario_file, site_entries, team_file, world_file
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.scenarios.campaigns import campaign_file
 
 from .pages import DOCS, REFERENCE, table, unquoted
 

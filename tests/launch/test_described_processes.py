@@ -17,12 +17,12 @@ import yaml
 from stand_ins import FOLDER, LaunchContext, Node, Shutdown, processes
 
 from muster.cli.main import cli
-from muster.cli.runs import name_check
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import process_specs
 from muster.runtime.processes.supervisor import CANNOT_START
+from muster.scenarios.runs import name_check
 
 EVERYTHING = {
     'gazebo': {'scenario': 'partition'},

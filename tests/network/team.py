@@ -19,7 +19,6 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 from types import TracebackType
 
-from muster.cli.play.summary import progress_bounds
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec, TaskState
@@ -29,6 +28,7 @@ from muster.invariants.record import ALERT_RAISED, PROCESS_EXITED, PROCESS_START
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import ProcessSpec, RestartPolicy
 from muster.runtime.processes.supervisor import Exited, Started, Supervisor, find_executable
+from muster.scenarios.play.summary import progress_bounds
 
 from .hosts import DIES_WITH_US, Host, Switch
 

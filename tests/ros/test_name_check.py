@@ -12,8 +12,8 @@ import pytest
 from wire import Body, Wire
 
 from muster.cli.main import cli
-from muster.cli.runs import name_check
 from muster.core.types import Pose2D
+from muster.scenarios.runs import name_check
 
 pytestmark = [pytest.mark.ros]
 

@@ -18,7 +18,7 @@ MODULES = (
     'numba',
     'muster.ros.robot',
     'muster.cli.main',
-    'muster.cli.runs.standing_team',
+    'muster.scenarios.runs.standing_team',
     'muster_sim.main',
     'muster_sim.ros.simulation',
     'muster_sim.world',

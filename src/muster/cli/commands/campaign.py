@@ -21,7 +21,7 @@ from muster.cli.terminal.run_progress import RunProgress
 from muster.client.exits import ExitCode
 
 if TYPE_CHECKING:
-    from muster.cli.campaigns.running import Job
+    from muster.scenarios.campaigns.running import Job
 
 SHOWN = 10
 """Of failed runs, and of smallest teams."""
@@ -80,16 +80,16 @@ def campaign(
     """
     if only and seed is None:
         raise click.UsageError('--only chooses the run of --seed: give a seed too')
-    from muster.cli.campaigns.analysis import smallest_teams, team_of
-    from muster.cli.campaigns.campaign_file import read_campaign
-    from muster.cli.campaigns.report import MOST_ROWS, write_report
-    from muster.cli.campaigns.running import OK, Job
-    from muster.cli.campaigns.staging import check_plan, idle_docks
-    from muster.cli.campaigns.store import open_store
-    from muster.cli.campaigns.study import chosen, complete
-    from muster.cli.campaigns.wording import tally, verdict
-    from muster.cli.play.rehearsal_fields import ignored_in
     from muster.runtime.files.share import find_config
+    from muster.scenarios.campaigns.analysis import smallest_teams, team_of
+    from muster.scenarios.campaigns.campaign_file import read_campaign
+    from muster.scenarios.campaigns.report import MOST_ROWS, write_report
+    from muster.scenarios.campaigns.running import OK, Job
+    from muster.scenarios.campaigns.staging import check_plan, idle_docks
+    from muster.scenarios.campaigns.store import open_store
+    from muster.scenarios.campaigns.study import chosen, complete
+    from muster.scenarios.campaigns.wording import tally, verdict
+    from muster.scenarios.play.rehearsal_fields import ignored_in
     from muster.simulation.workers.executors import open_workers
 
     path = find_config(file, 'campaigns')
@@ -152,7 +152,7 @@ def campaign(
 
 
 def _one_run(job: Job, as_json: bool) -> ExitCode:
-    from muster.cli.campaigns.running import OK, play
+    from muster.scenarios.campaigns.running import OK, play
 
     folder = Path(tempfile.mkdtemp(prefix='muster_campaign_'))
     echo(f'The files of this run are in {folder}', err=True)

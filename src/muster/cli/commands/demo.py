@@ -74,7 +74,7 @@ def demo(
       muster demo --site office.building.yaml --robots 4 --tasks 8
       muster demo --faults random-kill --repeat 20 --no-view
     """
-    from muster.cli.play.performance import Performance, play_all
+    from muster.scenarios.play.performance import Performance, play_all
 
     performance = Performance(
         scenario=scenario,

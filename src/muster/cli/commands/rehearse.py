@@ -16,11 +16,11 @@ import click
 from muster.cli.arguments.seeds import Seeds
 from muster.cli.arguments.site_options import site_options
 from muster.cli.arguments.workers import scheduler_option
-from muster.cli.runs.preflight import check_before_run
 from muster.cli.terminal.output import echo, json_option
 from muster.cli.terminal.run_progress import RunProgress
 from muster.cli.terminal.simulation_report import failure_text, team_summary
 from muster.client.exits import ExitCode
+from muster.scenarios.runs.preflight import check_before_run
 
 
 @click.command()
@@ -55,11 +55,11 @@ def rehearse(
     """
     if trace and len(seeds) > 1:
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
-    from muster.cli.play.rehearsal import rehearse_stage
-    from muster.cli.play.rehearsal_faults import FAULT_MARK
-    from muster.cli.play.rehearsal_fields import ignored_in
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
+    from muster.scenarios.play.rehearsal import rehearse_stage
+    from muster.scenarios.play.rehearsal_faults import FAULT_MARK
+    from muster.scenarios.play.rehearsal_fields import ignored_in
     from muster.simulation.campaign import sum_up
     from muster.simulation.crew import results_of
 

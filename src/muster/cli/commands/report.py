@@ -38,11 +38,11 @@ def report(run: Path, out: Path | None, team_file: str, as_json: bool) -> None:
     A demo is judged again too, and its pictures are drawn anew. The exit status is then that of
     the demo: 0 only if it passed.
     """
-    from muster.cli.play import report as rendering
-    from muster.cli.play.judgement import judge_folder, plain
     from muster.cli.runs.reporting import read_story, write_page
     from muster.cli.terminal.output import print_json, print_rich
     from muster.client.exits import ExitCode
+    from muster.scenarios.play import report as rendering
+    from muster.scenarios.play.judgement import judge_folder, plain
 
     target = out or (run if run.is_dir() else run.parent) / 'report.html'
     story = read_story(run, team_file)

@@ -100,11 +100,11 @@ def submit_all(
 def _play(
     scenario: str, faults: bool, wait_for_robots: float | None, request_id: str, as_json: bool
 ) -> None:
-    from muster.cli.play.director import Director
-    from muster.cli.play.guest import Guest
     from muster.client.ros.team_link import TeamLink, team_environment
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
+    from muster.scenarios.play.director import Director
+    from muster.scenarios.play.guest import Guest
 
     stage = read_scenario(find_config(scenario, 'scenarios'))
     with TeamLink(team_environment()) as link:

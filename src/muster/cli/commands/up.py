@@ -55,7 +55,7 @@ def up(
     from muster.runtime.processes.fork_server import TEAM_MODULES, ForkServer
 
     with ForkServer(TEAM_MODULES) as fork_server:  # first, so that both import at the same time
-        from muster.cli.runs.standing_team import run_until_stopped
+        from muster.scenarios.runs.standing_team import run_until_stopped
 
         run_until_stopped(
             team,

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Starts, records and reports runs of a simulated team.
+"""Records, replays and reports the runs of a team.
 
-May import `play`, `lookout`, `client` and `terminal`; no command.
+May import `client` and `terminal`; no command.
 """

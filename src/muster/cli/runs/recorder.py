@@ -10,7 +10,6 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from muster.cli.runs.team_run import new_folder
 from muster.cli.terminal.output import echo, print_json
 from muster.client.exits import FailedError
 from muster.client.ros.live_runs import LiveRuns, given_domain, run_folder, team_environment
@@ -21,6 +20,7 @@ from muster.dashboard.recording.folder import Limits, Recording, files_in
 from muster.dashboard.recording.listener import TOLD, Listener
 from muster.runtime.files.share import find_config
 from muster.runtime.processes.stop_signals import StopSignals
+from muster.scenarios.runs.team_run import new_folder
 
 LOOK_S = 1.0
 """[s] between two looks for new topics, and the most that is lost with this process."""

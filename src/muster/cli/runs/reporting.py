@@ -11,7 +11,6 @@ from typing import Any
 
 import msgspec
 
-from muster.cli.play.summary import facts_of
 from muster.client.exits import FailedError
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.floor_plan import kept_plan
@@ -26,6 +25,7 @@ from muster.invariants.record import RUN_STARTED, stream_history
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
+from muster.scenarios.play.summary import facts_of
 
 EVENTS = 'events.jsonl'
 

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 
 from scipy.special import stdtrit
 
-from muster.cli.campaigns.campaign_file import METRICS, SHARES, Configuration, Goal, Plan
-from muster.cli.campaigns.store import Store, Values
+from muster.scenarios.campaigns.campaign_file import METRICS, SHARES, Configuration, Goal, Plan
+from muster.scenarios.campaigns.store import Store, Values
 
 SIZE_AXES = ('robots', 'docks', 'squads')
 """What makes a team small, the most important first."""

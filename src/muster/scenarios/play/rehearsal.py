@@ -15,14 +15,14 @@ from pathlib import Path
 
 import msgspec
 
-from muster.cli.play.director import EARLY, Ask, Break, Director, Restart, Scene
-from muster.cli.play.rehearsal_faults import FaultInjector
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import lane
 from muster.core.types import TEAM, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.scenario_file import Stage, read_scenario
 from muster.runtime.files.world_file import World
+from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
+from muster.scenarios.play.rehearsal_faults import FaultInjector
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import RunResult
 from muster.simulation.terrain import Doorway

@@ -14,11 +14,11 @@ from matplotlib.backends.backend_agg import FigureCanvasAgg
 from matplotlib.figure import Figure
 from matplotlib.lines import Line2D
 
-from muster.cli.campaigns.analysis import Estimate
-from muster.cli.campaigns.campaign_file import Goal
-from muster.cli.campaigns.wording import SHOWN
 from muster.dashboard.timeline import KIND_COLOURS
 from muster.runtime.charts import plain_text
+from muster.scenarios.campaigns.analysis import Estimate
+from muster.scenarios.campaigns.campaign_file import Goal
+from muster.scenarios.campaigns.wording import SHOWN
 
 MOST_LINES = len(KIND_COLOURS)
 MOST_TICKS = 12

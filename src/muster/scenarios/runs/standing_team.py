@@ -9,10 +9,6 @@ import random
 import sys
 from pathlib import Path
 
-from muster.cli.play.director import Director
-from muster.cli.play.player import Player
-from muster.cli.runs.preflight import check_before_run
-from muster.cli.runs.team_run import RunPlan, TeamRun, new_folder
 from muster.client.exits import FailedError
 from muster.dashboard.output import echo, print_json
 from muster.dashboard.server.address import plain_address, shown_address
@@ -24,6 +20,10 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.fork_server import ForkServer
 from muster.runtime.processes.process_specs import RestartPolicy, SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
+from muster.scenarios.play.director import Director
+from muster.scenarios.play.player import Player
+from muster.scenarios.runs.preflight import check_before_run
+from muster.scenarios.runs.team_run import RunPlan, TeamRun, new_folder
 
 ROTATE_BYTES = 50_000_000
 """Size of one file of the event log."""

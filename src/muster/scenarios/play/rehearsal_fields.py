@@ -12,8 +12,8 @@ from collections.abc import Iterator, Mapping
 
 from pydantic import BaseModel
 
-from muster.cli.play.rehearsal_faults import FALLS, STOPS
 from muster.runtime.files.scenario_file import Stage
+from muster.scenarios.play.rehearsal_faults import FALLS, STOPS
 
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '

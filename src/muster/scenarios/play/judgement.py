@@ -10,13 +10,13 @@ from typing import Any
 
 import msgspec
 
-from muster.cli.play.summary import RunSummary, facts_of, summarise
 from muster.core.types import ConfigurationError
 from muster.dashboard.paths import draw_paths
 from muster.dashboard.timeline import draw_timeline
 from muster.invariants import read_history
 from muster.invariants.record import RUN_READY
 from muster.runtime.files.team_file import read_team
+from muster.scenarios.play.summary import RunSummary, facts_of, summarise
 
 
 def judge_folder(folder: Path) -> RunSummary:

@@ -13,8 +13,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from muster.cli.play.director import Ask, Break, Director, Scene
-from muster.cli.play.simulated_time import SimulatedTime
 from muster.client.exits import FailedError, NoTeamError
 from muster.client.ros.archive_reader import archived_tasks, has_left_ledger
 from muster.client.ros.requester import Bite
@@ -22,6 +20,8 @@ from muster.client.ros.team_link import TeamLink
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId
+from muster.scenarios.play.director import Ask, Break, Director, Scene
+from muster.scenarios.play.simulated_time import SimulatedTime
 
 SILENT_S = 30.0
 """[s] without word of the time after which waiting is given up."""

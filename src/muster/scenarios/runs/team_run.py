@@ -15,7 +15,6 @@ from datetime import datetime
 from pathlib import Path
 from types import TracebackType
 
-from muster.cli.runs.name_check import require_unused_names
 from muster.client.exits import FailedError
 from muster.client.ros.live_runs import LiveRun, LiveRuns, run_folder
 from muster.client.ros.observer import TeamObserver
@@ -37,6 +36,7 @@ from muster.runtime.processes.process_specs import (
 )
 from muster.runtime.processes.stop_signals import StopSignals
 from muster.runtime.processes.supervisor import Change, Exited, GivenUp, Started, Supervisor
+from muster.scenarios.runs.name_check import require_unused_names
 
 READY_S = 180.0
 """[s] that a team is given to start: on a busy machine loading the models takes longest."""

@@ -17,14 +17,14 @@ from importlib.resources import files
 from pathlib import Path
 from typing import TextIO
 
-from muster.cli.campaigns.analysis import Estimate, Row, estimates, rows, smallest_teams
-from muster.cli.campaigns.campaign_file import METRICS, Plan, label
-from muster.cli.campaigns.charts import MOST_LINES, Line, chart
-from muster.cli.campaigns.staging import described
-from muster.cli.campaigns.store import Store
-from muster.cli.campaigns.wording import SHOWN, limits, tally, verdict
 from muster.client.exits import FailedError
 from muster.runtime.files.table import as_text
+from muster.scenarios.campaigns.analysis import Estimate, Row, estimates, rows, smallest_teams
+from muster.scenarios.campaigns.campaign_file import METRICS, Plan, label
+from muster.scenarios.campaigns.charts import MOST_LINES, Line, chart
+from muster.scenarios.campaigns.staging import described
+from muster.scenarios.campaigns.store import Store
+from muster.scenarios.campaigns.wording import SHOWN, limits, tally, verdict
 
 MOST_ROWS = 2000
 """Of a table on the page; the CSV file has all."""

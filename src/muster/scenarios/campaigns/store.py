@@ -12,10 +12,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager
 from pathlib import Path
 
-from muster.cli.campaigns.campaign_file import METRICS, Plan, label
-from muster.cli.campaigns.running import BROKEN, CRASHED, HUNG, OK, Job, Outcome
 from muster.client.exits import FailedError
 from muster.core.types import ConfigurationError
+from muster.scenarios.campaigns.campaign_file import METRICS, Plan, label
+from muster.scenarios.campaigns.running import BROKEN, CRASHED, HUNG, OK, Job, Outcome
 
 Values = Sequence[float | None]
 """In the order of `METRICS`."""

@@ -15,11 +15,11 @@ from pathlib import Path
 
 import numpy as np
 
-from muster.cli.campaigns.campaign_file import Configuration, Plan
-from muster.cli.campaigns.staging import scratch_folder, stage_run
-from muster.cli.play.rehearsal import RUN, Rehearsal
 from muster.core.types import ConfigurationError, TaskState
 from muster.runtime.files.scenario_file import Stage
+from muster.scenarios.campaigns.campaign_file import Configuration, Plan
+from muster.scenarios.campaigns.staging import scratch_folder, stage_run
+from muster.scenarios.play.rehearsal import RUN, Rehearsal
 from muster.simulation.workers.process import CrashError
 
 OK, BROKEN, CRASHED, HUNG, INVALID = 'ok', 'broken', 'crashed', 'hung', 'invalid'
@@ -141,8 +141,8 @@ def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
     history = read_history(Path(summary['folder']) / 'events.jsonl')
     if not (ledger := ledger_of(history)):
         raise CrashError('; '.join(summary['shortcomings']))
-    from muster.cli.play.summary import summarise
     from muster.dashboard.report.figures import robot_figures
+    from muster.scenarios.play.summary import summarise
 
     times = {}
     for task in ledger.values():

@@ -3,5 +3,5 @@
 
 """Plays a scenario to a team, and says afterwards what came of it.
 
-May import `runs`, `lookout`, `client`, `arguments` and `terminal`; no command.
+May import `runs`, and everything below `scenarios`.
 """

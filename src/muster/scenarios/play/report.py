@@ -12,10 +12,10 @@ from rich.console import RenderableType
 from rich.table import Table
 from rich.text import Text
 
-from muster.cli.play.summary import ApartLine, Failover, Return, RunSummary
 from muster.core.types import TaskState
 from muster.dashboard.tables import STATE_STYLES
 from muster.invariants import Verdict
+from muster.scenarios.play.summary import ApartLine, Failover, Return, RunSummary
 
 OFFENCES_SHOWN = 5
 

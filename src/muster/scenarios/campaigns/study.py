@@ -9,10 +9,10 @@ import shlex
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
-from muster.cli.campaigns.campaign_file import Configuration, Plan, label
-from muster.cli.campaigns.running import CRASHED, HUNG, Job, Outcome, run_job
-from muster.cli.campaigns.store import Store
 from muster.core.types import ConfigurationError
+from muster.scenarios.campaigns.campaign_file import Configuration, Plan, label
+from muster.scenarios.campaigns.running import CRASHED, HUNG, Job, Outcome, run_job
+from muster.scenarios.campaigns.store import Store
 from muster.simulation.workers.executors import Workers
 from muster.simulation.workers.process import HangError
 

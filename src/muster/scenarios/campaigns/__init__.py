@@ -7,5 +7,5 @@
 which `running` plays and measures. `store` keeps the results, `study` makes the runs that are
 missing, and `analysis` sums them up for `report`, with its `charts` and `wording`.
 
-May import `orders`, `play`, `runs`, `arguments` and `terminal`; no command.
+May import `play` and `runs`, and everything below `scenarios`.
 """

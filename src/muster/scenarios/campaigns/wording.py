@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from muster.cli.campaigns.analysis import SIZE_AXES, Answer
-from muster.cli.campaigns.campaign_file import Configuration, Goal, label
-from muster.cli.campaigns.staging import described
+from muster.scenarios.campaigns.analysis import SIZE_AXES, Answer
+from muster.scenarios.campaigns.campaign_file import Configuration, Goal, label
+from muster.scenarios.campaigns.staging import described
 
 
 class Shown(NamedTuple):

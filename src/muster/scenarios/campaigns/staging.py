@@ -22,7 +22,6 @@ from typing import Any
 
 import yaml
 
-from muster.cli.campaigns.campaign_file import Conditions, Configuration, Plan, Rate, label
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.faults.failures import FAILURES, Lasts
 from muster.runtime.files.limits import MAX_ITEMS
@@ -31,6 +30,7 @@ from muster.runtime.files.team_file import Team
 from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, World, read_world
 from muster.runtime.files.yaml_file import read_yaml
+from muster.scenarios.campaigns.campaign_file import Conditions, Configuration, Plan, Rate, label
 from muster.simulation.workers.executors import ClusterError
 from muster.sites import connected_places
 from muster.sites.checking import require_runnable

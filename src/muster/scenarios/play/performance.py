@@ -16,13 +16,6 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.cli.play.director import Director, random_kill
-from muster.cli.play.judgement import judge_folder, plain
-from muster.cli.play.player import Player
-from muster.cli.play.report import report
-from muster.cli.play.summary import RunFacts, RunSummary, progress_bounds
-from muster.cli.runs.preflight import check_before_run
-from muster.cli.runs.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
 from muster.client.exits import FailedError
 from muster.dashboard.output import echo, print_json, print_rich
 from muster.dashboard.server.address import shown_address
@@ -33,6 +26,13 @@ from muster.runtime.files.scenario_file import Scenario, Stage, read_scenario
 from muster.runtime.files.share import find_config
 from muster.runtime.processes.process_specs import SimulatorOptions
 from muster.runtime.processes.stop_signals import StopSignals
+from muster.scenarios.play.director import Director, random_kill
+from muster.scenarios.play.judgement import judge_folder, plain
+from muster.scenarios.play.player import Player
+from muster.scenarios.play.report import report
+from muster.scenarios.play.summary import RunFacts, RunSummary, progress_bounds
+from muster.scenarios.runs.preflight import check_before_run
+from muster.scenarios.runs.team_run import NEVER_RESTARTED, RunPlan, TeamRun, new_folder
 
 
 @dataclass(frozen=True)

@@ -11,12 +11,12 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.cli.play.director import EARLY, Ask, Break, Director, Restart, Scene
-from muster.cli.runs.team_run import TeamRun
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Bite, Injector, Requester
 from muster.core.types import Request, Response, RobotId, Submit, TaskState
 from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_SENT
+from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
+from muster.scenarios.runs.team_run import TeamRun
 
 PATIENCE_S = 15.0
 """[s] that the simulator is given to answer about a fault: it waits until it has seen it bite."""
