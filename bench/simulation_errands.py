@@ -12,9 +12,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from muster.core.types import Pose2D
+from muster.execution.skills import BodyView, Twist2D
 from muster.runtime.files.floor import Floor as Solid
 from muster.runtime.files.world_file import World as Floor
-from muster.runtime.skills import BodyView, Twist2D
 from muster.skills.arrival import Arrival
 from muster.skills.navigation import Getting, Navigator
 from muster.skills.routing import Router

@@ -27,12 +27,12 @@ from muster.core.coordinator.base.events import BodySensed, Event, SkillEnded, S
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Outcome, Pose2D, RobotReport, Stop, Submit, TaskSpec
-from muster.ros.skills.gate import Gate
+from muster.execution.gate import Gate
+from muster.execution.skills import BodyView, Twist2D
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import traffic_of
-from muster.runtime.skills import BodyView, Twist2D
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.skills.go_to import GoTo
 from muster_sim.simulation_setup import RobotStart, Setup

@@ -160,6 +160,11 @@ MOVES = {
         'analysis campaign_file charts report running staging store study wording'
     ),
     ('muster.cli.runs', 'muster.scenarios.runs'): ('team_run standing_team name_check preflight'),
+    ('muster.runtime', 'muster.execution'): ('skills piloted skill_parameters building_access'),
+    ('muster.ros.skills', 'muster.execution'): (
+        'execution gate fencing speed_limit motion_monitor'
+    ),
+    ('muster.ros.base', 'muster.execution'): ('authority'),
 }
 """Released modules by the package that they were in, and the one that they went to."""
 

@@ -18,8 +18,8 @@ from runtime.test_piloted import WORLD, Pilot
 
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.types import Outcome, Pose2D, RobotReport, Stop, TaskSpec
-from muster.runtime.piloted import Getting, Leg
-from muster.runtime.skills import BodyView, Twist2D
+from muster.execution.piloted import Getting, Leg
+from muster.execution.skills import BodyView, Twist2D
 
 from .pages import DOCS, ROOT, all_blocks, blocks, relative
 

@@ -43,7 +43,7 @@ def test_the_skill_installs_and_is_found_and_passes_its_test(
     install = ('pip', 'install', '--quiet', '--no-deps', '--no-build-isolation', '--no-index')
     run(*install, '--disable-pip-version-check', '--target', str(site), str(package))
     environment = {**os.environ, 'PYTHONPATH': str(site)}
-    find = 'from muster.runtime.skills import installed_skills; print(*installed_skills())'
+    find = 'from muster.execution.skills import installed_skills; print(*installed_skills())'
     found = subprocess.run(
         [sys.executable, '-c', find], env=environment, capture_output=True, text=True, check=True
     )

@@ -191,7 +191,7 @@ def test_the_goal_is_cancelled_when_the_lease_runs_out(site: Site) -> None:
     site.robots.stop('r1')
     lapse = f"""
 from pathlib import Path
-from muster.ros.base.authority import Authority
+from muster.execution.authority import Authority
 renew, flag = Authority.renew, Path({str(site.log.with_name('lapse'))!r})
 Authority.renew = lambda self, now, left: renew(self, now, 0.0 if flag.exists() else left)
 """

@@ -14,9 +14,9 @@ from rclpy.logging import get_logger
 from rclpy.qos import DurabilityPolicy, QoSProfile
 from rclpy.signals import SignalHandlerOptions
 
+from muster.execution.building_access import BuildingStatus, Needs
 from muster.ros.base.fuse import Fuse
 from muster.ros.skills.building_link import BuildingLink
-from muster.runtime.building_access import BuildingStatus, Needs
 
 pytestmark = pytest.mark.ros
 

@@ -14,11 +14,11 @@ import pytest
 from sensor_msgs.msg import BatteryState
 
 from muster.core.types import Pose2D
+from muster.execution.motion_monitor import MotionMonitor
+from muster.execution.skills import Twist2D
 from muster.ros.skills.battery import BatteryGauge
 from muster.ros.skills.driver_diagnostics import number_in
-from muster.ros.skills.motion_monitor import MotionMonitor
 from muster.runtime import computer
-from muster.runtime.skills import Twist2D
 
 
 @pytest.mark.parametrize(

@@ -12,10 +12,10 @@ from typing import Any
 import pytest
 
 from muster.core.types import Outcome, Pose2D, TaskSpec
-from muster.ros.base.authority import Authority
-from muster.ros.skills.execution import Execution, Limits
-from muster.ros.skills.fencing import CAPACITY, Fence
-from muster.runtime.skills import BodyView, SkillStep, Twist2D
+from muster.execution.authority import Authority
+from muster.execution.execution import Execution, Limits
+from muster.execution.fencing import CAPACITY, Fence
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 FORWARD = SkillStep(command=Twist2D(0.5), progress=0.3, activity='walking')
 LIMITS = Limits(sensing_timeout_s=1.0, coordinator_timeout_s=1.0)

@@ -11,9 +11,9 @@ from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import Pose2D
-from muster.ros.base.authority import Authority
-from muster.ros.skills.gate import LOOKS_S, Gate
-from muster.runtime.skills import SkillStep, Twist2D
+from muster.execution.authority import Authority
+from muster.execution.gate import LOOKS_S, Gate
+from muster.execution.skills import SkillStep, Twist2D
 
 PLACES = {'hall': Pose2D(0, 0), 'door': Pose2D(10, 0), 'yard': Pose2D(20, 0), 'end': Pose2D(30, 0)}
 LANES = (('hall', 'door'), ('door', 'yard'), ('yard', 'end'))

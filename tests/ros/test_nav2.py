@@ -35,8 +35,9 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.health.fault_tree import FaultTree
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
+from muster.execution.authority import Authority
+from muster.execution.skills import installed_skills
 from muster.ros.base import names, qos
-from muster.ros.base.authority import Authority
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
@@ -48,7 +49,6 @@ from muster.ros.skills.nav2 import Nav2Interfaces, nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
 from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.world_file import Place, World
-from muster.runtime.skills import installed_skills
 
 PATIENCE_S = 90.0
 WORLD = World(

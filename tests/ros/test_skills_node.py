@@ -33,8 +33,9 @@ from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.health.fault_tree import FaultTree, Mode, Provision
 from muster.core.health.faults import Limit
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.execution.authority import Authority
+from muster.execution.skills import BodyView, Sight, SkillStep, Trouble, Twist2D
 from muster.ros.base import names, qos
-from muster.ros.base.authority import Authority
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
@@ -43,7 +44,6 @@ from muster.ros.skills.skills_node import SkillsNode
 from muster.ros.skills.workplace import Workplace
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import Place, World
-from muster.runtime.skills import BodyView, Sight, SkillStep, Trouble, Twist2D
 
 pytestmark = [pytest.mark.ros]
 

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
-from muster.runtime import piloted
+from muster.execution import piloted
+from muster.execution.piloted import Getting, Leg, PilotedGoTo, piloted_skills
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.runtime.files.world_file import Place, World
-from muster.runtime.piloted import Getting, Leg, PilotedGoTo, piloted_skills
-from muster.runtime.skills import BodyView, SkillStep, Twist2D
 
 WORLD = World(
     name='hall',

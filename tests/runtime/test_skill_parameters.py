@@ -10,11 +10,11 @@ from pathlib import Path
 import pytest
 
 from muster.core.types import ConfigurationError, TaskSpec
+from muster.execution.skill_parameters import Parameter, declared_parameters, final_yaw
 from muster.runtime.files.team_file import SkillEntry
-from muster.runtime.skill_parameters import Parameter, declared_parameters, final_yaw
 
 SKILLS = """
-from muster.runtime.skill_parameters import Parameter
+from muster.execution.skill_parameters import Parameter
 class Wave:
     PARAMETERS = (Parameter('times', type='integer'),)
 class Silent: ...

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from muster.core.types import Pose2D
-from muster.runtime.skills import BodyView, Skill, SkillStep, Twist2D
+from muster.execution.skills import BodyView, Skill, SkillStep, Twist2D
 
 PERIOD_S = 0.05
 LAG_S = 0.3

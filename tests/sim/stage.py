@@ -14,9 +14,9 @@ from typing import Literal
 import numpy as np
 
 from muster.core.types import Pose2D
+from muster.execution.skills import FALLEN, SHUT, BodyView, Sight, Skill, SkillStep, Twist2D
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.world_file import World, read_world
-from muster.runtime.skills import FALLEN, SHUT, BodyView, Sight, Skill, SkillStep, Twist2D
 from muster.skills.sightings import question, sightings
 from muster_sim import rotations
 from muster_sim.bodies.head_camera import HeadCamera

@@ -8,9 +8,14 @@ import dataclasses
 import pytest
 
 from muster.core.types import Outcome, Pose2D
-from muster.runtime.building_access import DOOR_PATIENCE_S, LIFT_PATIENCE_S, BuildingAccess, Needs
+from muster.execution.building_access import (
+    DOOR_PATIENCE_S,
+    LIFT_PATIENCE_S,
+    BuildingAccess,
+    Needs,
+)
+from muster.execution.skills import SkillStep, Twist2D
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import SkillStep, Twist2D
 from muster.skills.carry_parcel import CarryParcel
 from muster_sim.scene.doors import PASSABLE
 

@@ -7,8 +7,8 @@ import msgspec
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.execution.skills import BodyView, Twist2D, installed_skills
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import BodyView, Twist2D, installed_skills
 from muster.skills.charge import NO_CONTACT_S, Charge
 
 from .puppets import PERIOD_S, Puppets

@@ -10,8 +10,8 @@ from typing import Literal
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D
+from muster.execution.skills import Trouble
 from muster.runtime.files.world_file import Door, Place, Wall, World
-from muster.runtime.skills import Trouble
 from muster.skills.go_to import GoTo
 from muster.skills.open_door import OpenDoor
 from muster_sim.requests import Obstruct

@@ -14,10 +14,10 @@ import numpy as np
 import pytest
 
 from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
+from muster.execution.skills import BodyView, Twist2D
 from muster.runtime.faults.failures import FAILURES, MEND, Failure, Lasts
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.world_file import Box
-from muster.runtime.skills import BodyView, Twist2D
 from muster.sites.derivation import derive_roadmap
 from muster.skills.inspect import Inspect
 from muster_sim.failures.injuries import Injuries

@@ -13,12 +13,12 @@ import sys
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome
+from muster.execution.skills import SkillStep, Trouble
 from muster.models.serving.ladder_file import read_ladder
 from muster.models.serving.network import open_network
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.share import find_config
 from muster.runtime.files.world_file import Parcel, Person, Place, World
-from muster.runtime.skills import SkillStep, Trouble
 from muster.skills.inspect import Inspect
 from muster.skills.sightings import question, sightings
 from muster_sim.bodies.head_camera import HeadCamera

@@ -8,10 +8,10 @@ import dataclasses
 from muster.core.site.obstacles import REMEMBERED_S, ObstacleMemory
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Outcome, Pose2D
-from muster.ros.skills.speed_limit import within_speed_limit
+from muster.execution.piloted import Getting, Leg, PilotedGoTo
+from muster.execution.skills import BodyView, SkillStep, Twist2D
+from muster.execution.speed_limit import within_speed_limit
 from muster.runtime.files.world_file import World
-from muster.runtime.piloted import Getting, Leg, PilotedGoTo
-from muster.runtime.skills import BodyView, SkillStep, Twist2D
 from muster.skills.go_to import GoTo
 
 from .stage import Stage

@@ -12,8 +12,8 @@ import pytest
 from nav_msgs.msg import Odometry
 
 from muster.doctor import robot_stop
+from muster.execution.skills import Twist2D
 from muster.runtime.files.team_file import Coordination
-from muster.runtime.skills import Twist2D
 from muster_sim.process.pace import Pace
 from muster_sim.setup_file import read_setup
 from muster_sim.simulation_setup import RobotStart

@@ -9,8 +9,8 @@ import random
 import pytest
 
 from muster.core.types import ConfigurationError, Outcome, Stop, TaskSpec
+from muster.execution.skills import Trouble, Twist2D, installed_skills
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import Trouble, Twist2D, installed_skills
 from muster.skills.go_to import GoTo
 from muster.skills.hold import Hold
 from muster.skills.inspect import Inspect

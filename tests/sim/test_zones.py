@@ -10,9 +10,9 @@ from dataclasses import replace
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.types import Outcome, Pose2D
-from muster.ros.skills.gate import Gate
+from muster.execution.gate import Gate
+from muster.execution.skills import BodyView, Skill, SkillStep
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import BodyView, Skill, SkillStep
 from muster.skills.go_to import GoTo
 
 from .puppets import Puppets

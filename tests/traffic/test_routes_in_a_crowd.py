@@ -10,9 +10,9 @@ from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guidance import expected_delays
 from muster.core.traffic.guide import Guide, Permit
 from muster.core.types import FALLEN, Blocker, Delay, Pose2D
+from muster.execution.skills import BodyView, Twist2D
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import traffic_of
-from muster.runtime.skills import BodyView, Twist2D
 from muster.skills.navigation import Navigator
 from muster.skills.routing import Router
 

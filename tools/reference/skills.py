@@ -8,7 +8,7 @@ from __future__ import annotations
 import inspect
 import sys
 
-from muster.runtime.skills import Trouble, installed_skills
+from muster.execution.skills import Trouble, installed_skills
 
 
 def describe_skills() -> str:

@@ -11,8 +11,8 @@ from __future__ import annotations
 import math
 
 from muster.core.types import Pose2D
+from muster.execution.skills import Twist2D
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import Twist2D
 from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.scene.pedestrians import Array, Pedestrians
 

@@ -15,7 +15,7 @@ from sensor_msgs.msg import BatteryState, Imu, JointState, Temperature
 from std_msgs.msg import Header
 
 from muster.core.types import LEVEL_MARK
-from muster.runtime.skills import FALLEN, SHUT
+from muster.execution.skills import FALLEN, SHUT
 from muster.skills.sightings import Sighting
 from muster_sim import rotations
 from muster_sim.bodies.battery import CellRow

@@ -22,10 +22,10 @@ from itertools import accumulate, pairwise
 from muster.core.types import MusterError, Pose2D
 from muster.doctor.findings import Finding
 from muster.doctor.robot_topics import LONGEST_GAP_S, RobotTopics
+from muster.execution.skills import Twist2D
 from muster.ros.base import names
 from muster.ros.skills.localisation import pose_from_msg
 from muster.ros.skills.velocity_output import VelocityOutput
-from muster.runtime.skills import Twist2D
 
 NAME = 'stop'
 SPEED = 0.25

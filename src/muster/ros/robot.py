@@ -20,10 +20,11 @@ from rclpy.signals import SignalHandlerOptions
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.types import StorageError
+from muster.execution.authority import Authority
+from muster.execution.skills import installed_skills
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.trainer import require_installed
 from muster.ros.base import names
-from muster.ros.base.authority import Authority
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
@@ -38,7 +39,6 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
-from muster.runtime.skills import installed_skills
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""

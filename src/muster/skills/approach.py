@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from muster.runtime.skills import BodyView, SkillStep
+from muster.execution.skills import BodyView, SkillStep
 from muster.skills.navigation import Leg
 
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 
 from muster.core.types import Pose2D
-from muster.runtime.skills import BodyView, Twist2D
+from muster.execution.skills import BodyView, Twist2D
 
 NEAR_M = 0.09
 NEAR_RAD = math.radians(5.0)

@@ -17,9 +17,9 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.execution.skill_parameters import Parameter
+from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import World
-from muster.runtime.skill_parameters import Parameter
-from muster.runtime.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble, Twist2D
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.navigation import Getting, Leg, Navigator

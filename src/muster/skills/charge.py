@@ -12,10 +12,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
-from muster.runtime import piloted
+from muster.execution import piloted
+from muster.execution.skill_parameters import Parameter
+from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.runtime.files.world_file import DOCK, World
-from muster.runtime.skill_parameters import Parameter
-from muster.runtime.skills import BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.navigation import Getting, Navigator

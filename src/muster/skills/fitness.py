@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from muster.core.types import Outcome
-from muster.runtime.skills import BodyView, SkillStep, Trouble
+from muster.execution.skills import BodyView, SkillStep, Trouble
 
 STALE_S = 0.4
 """[s] without odometry after which a body stops: it does not know where it walks."""

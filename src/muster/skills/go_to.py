@@ -10,9 +10,9 @@ import itertools
 from msgspec.structs import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.execution.skill_parameters import YAW, final_yaw
+from muster.execution.skills import BodyView, SkillStep
 from muster.runtime.files.world_file import WAYPOINT, World
-from muster.runtime.skill_parameters import YAW, final_yaw
-from muster.runtime.skills import BodyView, SkillStep
 from muster.skills.arrival import Arrival
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.navigation import OCCUPIED_M, Getting, Navigator

@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from muster.core.types import Outcome, TaskSpec
+from muster.execution.skills import BodyView, SkillStep
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import BodyView, SkillStep
 from muster.skills.stay import Stay
 
 DEFAULT_S = 10.0

@@ -13,9 +13,9 @@ from dataclasses import replace
 import numpy as np
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.execution.skill_parameters import Parameter
+from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.runtime.files.world_file import World
-from muster.runtime.skill_parameters import Parameter
-from muster.runtime.skills import BodyView, SkillStep, Trouble
 from muster.skills.fitness import failed
 from muster.skills.parameters import parameter_of
 from muster.skills.pictures import FIELD_OF_VIEW, HEIGHT, WIDTH

@@ -17,9 +17,9 @@ from numpy.typing import NDArray
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
+from muster.execution.skills import SHUT, BodyView, Trouble, Twist2D
 from muster.runtime.files.floor import BODY_M
 from muster.runtime.site_traffic import traffic_of
-from muster.runtime.skills import SHUT, BodyView, Trouble, Twist2D
 from muster.skills.avoidance import (
     COMFORT_M,
     PERSONAL_M,

@@ -8,8 +8,8 @@ from __future__ import annotations
 import math
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.execution.skills import SHUT, BodyView, SkillStep, Trouble
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import SHUT, BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.navigation import Getting, Navigator

@@ -10,8 +10,8 @@ from dataclasses import replace
 import msgspec
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
+from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble
 from muster.skills.carry_parcel import LIES_AT_M, CarryParcel
 from muster.skills.routing import gap
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from muster.core.types import Outcome
-from muster.runtime.skills import BodyView, SkillStep, Trouble
+from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.skills.fitness import failed
 from muster.skills.routing import gap
 

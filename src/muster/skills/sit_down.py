@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.runtime.files.world_file import SEAT, World
-from muster.runtime.skills import BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.arrival import Arrival
 from muster.skills.fitness import failed, unfit_step

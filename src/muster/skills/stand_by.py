@@ -12,10 +12,10 @@ from __future__ import annotations
 import math
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.execution.skill_parameters import Parameter
+from muster.execution.skills import FALLEN, BodyView, SkillStep, Trouble
 from muster.runtime.files.floor import BODY_M
 from muster.runtime.files.world_file import World
-from muster.runtime.skill_parameters import Parameter
-from muster.runtime.skills import FALLEN, BodyView, SkillStep, Trouble
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.navigation import Getting, Navigator

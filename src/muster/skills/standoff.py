@@ -18,9 +18,9 @@ from dataclasses import dataclass
 from muster.core.traffic.detour import way_round
 from muster.core.traffic.spots import is_taken
 from muster.core.types import Pose2D
+from muster.execution.skills import BodyView
 from muster.runtime.files.floor import BODY_M, Floor
 from muster.runtime.site_traffic import traffic_of
-from muster.runtime.skills import BodyView
 from muster.skills.routing import Router, distance_to_line, gap, span
 
 STANDOFF_M = 1.6

@@ -7,8 +7,8 @@ have in common."""
 from __future__ import annotations
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.execution.skills import BodyView, SkillStep
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import BodyView, SkillStep
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.navigation import Getting, Navigator

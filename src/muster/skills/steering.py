@@ -10,7 +10,7 @@ import math
 import numpy as np
 from numpy.typing import NDArray
 
-from muster.runtime.skills import Twist2D
+from muster.execution.skills import Twist2D
 
 Array = NDArray[np.float64]
 

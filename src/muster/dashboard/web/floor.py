@@ -15,10 +15,10 @@ from muster.core.site.rules import RouteConditions
 from muster.core.types import Blocker, ConfigurationError, Pose2D, Stop
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.rows import point_of
+from muster.execution.skill_parameters import Parameter, declared_parameters
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
-from muster.runtime.skill_parameters import Parameter, declared_parameters
 
 Way = list[list[Any]]
 """Points [x, y], metres in the map frame; in a world with levels, [x, y, level]."""

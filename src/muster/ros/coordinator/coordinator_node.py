@@ -26,8 +26,8 @@ from muster.core.ledger.history import Archive
 from muster.core.model_versions import Rollouts
 from muster.core.rollout.agent import LadderStatus, ModelOrder
 from muster.core.types import Instant, RobotId, StorageError
+from muster.execution.authority import Authority
 from muster.ros.base import names
-from muster.ros.base.authority import Authority
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.nodes import BaseLifecycleNode

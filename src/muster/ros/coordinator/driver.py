@@ -35,7 +35,7 @@ from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
 from muster.core.types import GroupId, Instant, RobotId, Severity
-from muster.ros.base.authority import Authority
+from muster.execution.authority import Authority
 from muster.ros.base.diagnostics import disk_view
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse

@@ -24,11 +24,11 @@ from rclpy.task import Future
 from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.types import MusterError, Outcome
+from muster.execution.skills import Trouble
 from muster.ros.base import names
 from muster.ros.base.conversions import spec_to_msg
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
-from muster.runtime.skills import Trouble
 
 DISCOVERY_S = 5.0
 """How long a start waits for the skill server to appear."""

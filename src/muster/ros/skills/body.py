@@ -23,13 +23,13 @@ from muster.core.health.handicaps import Handicap, Handicaps
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.rules import RouteConditions
 from muster.core.types import LEVEL_MARK, Pose2D, RobotReport
+from muster.execution.skills import BodyView, Sight, Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.battery import BatteryGauge
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.transform_tree import TransformError
-from muster.runtime.skills import BodyView, Sight, Twist2D
 
 
 class Body:

@@ -11,13 +11,13 @@ from collections.abc import Callable
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
+from muster.execution.motion_monitor import MotionMonitor
+from muster.execution.skills import Twist2D
 from muster.ros.base import names
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.body import Body
-from muster.ros.skills.motion_monitor import MotionMonitor
 from muster.ros.skills.velocity_output import VelocityOutput
-from muster.runtime.skills import Twist2D
 
 MATCH_S = 0.5
 """[s] between looks at the subscribers while a driver listens."""

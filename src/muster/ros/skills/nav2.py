@@ -26,6 +26,8 @@ from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.types import ConfigurationError, Pose2D
+from muster.execution.piloted import Getting, Leg
+from muster.execution.skills import Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
@@ -35,8 +37,6 @@ from muster.ros.skills.body import Body
 from muster.ros.skills.localisation import pose_from_msg
 from muster.ros.skills.nav2_goal import Nav2Goal, Wheels
 from muster.ros.skills.velocity_output import VelocityOutput
-from muster.runtime.piloted import Getting, Leg
-from muster.runtime.skills import Twist2D
 
 ABANDONED_S = 0.5
 """[s] without a step after which nobody wants a journey any more."""

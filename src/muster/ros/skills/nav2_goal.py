@@ -13,12 +13,12 @@ from geometry_msgs.msg import Twist, TwistStamped
 from rclpy.lifecycle import LifecycleNode
 from rclpy.task import Future
 
+from muster.execution.piloted import Getting, Leg
+from muster.execution.skills import Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.velocity_output import TYPES
-from muster.runtime.piloted import Getting, Leg
-from muster.runtime.skills import Twist2D
 
 PATIENCE_S = 5.0
 """[s] that a journey waits for a sign of Nav2."""

@@ -15,9 +15,9 @@ from typing import Any
 
 from rclpy.lifecycle import LifecycleNode
 
+from muster.execution.building_access import BuildingStatus, Needs
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
-from muster.runtime.building_access import BuildingStatus, Needs
 
 
 class RmfBuilding:

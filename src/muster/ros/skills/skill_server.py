@@ -19,14 +19,14 @@ from rclpy.lifecycle import LifecycleNode
 from rclpy.timer import Timer
 
 from muster.core.types import ConfigurationError, MusterError, Outcome
+from muster.execution.execution import Execution
+from muster.execution.fencing import Fence
+from muster.execution.skills import SkillStep, Trouble
 from muster.ros.base import names
 from muster.ros.base.conversions import spec_from_msg
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
-from muster.ros.skills.execution import Execution
-from muster.ros.skills.fencing import Fence
-from muster.runtime.skills import SkillStep, Trouble
 
 FEEDBACK_S = 0.25
 STOPPING_S = 0.02

@@ -23,8 +23,11 @@ from muster.core.health.fault_tree import FaultTree
 from muster.core.ledger.history import Archive
 from muster.core.site.zones import Zones
 from muster.core.types import ConfigurationError, RobotId, RobotReport
+from muster.execution.authority import Authority
+from muster.execution.execution import Limits
+from muster.execution.piloted import Piloting, piloted_skills
+from muster.execution.skills import SkillFactory
 from muster.ros.base import names
-from muster.ros.base.authority import Authority
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.nodes import BaseLifecycleNode
@@ -34,7 +37,6 @@ from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.skills.body import Body
 from muster.ros.skills.estop_server import EstopServer
-from muster.ros.skills.execution import Limits
 from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
 from muster.ros.skills.localisation import MAP, TIMEOUT_S
 from muster.ros.skills.nav2 import Nav2, Nav2Interfaces
@@ -42,8 +44,6 @@ from muster.ros.skills.workplace import Workplace
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import World
-from muster.runtime.piloted import Piloting, piloted_skills
-from muster.runtime.skills import SkillFactory
 
 RATE = Number('rate_hz', 20.0, 5.0, 200.0, '[Hz] how often skills are stepped.')
 SENSING_TIMEOUT = Number(

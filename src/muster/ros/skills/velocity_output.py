@@ -16,8 +16,8 @@ from geometry_msgs.msg import Twist, TwistStamped, Vector3
 from rclpy.node import Node
 from rclpy.qos import DurabilityPolicy, LivelinessPolicy, QoSProfile
 
+from muster.execution.skills import Twist2D
 from muster.ros.base import qos
-from muster.runtime.skills import Twist2D
 
 TYPES: dict[str, Any] = {
     'geometry_msgs/msg/TwistStamped': TwistStamped,

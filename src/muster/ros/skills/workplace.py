@@ -19,8 +19,14 @@ from rclpy.lifecycle import LifecycleNode
 from muster.core.coordinator.base.effects import Report
 from muster.core.site.zones import Zones
 from muster.core.types import Cargo, ConfigurationError, Outcome, TaskId, TaskSpec
+from muster.execution.authority import Authority
+from muster.execution.building_access import BuildingAccess
+from muster.execution.execution import Execution, Limits
+from muster.execution.gate import Gate
+from muster.execution.piloted import Piloting
+from muster.execution.skills import Skill, SkillFactory, SkillStep, Trouble, Twist2D
+from muster.execution.speed_limit import within_speed_limit
 from muster.ros.base import names
-from muster.ros.base.authority import Authority
 from muster.ros.base.conversions import spec_from_msg
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
@@ -28,16 +34,10 @@ from muster.ros.base.steady import steady_now
 from muster.ros.skills.body import Body
 from muster.ros.skills.building_link import BuildingLink
 from muster.ros.skills.drive import Drive
-from muster.ros.skills.execution import Execution, Limits
-from muster.ros.skills.gate import Gate
 from muster.ros.skills.skill_server import NotHereError, SkillServer
-from muster.ros.skills.speed_limit import within_speed_limit
 from muster.ros.skills.switch import Switch
-from muster.runtime.building_access import BuildingAccess
 from muster.runtime.files.world_file import World
-from muster.runtime.piloted import Piloting
 from muster.runtime.site_traffic import traffic_of
-from muster.runtime.skills import Skill, SkillFactory, SkillStep, Trouble, Twist2D
 
 
 class Workplace:

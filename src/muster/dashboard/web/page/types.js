@@ -75,7 +75,7 @@
  *
  * @typedef {{at: Point, size: number, is_seen?: boolean}} Parcel
  *
- * @typedef {object} Parameter see `muster.runtime.skill_parameters`
+ * @typedef {object} Parameter see `muster.execution.skill_parameters`
  * @property {string} name
  * @property {string} help
  * @property {string} type

@@ -20,8 +20,9 @@ from muster_msgs.msg import BodyLimits
 from rclpy.node import Node
 
 from muster.core.types import ConfigurationError
+from muster.execution.authority import Authority
+from muster.execution.skills import SkillFactory, Twist2D
 from muster.ros.base import names, qos
-from muster.ros.base.authority import Authority
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
@@ -35,7 +36,6 @@ from muster.ros.skills.calls.velocity import VelocityInput
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.yaml_file import file_error
 from muster.runtime.processes.companion import Companion, machine_time
-from muster.runtime.skills import SkillFactory, Twist2D
 
 PERIOD_S = 0.05
 RESTART_S = 2.0

@@ -11,11 +11,11 @@ from collections.abc import Callable
 from typing import Any
 
 from muster.core.types import Outcome, TaskSpec
+from muster.execution.skills import BackgroundSkill, BodyView, SkillFactory, SkillStep, Twist2D
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.calls.mapping import CallMapping
 from muster.ros.skills.calls.servers import ANSWER_S, Call
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import BackgroundSkill, BodyView, SkillFactory, SkillStep, Twist2D
 
 WALK_SHARE = 0.5
 """Of the progress at each stop."""

@@ -12,9 +12,9 @@ from typing import Any
 from geometry_msgs.msg import Twist, TwistStamped
 from rclpy.node import Node
 
+from muster.execution.skills import Twist2D
 from muster.ros.base import qos
 from muster.ros.base.steady import steady_now
-from muster.runtime.skills import Twist2D
 
 FRESH_S = 0.5
 """[s] for which a velocity counts."""

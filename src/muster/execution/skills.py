@@ -24,7 +24,7 @@ from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.runtime.files.world_file import World
 
 if TYPE_CHECKING:
-    from muster.runtime.piloted import Piloting
+    from muster.execution.piloted import Piloting
 
 ENTRY_POINT_GROUP = 'muster.skills'
 FALLEN = 'fallen '

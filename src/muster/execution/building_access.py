@@ -18,8 +18,8 @@ from dataclasses import dataclass, field
 
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
+from muster.execution.skills import SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import World
-from muster.runtime.skills import SkillStep, Trouble, Twist2D
 
 ASKS_M = 2.5
 """[m] before a door at which it is asked to open."""

@@ -19,10 +19,8 @@ from typing import Any, Protocol
 
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec, separation
-from muster.runtime.files.world_file import World
-from muster.runtime.routes import roadmap_of
-from muster.runtime.skill_parameters import final_yaw
-from muster.runtime.skills import (
+from muster.execution.skill_parameters import final_yaw
+from muster.execution.skills import (
     BodyView,
     SkillFactory,
     SkillStep,
@@ -30,6 +28,8 @@ from muster.runtime.skills import (
     Twist2D,
     load_skills,
 )
+from muster.runtime.files.world_file import World
+from muster.runtime.routes import roadmap_of
 
 STANDING = Twist2D()
 PASSED_M = 0.7

@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 
 from muster.core.types import Pose2D
-from muster.runtime.skills import Twist2D
+from muster.execution.skills import Twist2D
 
 LEAST_SPEED = 0.15
 """[m/s] up to which a body may stand or step on the spot."""

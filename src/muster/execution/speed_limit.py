@@ -10,7 +10,7 @@ import math
 
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D
-from muster.runtime.skills import SkillStep, Twist2D
+from muster.execution.skills import SkillStep, Twist2D
 
 
 def within_speed_limit(step: SkillStep, here: Pose2D, roadmap: Roadmap) -> SkillStep:

@@ -27,8 +27,8 @@ from muster.core.types import (
     TaskSpec,
     separation,
 )
-from muster.ros.base.authority import Authority
-from muster.runtime.skills import BackgroundSkill, BodyView, Skill, SkillStep, Trouble
+from muster.execution.authority import Authority
+from muster.execution.skills import BackgroundSkill, BodyView, Skill, SkillStep, Trouble
 
 FAILURES = (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
 

@@ -22,7 +22,7 @@ from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.guide import Demand, Guide, Permit
 from muster.core.traffic.spots import Spots, ZoneSpot
 from muster.core.types import Pose2D, separation
-from muster.runtime.skills import BodyView, SkillStep, Twist2D
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 ASKS_M = 5.0
 """[m] before a zone at which it is asked for: so a body need not stop where nobody else is."""
