@@ -169,6 +169,8 @@ MOVES = {
 """Released modules by the package that they were in, and the one that they went to."""
 
 RENAMES = {
+    'muster.simulation.rollouts': 'muster.simulation.operators',
+    'muster.simulation.walking': 'muster.simulation.bodies',
     'muster_sim.skills': 'muster.skills',
     'muster_sim.worlds.roadmap': 'muster.sites.derivation',
     'muster_sim.worlds.world_text': 'muster.sites.writing',

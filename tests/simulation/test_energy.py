@@ -14,10 +14,10 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import Event, SkillEnded
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Outcome, Pose2D, Stop, TaskSpec
-from muster.simulation import body as bodies
 from muster.simulation.agenda import Agenda
-from muster.simulation.battery import Battery
-from muster.simulation.body import Body
+from muster.simulation.bodies import body as bodies
+from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.body import Body
 from muster.simulation.referees.energy import TOLERANCE, EnergyReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
 

@@ -9,7 +9,7 @@ import pytest
 
 from muster.core.site.rules import SiteRules
 from muster.core.types import SetLane, Stop, Submit, TaskSpec
-from muster.simulation.feet import Feet
+from muster.simulation.bodies.feet import Feet
 from muster.simulation.run import TeamRun
 from muster.simulation.sites import RULES, grid
 

@@ -16,7 +16,7 @@ from muster.core.coordinator.base.events import SkillEnded
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.membership.config import MembershipConfig
 from muster.core.types import Outcome, Stop, Submit, TaskSpec
-from muster.simulation.body import Body
+from muster.simulation.bodies.body import Body
 from muster.simulation.campaign import run_campaign
 from muster.simulation.faults import Crash, Fault, Partition
 from muster.simulation.run import RunResult, TeamRun

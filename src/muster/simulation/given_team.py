@@ -14,12 +14,12 @@ from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.timing import Timing
 from muster.core.types import Pose2D, RobotId, RobotProfile
-from muster.simulation.battery import Battery
-from muster.simulation.body import Body
+from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.body import Body
+from muster.simulation.bodies.terrain import Doorway, Terrain
 from muster.simulation.clock import draw_clock
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.run import TeamRun
-from muster.simulation.terrain import Doorway, Terrain
 
 
 @dataclass(frozen=True)

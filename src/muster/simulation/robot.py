@@ -51,7 +51,7 @@ from muster.core.rollout.agent import LadderStatus
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.types import GroupId, Instant, Request, Response, RobotId, StrangerError
 from muster.simulation.agenda import Agenda
-from muster.simulation.body import Body
+from muster.simulation.bodies.body import Body
 from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network

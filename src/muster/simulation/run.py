@@ -44,8 +44,9 @@ from muster.core.types import (
     separation,
 )
 from muster.simulation.agenda import Agenda
-from muster.simulation.battery import Battery
-from muster.simulation.body import Body
+from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.body import Body
+from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.clock import Clock, draw_clock
 from muster.simulation.disk import Disk
 from muster.simulation.faults import (
@@ -71,27 +72,26 @@ from muster.simulation.faults import (
     Visit,
     draw_schedule,
 )
-from muster.simulation.foreman import Foreman
-from muster.simulation.jobs import EVERY_S, JobSystem
-from muster.simulation.locksmith import Locksmith
-from muster.simulation.maintenance import Maintenance
-from muster.simulation.mistakes import Mistakes
 from muster.simulation.network import Network
+from muster.simulation.operators.foreman import Foreman
+from muster.simulation.operators.jobs import EVERY_S, JobSystem
+from muster.simulation.operators.locksmith import Locksmith
+from muster.simulation.operators.maintenance import Maintenance
+from muster.simulation.operators.mistakes import Mistakes
+from muster.simulation.operators.releases import ReleaseManager
+from muster.simulation.operators.turnover import Turnover
+from muster.simulation.operators.workload import PLACES, Operators
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.referees.progress import ProgressReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
+from muster.simulation.referees.route_referee import RouteReferee
 from muster.simulation.referees.team_progress import AdoptionProgress, SquadProgress, TeamProgress
 from muster.simulation.referees.traffic import LAMP, TOOLED, TROLLEY, TrafficReferee, draw_zones
 from muster.simulation.referees.zone_progress import TeamZoneProgress, ZoneProgress
 from muster.simulation.robot import SimulatedRobot, Surroundings
-from muster.simulation.rollouts.releases import ReleaseManager
-from muster.simulation.route_referee import RouteReferee
 from muster.simulation.sites import among_shelves, grid
-from muster.simulation.terrain import Terrain
-from muster.simulation.turnover import Turnover
-from muster.simulation.workload import PLACES, Operators
 
 SKILLS = {
     'go_to': SkillProfile(requires=('walk',), max_stops=8),

@@ -16,7 +16,7 @@ from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.detection import find_aisles
 from muster.core.traffic.spots import Spots
 from muster.core.types import Pose2D, separation
-from muster.simulation.workload import PLACES
+from muster.simulation.operators.workload import PLACES
 
 SPACING_M = 4.0
 LOWER, UPPER = 'lower', 'upper'

@@ -23,9 +23,9 @@ from muster.runtime.files.scenario_file import Stage, read_scenario
 from muster.runtime.files.world_file import World
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.scenarios.play.rehearsal_faults import FaultInjector
+from muster.simulation.bodies.terrain import Doorway
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import RunResult
-from muster.simulation.terrain import Doorway
 
 RUN = 'rehearsal'
 """What request ids begin with."""

@@ -19,9 +19,9 @@ from muster.core.site.rules import Lane, lane
 from muster.core.types import OBSTACLE, Blocker, RobotId, separation
 from muster.runtime.faults.failures import MEND, Failure, severity_of
 from muster.runtime.files.scenario_file import Stage
+from muster.simulation.bodies.terrain import between
 from muster.simulation.faults import BadWeather, Partition, ThinNetwork
 from muster.simulation.given_team import GivenTeamRun
-from muster.simulation.terrain import between
 
 FALLS = frozenset(
     {'push', 'torque_loss', 'locked_joint', 'payload_shift', 'slippery_floor'}

@@ -24,7 +24,7 @@ from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, Task
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.referee import InvariantViolationError
-from muster.simulation.route_referee import RouteReferee
+from muster.simulation.referees.route_referee import RouteReferee
 
 MOST_ZONES = 3
 LAMP, TROLLEY = 'lamp', 'trolley'

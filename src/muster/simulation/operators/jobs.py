@@ -31,7 +31,7 @@ from muster.core.types import (
     TaskState,
 )
 from muster.simulation.agenda import Agenda
-from muster.simulation.workload import PLACES
+from muster.simulation.operators.workload import PLACES
 
 EVERY_S = 9.0
 """[s] between the occurrences of its schedule."""

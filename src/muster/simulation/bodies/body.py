@@ -31,13 +31,13 @@ from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, RobotId, RobotReport, TaskId, TaskSpec
 from muster.simulation.agenda import Agenda
-from muster.simulation.battery import Battery
-from muster.simulation.feet import Feet, Trip
+from muster.simulation.bodies.aisle_feet import AisleFeet
+from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.feet import Feet, Trip
+from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.referee import Referee
 from muster.simulation.referees.traffic import TrafficReferee
-from muster.simulation.terrain import Terrain
-from muster.simulation.walking.aisle_feet import AisleFeet
 
 COMMAND_TIMEOUT_S = 0.5
 STOP_S = (0.02, 0.2)

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import PROBE_M, Zones
 from muster.core.types import Pose2D, separation
-from muster.simulation.terrain import Terrain, between
+from muster.simulation.bodies.terrain import Terrain, between
 
 DOOR_S = 1.5
 """[s] that an automatic door takes to open."""

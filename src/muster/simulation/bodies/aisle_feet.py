@@ -23,10 +23,10 @@ from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guide import Guide, Permit
 from muster.core.types import OBSTACLE, Blocker, Delay, Pose2D, separation
-from muster.simulation.feet import PATIENCE_S, STUCK_S, Feet
+from muster.simulation.bodies.feet import PATIENCE_S, STUCK_S, Feet
+from muster.simulation.bodies.legs import Leg
+from muster.simulation.bodies.terrain import between
 from muster.simulation.referees.crowd import Crowd
-from muster.simulation.terrain import between
-from muster.simulation.walking.legs import Leg
 
 STEP_M = 0.5
 RETRY_S = 0.25

@@ -10,8 +10,8 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotId, separation
 from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.terrain import along
 from muster.simulation.referees.referee import InvariantViolationError
-from muster.simulation.terrain import along
 
 ON_M = 0.01
 """[m] within which a pose is on a lane's line."""

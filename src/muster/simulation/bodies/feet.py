@@ -22,10 +22,10 @@ from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
 from muster.core.types import Blocker, Pose2D, RobotId
 from muster.simulation.agenda import Agenda
-from muster.simulation.battery import Battery
+from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.legs import Leg, legs_to
+from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.referees.traffic import TrafficReferee
-from muster.simulation.terrain import Terrain
-from muster.simulation.walking.legs import Leg, legs_to
 
 HALT_S = 0.2
 """A body on its legs does not stand still at once."""
