@@ -97,7 +97,7 @@ MOVES = {
         'storage_report'
     ),
     ('muster.simulation', 'muster.simulation.referees'): (
-        'agreement energy progress referee team_progress traffic zone_progress'
+        'agreement energy progress referee route_referee team_progress traffic zone_progress'
     ),
     ('muster_sim', 'muster.skills'): ('pictures'),
     ('muster_sim.sight', 'muster.skills'): ('sightings'),
@@ -165,6 +165,12 @@ MOVES = {
         'execution gate fencing speed_limit motion_monitor'
     ),
     ('muster.ros.base', 'muster.execution'): ('authority'),
+    ('muster.simulation', 'muster.simulation.bodies'): ('body feet battery terrain'),
+    ('muster.simulation.walking', 'muster.simulation.bodies'): ('aisle_feet legs'),
+    ('muster.simulation', 'muster.simulation.operators'): (
+        'foreman jobs locksmith maintenance mistakes turnover workload'
+    ),
+    ('muster.simulation.rollouts', 'muster.simulation.operators'): ('releases'),
 }
 """Released modules by the package that they were in, and the one that they went to."""
 

@@ -17,7 +17,7 @@ import muster.core
 
 ROOT = Path(__file__).parents[2]
 CORE = Path(muster.core.__file__).parent
-MODULES = sorted(CORE.rglob('*.py'))
+MODULES = sorted([*CORE.rglob('*.py'), *(CORE.parent / 'models/selection').rglob('*.py')])
 
 ALLOWED = {
     '__future__',
@@ -64,7 +64,7 @@ FORBIDDEN_CALLS = {
 
 
 def name_of(path: Path) -> str:
-    return str(path.relative_to(CORE))
+    return str(path.relative_to(CORE.parent))
 
 
 def parse(path: Path) -> ast.Module:
@@ -145,7 +145,7 @@ def test_the_core_can_be_imported_without_the_rest() -> None:
 
 def test_no_package_of_the_core_depends_on_itself_through_others() -> None:
     edges: dict[str, set[str]] = {}
-    for path in MODULES:
+    for path in CORE.rglob('*.py'):
         package = path.relative_to(CORE).parts[0]
         for name in imports(parse(path)):
             parts = name.split('.')

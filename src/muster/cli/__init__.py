@@ -3,6 +3,6 @@
 
 """The `muster` command: starts teams, asks them for work, breaks them on purpose, and reports.
 
-May import every other package of muster. Inside: main > commands > campaigns > checkup | fleet >
-play, runs > lookout > client > arguments > terminal.
+May import every other package of muster. Inside: main > commands > models | orders | runs >
+client > arguments > terminal.
 """

@@ -4,5 +4,5 @@
 """Operator surfaces: they read what the team publishes, and show, record and draw it. They command
 nothing.
 
-May import all of muster but `cli`.
+May import `api` and everything below it.
 """

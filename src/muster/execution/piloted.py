@@ -10,102 +10,39 @@ through.
 
 from __future__ import annotations
 
-import enum
 import itertools
 import math
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
-from typing import Any, Protocol
+from typing import Any
 
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec, separation
+from muster.execution.pilot import ENDS as ENDS
+from muster.execution.pilot import STANDING as STANDING
+from muster.execution.pilot import DockingPilot as DockingPilot
+from muster.execution.pilot import Getting as Getting
+from muster.execution.pilot import Journey as Journey
+from muster.execution.pilot import Leg as Leg
+from muster.execution.pilot import Pilot as Pilot
 from muster.execution.skill_parameters import final_yaw
 from muster.execution.skills import (
     BodyView,
     SkillFactory,
     SkillStep,
-    Trouble,
-    Twist2D,
     load_skills,
 )
+from muster.execution.values import Trouble as Trouble
+from muster.execution.values import Twist2D as Twist2D
 from muster.runtime.files.world_file import World
 from muster.runtime.routes import roadmap_of
 
-STANDING = Twist2D()
 PASSED_M = 0.7
 """[m] from a waypoint at which the pilot is given the next one."""
 
 
-class Getting(enum.Enum):
-    """How far a journey has got."""
-
-    UNDER_WAY = enum.auto()
-    THERE = enum.auto()
-    NOWHERE = enum.auto()
-    """The pilot found no way."""
-    ADRIFT = enum.auto()
-    """There is no pilot, or it does not do its work: another robot may get there."""
-
-
-@dataclass(frozen=True)
-class Leg:
-    """What a pilot wants for the next period."""
-
-    getting: Getting = Getting.UNDER_WAY
-    command: Twist2D = STANDING
-    remaining_m: float = 0.0
-    """0 while it is not known."""
-    path: tuple[Pose2D, ...] = ()
-    detail: str = ''
-    """Why it ended."""
-
-    @property
-    def trouble(self) -> Trouble:
-        """Why it failed, for programs."""
-        return ENDS[self.getting][1] if self.getting in ENDS else Trouble.NONE
-
-
-class Journey(Protocol):
-    """One way to one goal."""
-
-    @property
-    def goal(self) -> Pose2D: ...
-
-    def step(self) -> Leg:
-        """Go on. A journey that is not stepped any more is ended by its pilot."""
-        ...
-
-
-class Pilot(Protocol):
-    """What brings one robot to places."""
-
-    def set_out(self, goal: Pose2D) -> Journey:
-        """Begin a journey; the one before is over."""
-        ...
-
-
-class DockingPilot(Pilot, Protocol):
-    """A pilot that all skills of a robot use."""
-
-    def can_dock(self) -> bool:
-        """It has a docking controller whose commands pass through muster."""
-        ...
-
-    def dock(self, name: str, pose: Pose2D) -> Journey:
-        """Begin to dock. The next journey begins by undocking."""
-        ...
-
-    def screen(self, command: Twist2D) -> Twist2D:
-        """What collision monitoring leaves of a skill's command. Called after every step."""
-        ...
-
-
 ENTRY_POINT_GROUP = 'muster.piloted_skills'
 """In which other packages name skills that want a pilot."""
-ENDS = {
-    Getting.NOWHERE: (Outcome.TASK_FAILED, Trouble.NO_WAY),
-    Getting.ADRIFT: (Outcome.ROBOT_FAILED, Trouble.NO_PILOT),
-}
 
 
 class PilotedRoute:

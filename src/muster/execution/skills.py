@@ -13,64 +13,23 @@ without touching muster.
 from __future__ import annotations
 
 import abc
-import enum
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from importlib.metadata import entry_points
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.execution.pilot import STANDING, DockingPilot, Leg
+from muster.execution.values import Trouble as Trouble
+from muster.execution.values import Twist2D as Twist2D
 from muster.runtime.files.world_file import World
-
-if TYPE_CHECKING:
-    from muster.execution.piloted import Piloting
 
 ENTRY_POINT_GROUP = 'muster.skills'
 FALLEN = 'fallen '
 """What the names of robots that lie on the floor begin with in `BodyView.objects`."""
 SHUT = 'shut '
 """Likewise of doors that are not open."""
-
-
-class Trouble(enum.IntEnum):
-    """Why an attempt has failed: a number that stays the same, and what it means."""
-
-    what: str
-
-    def __new__(cls, number: int, what: str) -> Trouble:
-        trouble = int.__new__(cls, number)
-        trouble._value_, trouble.what = number, what
-        return trouble
-
-    NONE = 0, 'It has not'
-    OTHER = 1, 'What the detail says'
-    NOT_POSSIBLE = 2, 'Nobody could do the task as it is described'
-    SKILL_BROKE = 3, "An error in the skill's program"
-    FELL = 10, 'The robot fell'
-    NO_ODOMETRY = 11, 'It does not know where it is'
-    BLIND = 12, 'Its camera shows nothing'
-    NO_PILOT = 13, 'Nav2 is absent, inactive or wrongly connected'
-    NO_WAY = 20, 'No way leads there'
-    WAY_BLOCKED = 21, 'Somebody or something stays in the way'
-    OCCUPIED = 22, 'Somebody else stands where it has to'
-    NOT_FOUND = 30, 'What it should take is nowhere'
-    NOT_TAKEN = 31, 'Its hands did not get hold of it'
-    DOOR_JAMMED = 32, 'The door does not give way'
-    NO_CONTACT = 33, 'The dock does not charge it'
-    NO_PARTNER = 34, 'Nobody came to do it with'
-    NO_HELP_CAME = 35, 'The robot that it stood by was not helped up'
-    NO_SEAT = 36, 'There is nothing to sit on'
-    NOT_SEEN = 37, 'What it should see is not in its pictures'
-
-
-@dataclass(frozen=True)
-class Twist2D:
-    """Velocity command in the robot's base_link frame: m/s, m/s, rad/s."""
-
-    vx: float = 0.0
-    vy: float = 0.0
-    wz: float = 0.0
 
 
 @dataclass(frozen=True)
@@ -81,6 +40,16 @@ class Sight:
     """[s] when; another picture has another time."""
     things: tuple[tuple[str, Pose2D], ...] = ()
     """What it is, such as `parcel`, and where, in the map frame."""
+
+
+class PilotAccess(Protocol):
+    """Lets skills walk by their robot's pilot."""
+
+    pilot: DockingPilot
+
+    def walk(self, walker: object, goal: Pose2D, body: BodyView) -> Leg:
+        """Advance a walk by one period. A new `walker` ends the previous walk."""
+        ...
 
 
 @dataclass(frozen=True)
@@ -119,7 +88,7 @@ class BodyView:
     """Closed and blocked lanes, as bids reckon with them: see `Roadmap.set_conditions`."""
     is_held: bool = False
     """The body waits for a door or a lift on its path, and ignores commands until then."""
-    piloting: Piloting | None = None
+    piloting: PilotAccess | None = None
     """Set on a robot that walks by a pilot such as Nav2; `Navigator` then uses it."""
 
 
@@ -127,7 +96,7 @@ class BodyView:
 class SkillStep:
     """What a skill wants for the next period, and whether it has ended."""
 
-    command: Twist2D = Twist2D()
+    command: Twist2D = STANDING
     grip: bool | None = None
     """Close (True) or open (False) the gripper; None leaves it as it is."""
     sit: bool | None = None

@@ -4,8 +4,8 @@
 """Between the words of Open-RMF's task API and those of a team, as pure functions.
 
 JSON comes in and requests to the team come out; tasks and robots come in and the states that RMF's
-dashboards show come out. Nothing in here knows ROS or does I/O: `muster.rmf_adapter` puts it on the
-topics of RMF.
+dashboards show come out. Nothing in here knows ROS or does I/O: `muster.rmf_adapter` puts it on
+the topics of RMF.
 
 May import `core`.
 """

@@ -9,5 +9,5 @@ the computer is too slow for the rung that it is on, or its answers cannot be tr
 when there has been quiet for a while and a trial went well. Models are run by others
 (`muster.models.serving`); here are only times, verdicts and choices.
 
-May import `core.types` and `core.site`.
+May import `core.types`.
 """

@@ -9,13 +9,15 @@ from __future__ import annotations
 import math
 import threading
 import weakref
+from collections.abc import Sequence
+from typing import Protocol
 
 import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
 from muster.runtime.files.occupancy import DistanceField, distance_field
-from muster.runtime.files.world_file import World
+from muster.runtime.files.site_entries import Box, OccupancyMap, Wall
 
 Array = NDArray[np.float64]
 
@@ -31,10 +33,27 @@ BATCH_POINTS = 500_000
 """Points on lines that are held in memory at once."""
 
 
+class Solids(Protocol):
+    """The parts of a world that take up floor."""
+
+    @property
+    def bounds(self) -> tuple[float, float, float, float]: ...
+
+    @property
+    def boxes(self) -> Sequence[Box]: ...
+
+    @property
+    def maps(self) -> Sequence[OccupancyMap]: ...
+
+    def barriers(self) -> Sequence[Wall]: ...
+
+    def level_of(self, level: str, /) -> str: ...
+
+
 class Floor:
     """Signed distances to everything solid on one level of a world, by default the first."""
 
-    def __init__(self, world: World, level: str = '') -> None:
+    def __init__(self, world: Solids, level: str = '') -> None:
         self.level = world.level_of(level)
         boxes = [box for box in world.boxes if world.level_of(box.level) == self.level]
         rectangles = [(*box.center, box.size[0] / 2, box.size[1] / 2, box.yaw) for box in boxes]
@@ -123,7 +142,7 @@ _FLOORS: dict[int, dict[str, Floor]] = {}
 _FLOORS_LOCK = threading.Lock()
 
 
-def floor_of(world: World, level: str = '') -> Floor:
+def floor_of(world: Solids, level: str = '') -> Floor:
     """The floor of a level, built on first use and kept as long as the world object lives."""
     level = world.level_of(level)
     with _FLOORS_LOCK:

@@ -21,8 +21,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.site_entries import OccupancyMap
-from muster.runtime.files.world_file import Box
+from muster.runtime.files.site_entries import Box, OccupancyMap
 
 Array = NDArray[np.float64]
 Cells = NDArray[np.uint8]

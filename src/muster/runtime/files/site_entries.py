@@ -10,6 +10,29 @@ from pydantic import ConfigDict, Field
 from muster.runtime.files.yaml_file import Strict
 from muster.runtime.files.yaml_values import Angle
 
+Point = tuple[float, float]
+
+
+class Wall(Strict):
+    """An upright wall between two points."""
+
+    start: Point
+    end: Point
+    height: float = Field(default=2.0, gt=0)
+    thickness: float = Field(default=0.1, gt=0)
+    level: str = ''
+
+
+class Box(Strict):
+    """A solid box that stands on the floor: a shelf, a table, a rack."""
+
+    name: str
+    center: Point
+    size: tuple[float, float, float]
+    """Along its own x, y, and up."""
+    yaw: Angle = 0.0
+    level: str = ''
+
 
 class Level(Strict):
     """One floor of a building. All levels share the x and y axes of the map frame."""

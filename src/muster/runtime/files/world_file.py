@@ -19,12 +19,15 @@ from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import LiftShaft, SiteRules
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Pose2D
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.site_entries import Box as Box
 from muster.runtime.files.site_entries import Level, Lift, OccupancyMap, SpeedLimit
+from muster.runtime.files.site_entries import Point as Point
+from muster.runtime.files.site_entries import Wall as Wall
 from muster.runtime.files.site_validation import site_mistakes
 from muster.runtime.files.yaml_file import Strict, read_yaml
 from muster.runtime.files.yaml_values import Angle
 
-Point = tuple[float, float]
 MOST_KG = 4.0
 """That one robot carries."""
 LEAST_LENGTH_M = 1.6
@@ -45,27 +48,6 @@ WAYPOINT = 'waypoint'
 """The kind of places that are there to be passed."""
 PARKING = 'parking'
 """The kind of places where an idle robot is in nobody's way."""
-
-
-class Wall(Strict):
-    """An upright wall between two points."""
-
-    start: Point
-    end: Point
-    height: float = Field(default=2.0, gt=0)
-    thickness: float = Field(default=0.1, gt=0)
-    level: str = ''
-
-
-class Box(Strict):
-    """A solid box that stands on the floor: a shelf, a table, a rack."""
-
-    name: str
-    center: Point
-    size: tuple[float, float, float]
-    """Along its own x, y, and up."""
-    yaw: Angle = 0.0
-    level: str = ''
 
 
 class Parcel(Strict):
@@ -313,8 +295,6 @@ class World(Strict):
 
     def is_clear(self, a: Pose2D, b: Pose2D, margin: float) -> bool:
         """Whether the straight line between two poses keeps a margin [m] from all solids."""
-        from muster.runtime.files.floor import floor_of  # it imports this module
-
         return floor_of(self, self.level_of(a.level)).is_clear(a, b, margin)
 
     def _rules(self) -> SiteRules:

@@ -1,0 +1,1 @@
+from muster.models.serving.respondent import *  # noqa: F403

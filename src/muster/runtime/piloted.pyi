@@ -1,0 +1,1 @@
+from muster.execution.piloted import *  # noqa: F403

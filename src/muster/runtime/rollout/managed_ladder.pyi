@@ -1,0 +1,1 @@
+from muster.models.rollout.managed_ladder import *  # noqa: F403

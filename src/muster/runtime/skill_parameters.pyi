@@ -1,0 +1,1 @@
+from muster.execution.skill_parameters import *  # noqa: F403

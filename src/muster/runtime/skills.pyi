@@ -1,0 +1,1 @@
+from muster.execution.skills import *  # noqa: F403
