@@ -15,8 +15,6 @@ import argparse
 import json
 import random
 import tempfile
-import time
-from collections.abc import Callable
 from pathlib import Path
 from statistics import fmean
 from typing import Any
@@ -25,11 +23,10 @@ import numpy as np
 import yaml
 
 from muster.core.allocation import kernel, search
-from muster.core.allocation.problem import Problem, make_problem
+from muster.core.allocation.problem import make_problem
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
-from muster.simulation import robot
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 
 SIDE_M = 30.0
@@ -38,36 +35,25 @@ NEIGHBOURS = 12
 WORK_S = 3.0
 SUBMITTED_AT_S = 6.0
 TIME_LIMIT_S = 3600.0
-OFFLINE_S = 1.0
-"""Processor time for the offline plan."""
+SEARCH_STEPS, OFFLINE_STEPS = 500, 10_000
+"""Of a leader's search, and of the offline plan: about what 0.05 s and 1 s allow. Counting steps
+instead of processor time makes a run the same on every computer."""
 
 
 def measure(robots: int, tasks: int, one_squad: bool, seed: int) -> float:
     """The team's mean finishing time over that of the offline plan, on a random instance."""
+    search.warm()
+    kernel.use_compiled(True)
     rng = random.Random(seed)
     spots = [
         (round(rng.uniform(0, SIDE_M), 2), round(rng.uniform(0, SIDE_M), 2))
         for _ in range(robots + tasks)
     ]
     team, world = _files(spots, robots, one_squad)
-    use_real_search_budget(team.allocation.trade_budget_s)
     online = _team_finish(team, world, range(robots, robots + tasks), seed)
     roadmap = world.roadmap()
     ways = roadmap.matrix([Pose2D(*spot) for spot in spots])
     return online / _offline_finish(ways, robots, team.motion)
-
-
-def use_real_search_budget(seconds: float) -> None:
-    """Give the searches of all simulated leaders processor time, in place of a few steps."""
-    search.warm()
-    kernel.use_compiled(True)
-
-    def improve(problem: Problem, plan: search.Plan, **options: Any) -> search.Plan:
-        used = _budget(seconds)
-        options |= {'is_over': lambda: used() >= 1, 'progress': used, 'iterations': None}
-        return search.improve(problem, plan, **options)
-
-    robot.improve = improve
 
 
 def gaps(seeds: range, robots: int = 10, tasks: int = 100) -> dict[str, float]:
@@ -116,8 +102,6 @@ def _team_finish(team: Any, world: Any, places: range, seed: int) -> float:
         {name: team.start_pose(name) for name in names},
     )
     run: Any = GivenTeamRun(given, seed, TIME_LIMIT_S)
-    run.referee.observe = run.referee.sends = run.referee.writes = lambda *_: None
-    run.traffic.check = lambda: None
     ends: dict[str, float] = {}
     record = run.referee.execution_ended
 
@@ -128,8 +112,8 @@ def _team_finish(team: Any, world: Any, places: range, seed: int) -> float:
 
     run.referee.execution_ended = ended
     for one in run.robots.values():
-        run.agenda.at(0.0, one.boot)
-        run.agenda.at(0.1, one.body.sense)
+        one.search_steps = SEARCH_STEPS
+    run.begin()
     run.agenda.run(SUBMITTED_AT_S)
     for place in places:
         spec = TaskSpec(kind='inspect', stops=(Stop(place=f'p{place}'),))
@@ -155,20 +139,13 @@ def _offline_finish(ways: np.ndarray, robots: int, motion: Any) -> float:
         w_latency=1,
         w_energy=0.002,
     )
-    used = _budget(OFFLINE_S)
     plan = search.construct(problem, search.empty_plan(problem), range(problem.tasks))
-    plan = search.improve(problem, plan, seed=0, is_over=lambda: used() >= 1, progress=used)
+    plan = search.improve(problem, plan, seed=0, is_over=lambda: False, iterations=OFFLINE_STEPS)
     ends = []
     for at, route in enumerate(plan.routes):
         path = [at, *(robots + task for task in route)]
         ends += list(np.cumsum(ways[path[:-1], path[1:]] / motion.speed + WORK_S))
     return fmean(ends)
-
-
-def _budget(seconds: float) -> Callable[[], float]:
-    """The share of a budget of processor time that is used from now on."""
-    began = time.process_time()
-    return lambda: (time.process_time() - began) / seconds
 
 
 def main() -> None:

@@ -86,7 +86,7 @@ def on_site(path: Path, robots: int, seconds: float, seed: int) -> Result:
         if len(placed) == robots:
             break
     floor = world.model_dump(mode='json', exclude_defaults=True)
-    floor['doors'] = []  # nothing here would open them
+    floor['doors'] = [door for door in floor.get('doors', ()) if door.get('automatic')]
     return TrafficRun(floor, placed, (names, names), seed).play(seconds)
 
 

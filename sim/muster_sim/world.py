@@ -28,6 +28,7 @@ from numpy.typing import ArrayLike, NDArray
 from muster.core.types import Pose2D
 from muster.models.selection.governor import Change
 from muster.runtime.faults.failures import Failure
+from muster.simulation.bodies.lifts import Lifts, Transfer
 from muster_sim import checkpoint, rotations
 from muster_sim.bodies.battery import Batteries
 from muster_sim.bodies.computers import Computers
@@ -44,7 +45,6 @@ from muster_sim.scene.beams import Beams
 from muster_sim.scene.constraints import Constraints
 from muster_sim.scene.doors import Doors
 from muster_sim.scene.ground import Ground
-from muster_sim.scene.lifts import Lifts, Transfer
 from muster_sim.scene.obstacles import OBSTACLES, Obstacles
 from muster_sim.scene.parcels import REACH_M, Hands
 from muster_sim.scene.people import People
@@ -110,7 +110,7 @@ class World:
         with unseen(client) if setup.with_window else contextlib.nullcontext():
             self._obstacles = Obstacles(client)
             self._doors = Doors(client, setup.world)
-            self._lifts = Lifts(setup)
+            self._lifts = Lifts(setup.site or setup.world, setup.world)
             self._people = People(client, setup.world)
             self._scenery = build_scenery(client, setup.world)
             self._scenery |= self._obstacles.names | self._doors.names | self._people.names

@@ -171,10 +171,13 @@ MOVES = {
         'foreman jobs locksmith maintenance mistakes turnover workload'
     ),
     ('muster.simulation.rollouts', 'muster.simulation.operators'): ('releases'),
+    ('muster_sim.scene', 'muster.simulation.bodies'): 'lifts pedestrians',
 }
 """Released modules by the package that they were in, and the one that they went to."""
 
 RENAMES = {
+    'muster.simulation.bodies.aisle_feet': 'muster.simulation.bodies.kinematic',
+    'muster.simulation.bodies.feet': 'muster.simulation.bodies.timed',
     'muster.simulation.rollouts': 'muster.simulation.operators',
     'muster.simulation.walking': 'muster.simulation.bodies',
     'muster_sim.skills': 'muster.skills',
@@ -191,6 +194,7 @@ RENAMES = {
     'muster.cli.fleet': 'muster.rmf_adapter',
     'muster.cli.play': 'muster.scenarios.play',
     'muster.cli.campaigns': 'muster.scenarios.campaigns',
+    'muster.ros.skills.workplace': 'muster.ros.skills.skill_host',
 }
 """Released packages that moved as a whole, and modules whose own name changed."""
 

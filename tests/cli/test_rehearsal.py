@@ -22,8 +22,14 @@ from muster.scenarios.play.rehearsal import Rehearsal
 from muster.scenarios.play.rehearsal_fields import HONOURED, IGNORED, ignored_in
 from muster.simulation.run import RunResult
 
+SKILLS = {
+    **{kind: {} for kind in ('go_to', 'hold', 'open_door', 'charge', 'pick', 'drop')},
+    'carry_parcel': {'stops': [2, 2]},
+    'polish': {'duration_s': 7},
+}
 PLACES = {'a': (0, 0), 'b': (4, 0), 'c': (4, 3), 'd': (0, 3)}
 LANES = [['a', 'b'], ['b', 'c'], ['c', 'd'], ['d', 'a']]
+HEAVY = {'name': 'crate', 'place': 'b', 'mass_kg': 3}
 GO = {'name': 'go', 'at': 0, 'kind': 'go_to', 'stops': ['b']}
 
 
@@ -42,7 +48,7 @@ def stage_in(folder: Path, robots: Any = ({},), world: Any = None, **scenario: A
             'team': 'site',
             'world': './world.yaml',
             'robots': [{'name': f'r{n}', **usual, **one} for n, one in enumerate(robots, 1)],
-            'skills': {'go_to': {}, 'open_door': {}, 'charge': {}},
+            'skills': SKILLS,
             'motion': {'speed': 1.0, 'battery_j': 1e5, 'charge_w': 1e4},
             'coordination': {'timing': 'wifi'},
         },
@@ -85,13 +91,13 @@ def test_every_field_is_honoured_or_listed_as_ignored() -> None:
 
 def test_only_ignored_fields_that_are_set_are_named(tmp_path: Path) -> None:
     assert ignored_in(stage_in(tmp_path)) == []
-    (line,) = ignored_in(stage_in(tmp_path, world={'people': [{'places': ['a', 'b']}]}))
-    assert line.startswith('world: people')
+    (line,) = ignored_in(stage_in(tmp_path, world={'parcels': [HEAVY]}))
+    assert line.startswith('world: parcels.mass_kg')
 
 
 def test_a_long_task_is_done_and_one_beyond_the_limit_is_not_done(tmp_path: Path) -> None:
-    tasks = [GO | {'duration_s': 150}]
-    assert took_s(stage_in(tmp_path, tasks=tasks, time_limit_s=200)) == pytest.approx(154, abs=1)
+    tasks = [GO | {'kind': 'hold', 'duration_s': 150}]
+    assert took_s(stage_in(tmp_path, tasks=tasks, time_limit_s=200)) == pytest.approx(155, abs=1)
     result = Rehearsal(stage_in(tmp_path, tasks=tasks, time_limit_s=9), 0).run()
     assert result.violation == 'not done at the time limit of 9 s: task_0001 (go) is EXECUTING'
 
@@ -99,17 +105,18 @@ def test_a_long_task_is_done_and_one_beyond_the_limit_is_not_done(tmp_path: Path
 @pytest.mark.parametrize(
     ('world', 'seconds'),
     [
-        ({}, 4.0),
-        ({'one_way': [['b', 'a']]}, 10.0),
-        ({'speed_limits': [{'speed': 0.5, 'lanes': [['a', 'b']]}]}, 8.0),
-        ({'doors': [{'name': 'door', 'lane': ['a', 'b']}]}, 10.0),
-        ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'is_open': True}]}, 4.0),
+        ({}, 5.0),
+        ({'one_way': [['b', 'a']]}, 12.0),
+        ({'speed_limits': [{'speed': 0.5, 'lanes': [['a', 'b']]}]}, 8.7),
+        ({'doors': [{'name': 'door', 'lane': ['a', 'b']}]}, 12.0),
+        ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'is_open': True}]}, 5.0),
         ({'doors': [{'name': 'door', 'lane': ['a', 'b'], 'automatic': True}]}, 5.5),
     ],
 )
 def test_a_walk_takes_as_long_as_the_site_makes_it(
     tmp_path: Path, world: Any, seconds: float
 ) -> None:
+    """Starting and stopping add a second to the metres, and so do the turns of the detour."""
     assert took_s(stage_in(tmp_path, world=world)) == pytest.approx(seconds, abs=0.5)
 
 
@@ -147,7 +154,13 @@ def test_a_killed_robot_stands_mid_lane_and_another_takes_over(tmp_path: Path) -
 
 def test_an_obstacle_is_met_and_robots_of_all_squads_learn_of_it(tmp_path: Path) -> None:
     block = {'at': 0, 'target': 'r1', 'failure': 'blocked_aisle', 'lane': ['a', 'b']}
-    rehearsal = Rehearsal(stage_in(tmp_path, [{}, {'squad': 'beta'}], faults=[block]), 0)
+    world = {
+        'bounds': [-3, -1.2, 9, 12],
+        'places': {name: {'x': x, 'y': 3 * y} for name, (x, y) in PLACES.items()},
+        'walls': [{'start': [2, 1.1], 'end': [2, 7.5]}],
+    }
+    robots = [{}, {'squad': 'beta', 'start': [-2, 11, 0]}]
+    rehearsal = Rehearsal(stage_in(tmp_path, robots, world, faults=[block]), 0)
     result = rehearsal.run()
     assert result.violation == ''
     assert when(result, 'lane_blocked')[0] > when(result, 'task_started')[0] + 6.0

@@ -40,8 +40,8 @@ from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.skill_client import SkillClient
+from muster.ros.skills.skill_host import Workplace
 from muster.ros.skills.skills_node import SkillsNode
-from muster.ros.skills.workplace import Workplace
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import Place, World
 

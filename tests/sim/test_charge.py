@@ -11,7 +11,7 @@ from muster.execution.skills import BodyView, Twist2D, installed_skills
 from muster.runtime.files.world_file import World
 from muster.skills.charge import NO_CONTACT_S, Charge
 
-from .puppets import PERIOD_S, Puppets
+from .crew import PERIOD_S, Crew
 from .stage import Stage, warehouse
 from .tasks import task
 
@@ -28,8 +28,8 @@ def charge_task(until: float | None = None, dock: str = 'dock_north') -> TaskSpe
     return task('charge', dock, parameters=parameters)
 
 
-class Charged(Puppets):
-    """Puppets whose batteries rise at the dock."""
+class Charged(Crew):
+    """Crew whose batteries rise at the dock."""
 
     battery = 0.2
     rate = 0.01
@@ -48,39 +48,39 @@ def test_the_skill_is_found_by_its_task_kind() -> None:
 
 
 def test_a_robot_charges_as_far_as_asked_and_clears_the_dock(world: World) -> None:
-    puppets = Charged({'a': (5.2, 0.0, 0.0)})
-    body = puppets.perform('a', Charge(charge_task(0.5), world))
-    assert puppets.run(120.0)
+    crew = Charged({'a': (5.2, 0.0, 0.0)})
+    body = crew.perform('a', Charge(charge_task(0.5), world))
+    assert crew.run(120.0)
     assert body.end is not None
     assert body.end.outcome is Outcome.SUCCEEDED
     assert body.end.detail.startswith('charged to 5')
-    assert puppets.battery == pytest.approx(0.5, abs=0.02)
+    assert crew.battery == pytest.approx(0.5, abs=0.02)
     assert abs(body.pose.x - DOCK[0]) + abs(body.pose.y - DOCK[1]) > 1.0
 
 
 def test_progress_follows_the_battery(world: World) -> None:
-    puppets = Charged({'a': (*DOCK, 0.0)})
-    body = puppets.perform('a', Charge(charge_task(), world))
-    puppets.run(40.0)
+    crew = Charged({'a': (*DOCK, 0.0)})
+    body = crew.perform('a', Charge(charge_task(), world))
+    crew.run(40.0)
     assert body.step.command == Twist2D()
     assert body.step.activity == 'charging at dock_north: 60%'
     assert body.step.progress == pytest.approx(0.55, abs=0.03)
 
 
 def test_a_dock_without_contact_fails_the_robot(world: World) -> None:
-    puppets = Charged({'a': (*DOCK, 0.0)})
-    puppets.rate = 0.0
-    body = puppets.perform('a', Charge(charge_task(), world))
-    assert puppets.run(NO_CONTACT_S + 1.0)
+    crew = Charged({'a': (*DOCK, 0.0)})
+    crew.rate = 0.0
+    body = crew.perform('a', Charge(charge_task(), world))
+    assert crew.run(NO_CONTACT_S + 1.0)
     assert body.end is not None
     assert body.end.outcome is Outcome.ROBOT_FAILED
     assert 'does not rise' in body.end.detail
 
 
 def test_a_dock_at_which_somebody_stands_fails_the_robot(world: World) -> None:
-    puppets = Charged({'a': (5.2, 0.0, 0.0), 'b': (*DOCK, 0.0)})
-    body = puppets.perform('a', Charge(charge_task(), world))
-    assert puppets.run(60.0)
+    crew = Charged({'a': (5.2, 0.0, 0.0), 'b': (*DOCK, 0.0)})
+    body = crew.perform('a', Charge(charge_task(), world))
+    assert crew.run(60.0)
     assert body.end is not None
     assert body.end.outcome is Outcome.ROBOT_FAILED
     assert 'somebody stands there' in body.end.detail

@@ -6,16 +6,12 @@ that have no physics."""
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from muster.core.coordinator.base.effects import ClearZone
-from muster.core.types import Outcome, Pose2D
-from muster.execution.gate import Gate
-from muster.execution.skills import BodyView, Skill, SkillStep
+from muster.core.types import Outcome
 from muster.runtime.files.world_file import World
 from muster.skills.go_to import GoTo
 
-from .puppets import Puppets
+from .crew import Crew
 from .tasks import task
 
 WORLD = World.model_validate(
@@ -39,39 +35,23 @@ WORLD = World.model_validate(
 """Two halls, and 1.6 m between two racks."""
 
 
-class Queue:
+class Queueing(Crew):
     """Gives the aisle to whoever asked first and has not left."""
 
-    def __init__(self) -> None:
-        self.gates: dict[str, Gate] = {}
+    def __init__(self, starts) -> None:
+        super().__init__(starts, zones=WORLD.one_at_a_time())
         self.asked: list[str] = []
         self.most_inside = 0
 
-    def word(self, name: str) -> ClearZone:
-        for one, gate in self.gates.items():
-            wants = bool(gate.whereabouts.zone)
-            if wants and one not in self.asked:
+    def clearance(self, name: str) -> ClearZone:
+        seen = {one: body.executor.whereabouts for one, body in self.bodies.items()}
+        for one, at in seen.items():
+            if at.zone and one not in self.asked:
                 self.asked.append(one)
-            elif not wants and one in self.asked:
+            elif not at.zone and one in self.asked:
                 self.asked.remove(one)
-        inside = [gate.whereabouts.is_inside for gate in self.gates.values()]
-        self.most_inside = max(self.most_inside, sum(inside))
+        self.most_inside = max(self.most_inside, sum(at.is_inside for at in seen.values()))
         return ClearZone('aisle' if self.asked[:1] == [name] else '', 0)
-
-
-class Gated:
-    """A skill as a skill server performs it."""
-
-    def __init__(self, name: str, skill: Skill, queue: Queue) -> None:
-        self._name, self._skill, self._queue = name, skill, queue
-        self._gate = queue.gates[name] = Gate(WORLD.one_at_a_time())
-
-    def step(self, body: BodyView) -> SkillStep:
-        wanted = self._skill.step(replace(body, wait_at=self._gate.wait_at))
-        step = self._gate.let(wanted, body.pose, self._queue.word(self._name))
-        if step.outcome is not None:
-            self._gate.stand(body.pose, ClearZone('', 0))
-        return step
 
 
 def test_four_robots_that_meet_at_an_aisle_pass_it_one_after_the_other() -> None:
@@ -81,15 +61,15 @@ def test_four_robots_that_meet_at_an_aisle_pass_it_one_after_the_other() -> None
         'c': (-7.0, 2.0, 0.0),
         'd': (7.0, -2.0, 3.14),
     }
-    puppets, queue = Puppets(starts), Queue()
+    crew = Queueing(starts)
     goals = {'a': (6.0, 2.5), 'b': (-6.0, -2.5), 'c': (7.5, 2.5), 'd': (-7.5, -2.5)}
     for name, goal in goals.items():
-        puppets.perform(name, Gated(name, GoTo(task('go_to', goal), WORLD), queue))
-    assert puppets.run(240.0), {name: one.step.activity for name, one in puppets.bodies.items()}
-    ends = {name: one.step for name, one in puppets.bodies.items()}
+        crew.perform(name, GoTo(task('go_to', goal), WORLD))
+    assert crew.run(240.0), {name: one.step.activity for name, one in crew.bodies.items()}
+    ends = {name: one.step for name, one in crew.bodies.items()}
     assert {end.outcome for end in ends.values()} == {Outcome.SUCCEEDED}, ends
-    assert queue.most_inside == 1
-    assert puppets.closest_m > 0.5
+    assert crew.most_inside == 1
+    assert crew.closest_m > 0.5
 
 
 def test_a_robot_that_waits_in_vain_takes_another_way_once_that_is_worth_it() -> None:
@@ -105,12 +85,10 @@ def test_a_robot_that_waits_in_vain_takes_another_way_once_that_is_worth_it() ->
         ('north_east', 'east_door'),
     )
     world = World.model_validate(document)
-    puppets, queue = Puppets({'a': (-7.0, 0.0, 0.0)}), Queue()
-    queue.gates['fallen'] = Gate(world.one_at_a_time())
-    queue.gates['fallen'].stand(Pose2D(0.0, 0.0), ClearZone('', 0))
-    puppets.perform('a', Gated('a', GoTo(task('go_to', (7.0, 0.0)), world), queue))
-    puppets.run(9.0)
-    assert puppets['a'].pose.x < -4.0, 'it waits'
-    assert puppets.run(90.0)
-    assert puppets['a'].step.outcome is Outcome.SUCCEEDED
-    assert max(pose.y for pose in puppets['a'].trail) > 4.5
+    crew = Queueing({'fallen': (0.0, 0.0, 0.0), 'a': (-7.0, 0.0, 0.0)})
+    crew.perform('a', GoTo(task('go_to', (7.0, 0.0)), world))
+    crew.run(9.0)
+    assert crew['a'].pose.x < -4.0, 'it waits'
+    assert crew.run(90.0)
+    assert crew['a'].step.outcome is Outcome.SUCCEEDED
+    assert max(pose.y for pose in crew['a'].trail) > 4.5

@@ -9,7 +9,7 @@ import pytest
 
 from muster.core.site.rules import SiteRules
 from muster.core.types import SetLane, Stop, Submit, TaskSpec
-from muster.simulation.bodies.feet import Feet
+from muster.execution.authority import Authority
 from muster.simulation.run import TeamRun
 from muster.simulation.sites import RULES, grid
 
@@ -29,16 +29,16 @@ def test_some_runs_have_levels() -> None:
 
 
 def test_a_team_works_on_two_levels() -> None:
-    result = TeamRun(1, 3, 20.0, has_zones=False, has_levels=True).run()
-    assert result.violation == ''
-    assert result.passages > 2
+    results = [TeamRun(n, 3, 20.0, has_zones=False, has_levels=True).run() for n in range(5)]
+    assert [one.violation for one in results] == [''] * 5
+    assert sum(one.passages for one in results) > 2 * len(results)
 
 
 def test_a_body_that_ignores_a_closed_lane_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
     ends = ('place_11', 'place_12')
     result = walk(*ends, closed=ends).run()
     assert (result.violation, result.tasks) == ('', {'DONE': 1})
-    monkeypatch.setattr(Feet, 'reroute', lambda self, conditions: None)
+    monkeypatch.setattr(Authority, 'reroute', lambda self, effect: None)
     assert 'walks the closed lane' in walk(*ends, closed=ends).run().violation
 
 
@@ -48,5 +48,5 @@ def test_a_body_that_ignores_a_direction_is_caught(monkeypatch: pytest.MonkeyPat
     run = walk('place_01', 'place_00')
     both_ways = SiteRules(lifts=RULES.lifts, first_level=RULES.first_level)
     monkeypatch.setattr('muster.simulation.sites.RULES', both_ways)
-    run.robots['robot_1'].body.feet._roadmap = grid(has_levels=True)
+    run.robots['robot_1'].body._roadmap = grid(has_levels=True)
     assert 'against the one-way lane' in run.run().violation

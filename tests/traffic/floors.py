@@ -12,6 +12,7 @@ from muster.core.types import Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
+from muster.simulation.run import REAL_SKILLS
 
 
 def shelves(rows=2, width=1.2, **more):
@@ -73,7 +74,9 @@ def hall(columns, rows):
 class Site:
     """A team that is ready for work."""
 
-    def __init__(self, folder, world, starts, seed=0, squads=1, batteries=None, **more):
+    def __init__(
+        self, folder, world, starts, seed=0, squads=1, batteries=None, is_kinematic=True, **more
+    ):
         robots = [
             {'name': f'r{n}', 'start': [*at, 0], 'squad': f's{n % squads}'}
             for n, at in enumerate(starts)
@@ -86,12 +89,11 @@ class Site:
         team, self.world = read_team(folder / 't.yaml')
         configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
         poses = {name: team.start_pose(name) for name in configs}
-        given = GivenTeam(configs, upper_groups(team), poses, batteries or {}, takes_up_room=True)
+        real = {'world': self.world, 'skills': REAL_SKILLS} if is_kinematic else {}
+        given = GivenTeam(configs, upper_groups(team), poses, batteries or {}, **real)
         self.run = run = GivenTeamRun(given, seed, 1e9)
         self.rng, self.asked = random.Random(seed), 0
-        for robot in run.robots.values():
-            run.agenda.at(0.0, robot.boot)
-            run.agenda.at(0.1, robot.body.sense)
+        run.begin()
         run.agenda.run(5.0)
 
     def submit(self, *places, robots=1):

@@ -6,9 +6,9 @@
 import pytest
 
 from muster.core.ledger import aisles as admission
-from muster.core.types import OBSTACLE, Blocker, Leave, Pose2D, separation
+from muster.core.types import Leave, Pose2D, separation
+from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.campaign import is_crowded, run_of
-from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.referee import InvariantViolationError
 
 from .floors import Site, hall, shelves, two_rooms
@@ -50,7 +50,7 @@ def test_the_referee_finds_a_jam(tmp_path, monkeypatch):
 
 def test_robots_that_follow_each_other_up_to_an_obstacle_all_back_out(tmp_path):
     site = Site(tmp_path, shelves(), [*WEST, (1, 4.2)])
-    site.run.terrain.put(Blocker('', OBSTACLE, Pose2D(11, 1.8), (('c0', 'd0'),)))
+    site.run.terrain.put(Pose2D(11, 1.8))
     for first in ('dock_w0', 'w0'):
         site.submit(first, 'dock_e0')
     site.until(lambda: sum(site.pose(one).x > 9 for one in inside(site)) == 2, 40)
@@ -105,7 +105,7 @@ def test_bodies_get_past_each_other_outside_aisles(tmp_path, ends):
 
 
 def test_the_referee_finds_bodies_that_overlap_on_open_floor(tmp_path, monkeypatch):
-    monkeypatch.setattr(Crowd, 'in_the_way', lambda self, robot, end: None)
+    monkeypatch.setattr(Terrain, 'neighbours', lambda self, robot: ())
     with pytest.raises(InvariantViolationError, match='I9'):
         swapping(tmp_path, hall(4, 1), 'p0_0', 'p3_0').until_all_done(40)
 
@@ -184,3 +184,16 @@ def test_squads_share_aisles_and_their_bids_count_the_crowd(tmp_path):
         is_eastward = [roadmap.distance(a, d) < roadmap.distance(d, a) for a, d in rows]
         assert is_eastward == [True, False, True]
     site.until_all_done(400)
+
+
+def test_timed_and_kinematic_bodies_finish_nearly_as_many_tasks(tmp_path):
+    def done(is_kinematic):
+        site = Site(tmp_path, hall(8, 4), [(0, 0), (14, 6)], is_kinematic=is_kinematic)
+        for number in range(16):
+            site.submit(f'p0_{number % 4}', f'p7_{number % 4}')
+        site.run.agenda.run(305.0)
+        return site.ended()
+
+    timed = done(is_kinematic=False)
+    assert 8 <= timed < 16
+    assert done(is_kinematic=True) == pytest.approx(timed, rel=0.15)

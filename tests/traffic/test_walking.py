@@ -5,22 +5,21 @@
 """Real coordinators and the real walking skill on tight floors, in virtual time."""
 
 import importlib
+from functools import partial
 from pathlib import Path
 
 import pytest
 
 from .floors import closet, two_rooms
 
-pytestmark = [pytest.mark.physics, pytest.mark.slow]
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
 def team_on(monkeypatch):
-    """The benchmark's team, with searches of a fixed length so that runs repeat."""
+    """The benchmark's team, with short searches."""
     monkeypatch.syspath_prepend(Path(__file__).parents[2] / 'bench')
-    module = importlib.import_module('traffic_run')
-    monkeypatch.setattr(module, 'use_real_search_budget', lambda seconds: None)
-    return module.TrafficRun
+    return partial(importlib.import_module('traffic_run').TrafficRun, search_steps=20)
 
 
 @pytest.mark.parametrize('floor', [closet(), pytest.param(two_rooms(), marks=pytest.mark.soak)])

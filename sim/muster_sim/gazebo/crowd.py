@@ -13,8 +13,8 @@ import math
 from muster.core.types import Pose2D
 from muster.execution.skills import Twist2D
 from muster.runtime.files.world_file import World
+from muster.simulation.bodies.pedestrians import Array, Pedestrians
 from muster_sim.bodies.robot_model import TICK_S
-from muster_sim.scene.pedestrians import Array, Pedestrians
 
 GAIN = 4.0
 """[1/s] Smaller: bodies lag farther behind; larger: they swing where commands come late."""

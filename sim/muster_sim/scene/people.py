@@ -8,9 +8,9 @@ from __future__ import annotations
 import pybullet
 
 from muster.runtime.files.world_file import World
+from muster.simulation.bodies.pedestrians import Array, Pedestrians
 from muster_sim import rotations
 from muster_sim.scene.ground import Ground
-from muster_sim.scene.pedestrians import Array, Pedestrians
 from muster_sim.scene.scenery import build_capsule
 
 MIDDLE_M = 0.85

@@ -26,6 +26,8 @@ from muster.execution.values import Twist2D as Twist2D
 from muster.runtime.files.world_file import World
 
 ENTRY_POINT_GROUP = 'muster.skills'
+TOP_SPEED = 0.6
+"""[m/s] of a body that states no other."""
 FALLEN = 'fallen '
 """What the names of robots that lie on the floor begin with in `BodyView.objects`."""
 SHUT = 'shut '
@@ -90,6 +92,8 @@ class BodyView:
     """The body waits for a door or a lift on its path, and ignores commands until then."""
     piloting: PilotAccess | None = None
     """Set on a robot that walks by a pilot such as Nav2; `Navigator` then uses it."""
+    top_speed: float = TOP_SPEED
+    """[m/s] at which the body walks on a free route."""
 
 
 @dataclass(frozen=True)

@@ -9,17 +9,27 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 
+from muster.core.allocation.config import MotionProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import StartTask
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.timing import Timing
 from muster.core.types import Pose2D, RobotId, RobotProfile
+from muster.execution.skills import SkillFactory, SkillStep
+from muster.runtime.files.world_file import World
+from muster.simulation.bodies.base import SimulatedBody
 from muster.simulation.bodies.battery import Battery
-from muster.simulation.bodies.body import Body
-from muster.simulation.bodies.terrain import Doorway, Terrain
+from muster.simulation.bodies.executor_body import Setting
+from muster.simulation.bodies.kinematic import KinematicBody
+from muster.simulation.bodies.legs import Legs
+from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import draw_clock
 from muster.simulation.referees.energy import EnergyReferee
+from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.run import TeamRun
+from muster.simulation.sites import world_of
 
 
 @dataclass(frozen=True)
@@ -32,9 +42,17 @@ class GivenTeam:
     starts: Mapping[RobotId, Pose2D]
     batteries: Mapping[RobotId, float] = field(default_factory=dict)
     """[0..1] charge at the start; full unless given."""
-    doors: tuple[Doorway, ...] = ()
-    takes_up_room: bool = False
-    """Whether bodies do so even on a site without aisles."""
+    world: World | None = None
+    """With a world, bodies take up room and run real skills. Without one, they are `TimedBody`s
+    on the roadmap of their configuration."""
+    skills: Mapping[str, SkillFactory] = field(default_factory=dict)
+    """Of bodies in a world, by task kind. Other kinds get a stand-in."""
+    truths: Mapping[RobotId, MotionProfile] = field(default_factory=dict)
+    """True speeds and powers of bodies in a world that differ from their configuration."""
+    spare_parcels: tuple[str, ...] = ()
+    """Parcels of the world that appear where a task needs one."""
+    legs: Mapping[RobotId, Legs] = field(default_factory=dict)
+    """What moves bodies in a world, in place of `KinematicLegs`."""
 
 
 class GivenTeamRun(TeamRun):
@@ -45,7 +63,8 @@ class GivenTeamRun(TeamRun):
 
     def __init__(self, team: GivenTeam, seed: int, seconds: float) -> None:
         self._team = team
-        self.terrain = Terrain(team.doors)
+        self.on_ended: Callable[[StartTask, SkillStep], None] = lambda start, last: None
+        """Called with the last step of every attempt."""
         self.is_over: Callable[[], bool] = lambda: False
         first = next(iter(team.configs.values()))
         super().__init__(
@@ -57,6 +76,8 @@ class GivenTeamRun(TeamRun):
             has_operators=False,
             has_zones=bool(first.zones),
         )
+        self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
+        self.referee.on_began = self._mission_referee.began
 
     @property
     def node_time(self) -> float:
@@ -83,6 +104,7 @@ class GivenTeamRun(TeamRun):
             self.agenda.run(min(self.agenda.now + 1.0, self.seconds))
         if self.leader:  # without one, the robots that are up may all be behind
             self.referee.check_at_end(self._newest(), may_be_open=True)
+            self._mission_referee.check_missions()
 
     def _choose_founders(self, robots: int) -> Mapping[RobotId, RobotProfile]:
         return next(iter(self._team.configs.values())).founders
@@ -90,32 +112,42 @@ class GivenTeamRun(TeamRun):
     def _build(self, names: tuple[RobotId, ...], timing: Timing) -> None:
         rng = self._stream('team')
         self.groups = self._team.groups
-        first = self._team.configs[names[0]]
-        self._watch_traffic(first.skills)
-        if first.spots is not None and (first.aisles or self._team.takes_up_room):
-            self._watch_crowd(first.aisles, first.spots)
+        team, first = self._team, self._team.configs[names[0]]
+        self._watch_traffic(first.skills, first.roadmap)
+        if team.world is not None:
+            self._watch_crowd(first.aisles)
         energy = EnergyReferee(self.agenda, first.roadmap, first.motion, first.skills, first.docks)
+        world = team.world or world_of(first.roadmap)
+        self.terrain = Terrain(world, self.agenda, team.spare_parcels, self._is_there)
+        judges = self.referee, energy, self.traffic
+        setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
         for name in names:
-            config = replace(self._team.configs[name], archive_s=0.0)  # there is no archive here
-            motion = energy.own[name] = config.own_motion
-            body = Body(
-                name,
-                self._team.starts[name],
-                config.roadmap,
-                self.agenda,
-                self._stream(f'body {name}'),
-                self.referee,
-                energy,
-                Battery(
-                    self.agenda,
-                    motion.battery_j,
-                    self._team.batteries.get(name, 1.0),
-                    motion.idle_w,
-                ),
-                is_lifelike=True,
+            config = replace(team.configs[name], archive_s=0.0)  # there is no archive here
+            stated = config.own_motion
+            truth = team.truths.get(name, stated)
+            energy.own[name] = _thriftier(stated, truth)
+            battery = Battery(
+                self.agenda, truth.battery_j, team.batteries.get(name, 1.0), truth.idle_w
             )
-            body.heed(config.zones, self.traffic, self.terrain)
+            parts = config, team.starts[name], battery, setting, self._stream(f'body {name}')
+            body: SimulatedBody
+            if team.world is None:
+                body = TimedBody(*parts)
+            else:
+                body = KinematicBody(*parts, team.skills, truth, team.legs.get(name))
             # Wall clocks are set, as on one computer: a jump of the team's time after a restart
             # would count as missed deadlines.
             clock = replace(draw_clock(rng, config.membership.clock_drift), skew_s=0.0)
             self._add(config, clock, body)
+
+
+def _thriftier(stated: MotionProfile, truth: MotionProfile) -> MotionProfile:
+    """The least need of energy that a robot may plan with: it starts from the stated values, and
+    learns the true ones."""
+    return replace(
+        stated,
+        speed=max(stated.speed, truth.speed),
+        battery_j=max(stated.battery_j, truth.battery_j),
+        idle_w=min(stated.idle_w, truth.idle_w),
+        walking_w=min(stated.walking_w, truth.walking_w),
+    )

@@ -51,7 +51,7 @@ from muster.core.rollout.agent import LadderStatus
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.types import GroupId, Instant, Request, Response, RobotId, StrangerError
 from muster.simulation.agenda import Agenda
-from muster.simulation.bodies.body import Body
+from muster.simulation.bodies.base import ProcessLink, SimulatedBody
 from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
@@ -94,7 +94,7 @@ class SimulatedRobot:
     clock: Clock
     disks: dict[GroupId, Disk[bytes]]
     """Of each group whose log it keeps, its squad's under ''; what befalls one befalls all."""
-    body: Body
+    body: SimulatedBody
     shared: Surroundings
     groups: tuple[UpperGroup, ...] = ()
     """Above the squads."""
@@ -108,6 +108,7 @@ class SimulatedRobot:
     """Its keys were revoked."""
     has_lost_log: bool = False
     """Its disk was wiped or restored, and it does not vote and work again yet."""
+    search_steps: int = SEARCH_STEPS
     sent: int = 0
     """Envelopes since the process started."""
     sent_bytes: int = 0
@@ -168,7 +169,8 @@ class SimulatedRobot:
         self.shared.referee.booted(self.name, self.host)
         self._perform(self.host.start())
         life = self._lives
-        self.body.process_started(partial(self._from_body, life))
+        link = ProcessLink(lambda: self.now().steady, self._lease_remaining_s)
+        self.body.process_started(partial(self._from_body, life), link)
         self._tick(life)
 
     def crash(self) -> None:
@@ -234,6 +236,9 @@ class SimulatedRobot:
 
     def sense_models(self, statuses: tuple[LadderStatus, ...]) -> None:
         self._step(ModelsSensed(statuses))
+
+    def _lease_remaining_s(self, now: float) -> float:
+        return self.host.coordinator.lease_remaining_s(now) if self.host is not None else 0.0
 
     def _from_body(self, life: int, event: Event) -> None:
         if life == self._lives:
@@ -355,7 +360,7 @@ class SimulatedRobot:
                         seed=effect.number,
                         is_over=lambda: False,
                         movable=effect.movable,
-                        iterations=SEARCH_STEPS,
+                        iterations=self.search_steps,
                     )
                 self._step(SearchEnded(effect.number, plan, effect.group))
 

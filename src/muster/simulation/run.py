@@ -30,6 +30,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.raft.timing import LAN, WIFI, Timing
+from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
 from muster.core.squads.sizes import SizeLimits
 from muster.core.traffic.aisles import Aisles
@@ -43,10 +44,16 @@ from muster.core.types import (
     RobotProfile,
     separation,
 )
+from muster.execution.skills import SkillFactory
+from muster.runtime.site_traffic import traffic_of
 from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.base import SimulatedBody
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.body import Body
+from muster.simulation.bodies.executor_body import Setting
+from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import Clock, draw_clock
 from muster.simulation.disk import Disk
 from muster.simulation.faults import (
@@ -91,7 +98,10 @@ from muster.simulation.referees.team_progress import AdoptionProgress, SquadProg
 from muster.simulation.referees.traffic import LAMP, TOOLED, TROLLEY, TrafficReferee, draw_zones
 from muster.simulation.referees.zone_progress import TeamZoneProgress, ZoneProgress
 from muster.simulation.robot import SimulatedRobot, Surroundings
-from muster.simulation.sites import among_shelves, grid
+from muster.simulation.sites import among_shelves, grid, world_of
+from muster.skills.charge import Charge
+from muster.skills.go_to import GoTo
+from muster.skills.inspect import Inspect
 
 SKILLS = {
     'go_to': SkillProfile(requires=('walk',), max_stops=8),
@@ -99,6 +109,8 @@ SKILLS = {
     'carry': SkillProfile(requires=('walk', 'arms'), min_stops=2, max_stops=2, duration_s=4.0),
     'charge': SkillProfile(requires=('walk',)),
 }
+REAL_SKILLS: Mapping[str, SkillFactory] = {'go_to': GoTo, 'inspect': Inspect, 'charge': Charge}
+"""Of runs among shelves. They are not looked up, so that a seed means the same everywhere."""
 MOTION = MotionProfile(battery_j=1e5, charge_w=5000.0, charge_below=0.35)
 """Small batteries that fill within 20 s, so that robots run low and queue within a run."""
 QUICK = {'speed': 0.8, 'battery_j': 8e4, 'walking_w': 500.0, 'charge_w': 4000.0}
@@ -129,8 +141,6 @@ LEVELLED = 0.35
 """Share of those in which that part is a lift, on a site with one-way lanes and a speed limit."""
 WITH_JOBS = 0.3
 """Share of the runs with missions and a schedule."""
-CROWDED_STANDSTILL_S = 60.0
-"""[s] the bound of I10 in runs among shelves, whose bodies are quick."""
 COUNTED_REPORTS = {
     'robot_adopted': 'robots adopted',
     'robot_moved': 'robots that changed squads',
@@ -300,6 +310,11 @@ class TeamRun:
         )
 
     def _run(self) -> None:
+        self.begin()
+        self._play()
+
+    def begin(self) -> None:
+        """Start robots, faults and checkers, for a caller that runs the agenda itself."""
         for fault in self.faults:
             self.agenda.at(fault.at, partial(self.inflict, fault))
         for robot in self._hosts().values():
@@ -308,7 +323,6 @@ class TeamRun:
             self.agenda.at(0.1, robot.body.sense)
         for referee in self.progress:
             self.agenda.at(1.0, referee.check)
-        self._play()
 
     def _play(self) -> None:
         """Let the time pass, and judge the end."""
@@ -365,9 +379,9 @@ class TeamRun:
     def _build(self, names: tuple[RobotId, ...], timing: Timing) -> None:
         rng = self._stream('team')
         docks = DOCKS if self.squads == 1 else (*DOCKS, *MORE_DOCKS)
-        roadmap, aisles, spots = (
-            among_shelves(docks) if self._has_aisles else (grid(self._has_levels), Aisles(), None)
-        )
+        shelves = among_shelves(docks) if self._has_aisles else None
+        roadmap = shelves.roadmap() if shelves else grid(self._has_levels)
+        aisles, spots = traffic_of(shelves) if shelves else (Aisles(), None)
         poses = roadmap.places
         batteries = self._stream('batteries')
         zones = Zones(poses, roadmap.lanes, rules=roadmap.rules)
@@ -393,10 +407,11 @@ class TeamRun:
             sizes=self._stream('sizes').choice(SQUAD_SIZES),
         )
         founders = tuple(self._founders)
-        self._watch_traffic(TOOLED if zones else {})
-        self.traffic.routes = RouteReferee(self.agenda, roadmap)
-        if spots is not None:
-            self._watch_crowd(aisles, spots, CROWDED_STANDSTILL_S)
+        self._watch_traffic(TOOLED if zones else {}, roadmap)
+        if shelves:
+            self._watch_crowd(aisles)
+        terrain = Terrain(shelves or world_of(roadmap), self.agenda, is_there=self._is_there)
+        setting = Setting(self.agenda, terrain, self.referee, energy, self.traffic)
         home = next(pose for pose in poses.values() if not zones.at(pose))
         for name in names:
             is_guest = name not in self._founders
@@ -424,52 +439,43 @@ class TeamRun:
             )
             motion = energy.own[name] = config.own_motion
             clock = draw_clock(rng, config.membership.clock_drift)
-            body = Body(
-                name,
-                self._clear_of_others(poses[rng.choice(PLACES)], poses),
-                roadmap,
-                self.agenda,
-                self._stream(f'body {name}'),
-                self.referee,
-                energy,
-                Battery(self.agenda, motion.battery_j, batteries.uniform(*CHARGED), motion.idle_w),
+            pose = _clear_of(terrain, poses[rng.choice(PLACES)], poses, spots)
+            battery = Battery(
+                self.agenda, motion.battery_j, batteries.uniform(*CHARGED), motion.idle_w
             )
-            if zones or aisles:
-                body.heed(zones, self.traffic, Terrain())
+            chance = self._stream(f'body {name}')
+            body: SimulatedBody
+            if shelves:
+                body = KinematicBody(config, pose, battery, setting, chance, REAL_SKILLS)
+            elif zones:
+                body = TimedBody(config, pose, battery, setting, chance, is_random=True)
+            else:
+                judges = self.referee, energy
+                body = Body(name, pose, roadmap, self.agenda, chance, *judges, battery)
             self._add(config, clock, body)
             if is_guest:
                 self.robots[name].contacts = founders
 
-    def _watch_traffic(self, skills: Mapping[str, SkillProfile]) -> None:
-        """Who is in which zone, and uses which tool."""
+    def _watch_traffic(self, skills: Mapping[str, SkillProfile], roadmap: Roadmap) -> None:
+        """Check zones, tools and routes."""
         first = next(iter(self._founders.values()))
         self._top = self.groups[-1].name if self.groups else first.squad
         self.traffic = TrafficReferee(self.agenda, self._top, skills)
+        self.traffic.routes = RouteReferee(self.agenda, roadmap)
         if self._has_zones:
             self.referee.on_committed = self.traffic.committed
 
-    def _watch_crowd(self, aisles: Aisles, spots: Spots, bound_s: float | None = None) -> None:
-        """Bodies take up room, from when their robots come until they have left the team."""
-
-        def is_there(name: RobotId) -> bool:
-            host = self.robots[name].host
-            return (
-                name in self._founders if host is None else not host.coordinator.replica.has_left
-            )
-
-        self.traffic.crowd = Crowd(self.agenda, aisles, spots, is_there, bound_s)
+    def _watch_crowd(self, aisles: Aisles) -> None:
+        """Check bodies that take up room for contacts and standstills."""
+        self.traffic.crowd = Crowd(self.agenda, aisles, self._is_there)
         self.referee.on_committed = self.traffic.committed
 
-    def _clear_of_others(self, place: Pose2D, places: Mapping[str, Pose2D]) -> Pose2D:
-        """A start at a place; where bodies take up room and it is taken, one off the lanes."""
-        crowd, taken = self.traffic.crowd, [one.body.pose for one in self.robots.values()]
-        if crowd is None:
-            return place
-        aside = (at for one in places.values() for at in crowd.spots.near(one))
-        free = (at for at in (place, *aside) if all(separation(at, x) > 0.8 for x in taken))
-        return next(free, place)
+    def _is_there(self, name: RobotId) -> bool:
+        """A body is on the floor from when its robot comes until it has left the team."""
+        host = self.robots[name].host
+        return name in self._founders if host is None else not host.coordinator.replica.has_left
 
-    def _add(self, config: CoordinatorConfig, clock: Clock, body: Body) -> None:
+    def _add(self, config: CoordinatorConfig, clock: Clock, body: SimulatedBody) -> None:
         """One more robot, with disks of its own."""
         disks: dict[GroupId, Disk[bytes]] = {
             group: Disk(self.agenda, self._stream(f'disk {config.me}{group}'), self.bites)
@@ -622,3 +628,15 @@ class TeamRun:
             or (answer.task_id in ledger.tasks and ledger.tasks[answer.task_id].state.is_final)
             for answer in self.referee.acknowledged()
         )
+
+
+def _clear_of(
+    terrain: Terrain, place: Pose2D, places: Mapping[str, Pose2D], spots: Spots | None
+) -> Pose2D:
+    """A start at a place; where bodies take up room and it is taken, one off the lanes."""
+    if spots is None:
+        return place
+    taken = [body.pose for body in terrain.bodies.values()]
+    aside = (at for one in places.values() for at in spots.near(one))
+    free = (at for at in (place, *aside) if all(separation(at, x) > 0.8 for x in taken))
+    return next(free, place)

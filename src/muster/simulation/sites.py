@@ -5,17 +5,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import functools
 
-import numpy as np
-
-from muster.core.site.graph import Floats
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import LiftShaft, SiteRules
-from muster.core.traffic.aisles import Aisles
-from muster.core.traffic.detection import find_aisles
-from muster.core.traffic.spots import Spots
 from muster.core.types import Pose2D, separation
+from muster.runtime.files.site_entries import Box, Level, Lift, SpeedLimit
+from muster.runtime.files.world_file import DOCK, WAYPOINT, Place, World
 from muster.simulation.operators.workload import PLACES
 
 SPACING_M = 4.0
@@ -27,9 +23,9 @@ RULES = SiteRules(
     first_level=LOWER,
 )
 """Every place can be reached from every other, also with the lane closed that operators close."""
-SHELVES = np.array([(4.0, y) for y in (-2.0, 2.0, 6.0, 10.0)])
+SHELVES = tuple((4.0, y) for y in (-2.0, 2.0, 6.0, 10.0))
 """Their middles. The middle column of places lies in the three aisles between them."""
-SHELF_M, AISLE_M, PASSING_M, HALL_M, DOCK_M = 4.4, 1.2, 1.6, 3.0, 1.2
+SHELF_M, AISLE_M, HALL_M = 4.4, 1.2, 3.0
 
 
 def grid(has_levels: bool) -> Roadmap:
@@ -51,22 +47,50 @@ def grid(has_levels: bool) -> Roadmap:
     return Roadmap(poses, lanes, rules=RULES)
 
 
-def among_shelves(docks: Sequence[str]) -> tuple[Roadmap, Aisles, Spots]:
+@functools.cache
+def among_shelves(docks: tuple[str, ...]) -> World:
     """Three aisles between two halls; no lane leads across the middle."""
     flat = grid(has_levels=False)
-    is_across = {ends: ends[0][-2] == ends[1][-2] == '1' for ends in sorted(flat.lanes)}
-    roadmap = Roadmap(flat.places, [ends for ends in is_across if not is_across[ends]])
-    aisles = find_aisles(roadmap, _clearance, PASSING_M, lambda at: False)
+    size = (SHELF_M, SPACING_M - AISLE_M, 1.6)
+    far_m = 2 * SPACING_M + HALL_M
+    return World(
+        name='shelves',
+        bounds=(-HALL_M, -HALL_M, far_m, far_m),
+        boxes=tuple(Box(name=f'shelf_{y:g}', center=(x, y), size=size) for x, y in SHELVES),
+        places={
+            name: Place(x=at.x, y=at.y, kind=DOCK if name in docks else WAYPOINT)
+            for name, at in flat.places.items()
+        },
+        lanes=tuple((a, b) for a, b in sorted(flat.lanes) if not a[-2] == b[-2] == '1'),
+    )
 
-    def is_restricted(at: Pose2D) -> bool:
-        is_at_dock = any(separation(at, roadmap.places[dock]) < DOCK_M for dock in docks)
-        return is_at_dock or aisles.at(at) is not None
 
-    return roadmap, aisles, Spots(roadmap, _clearance, is_restricted)
-
-
-def _clearance(points: Floats, level: str) -> Floats:
-    beyond = np.abs(points[:, None] - SHELVES) - (SHELF_M / 2, (SPACING_M - AISLE_M) / 2)
-    to_shelves = np.linalg.norm(np.maximum(beyond, 0.0), axis=2).min(axis=1)
-    to_walls = SPACING_M + HALL_M - np.abs(points - SPACING_M).max(axis=1)
-    return np.asarray(np.minimum(to_shelves, to_walls))
+def world_of(roadmap: Roadmap) -> World:
+    """An open floor with the places, lanes and rules of a roadmap."""
+    poses, rules = roadmap.places, roadmap.rules
+    xs, ys = ([getattr(at, axis) for at in poses.values()] for axis in 'xy')
+    ranks = {poses[a].level: n for lift in rules.lifts.values() for a, n in lift.stops.items()}
+    levels = dict.fromkeys(filter(None, (rules.first_level, *(at.level for at in poses.values()))))
+    return World.model_construct(
+        name='open',
+        bounds=(min(xs) - HALL_M, min(ys) - HALL_M, max(xs) + HALL_M, max(ys) + HALL_M),
+        places={
+            name: Place(x=at.x, y=at.y, yaw=at.yaw, level=at.level) for name, at in poses.items()
+        },
+        lanes=tuple(sorted(roadmap.lanes)),
+        levels={name: Level(elevation=ranks.get(name, 0)) for name in levels},
+        lifts={
+            name: Lift(
+                places=tuple(one.stops),
+                wait_s=one.wait_s,
+                travel_s=one.travel_s,
+                width=one.width_m,
+            )
+            for name, one in rules.lifts.items()
+        },
+        one_way=tuple(sorted(rules.one_way)),
+        speed_limits=tuple(
+            SpeedLimit(speed=speed, lanes=(arc,), directed=True)
+            for arc, speed in rules.speed_limits.items()
+        ),
+    )

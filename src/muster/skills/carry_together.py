@@ -45,6 +45,8 @@ GAIN = 2.0
 """[1/s] of the follower's speed per metre of distance."""
 SLACK_M = PACE / GAIN
 """[m] that the follower comes nearer before it stands."""
+ROOM_M = 0.8
+"""[m] that the follower keeps from bystanders."""
 HANDS_S = 8.0
 """[s] that lifting and setting down may take."""
 
@@ -154,7 +156,8 @@ class CarryTogether:
         speed = min(max(GAIN * (apart_m + SLACK_M), 0.0), 1.5 * PACE)
         turn = min(max(1.5 * error, -2.0 * TURN), 2.0 * TURN)
         command = Twist2D(speed * math.cos(error), speed * math.sin(error) / 2, turn)
-        return self._doing(f'following with {self._name}', command)
+        others = [at for at in body.neighbours if gap(at, ahead) > TAKEN_M]
+        return self._doing(f'following with {self._name}', _past(others, body.pose, command))
 
     def _set_down(self, body: BodyView) -> SkillStep:
         if not body.is_holding:
@@ -230,10 +233,25 @@ class CarryTogether:
 
 def _slowly(command: Twist2D) -> Twist2D:
     """The same way at the pace of two."""
-    speed = math.hypot(command.vx, command.vy)
-    factor = min(1.0, PACE / speed) if speed else 1.0
-    turn = min(max(command.wz, -TURN), TURN)
-    return Twist2D(factor * command.vx, factor * command.vy, turn)
+    return replace(_at_most(command, PACE), wz=min(max(command.wz, -TURN), TURN))
+
+
+def _past(others: list[Pose2D], here: Pose2D, command: Twist2D) -> Twist2D:
+    """Turn a command aside from bystanders: the follower cuts the corners that the leader walks
+    around."""
+    vx, vy = command.vx, command.vy
+    for other in sorted(others, key=lambda at: -gap(at, here)):
+        bearing = math.atan2(other.y - here.y, other.x - here.x) - here.yaw
+        cos, sin = math.cos(bearing), math.sin(bearing)
+        excess = vx * cos + vy * sin - GAIN * (gap(other, here) - ROOM_M)
+        if excess > 0.0:
+            vx, vy = vx - excess * cos, vy - excess * sin
+    return _at_most(Twist2D(vx, vy, command.wz), 1.5 * PACE)
+
+
+def _at_most(command: Twist2D, speed: float) -> Twist2D:
+    factor = speed / max(speed, math.hypot(command.vx, command.vy))
+    return Twist2D(factor * command.vx, factor * command.vy, command.wz)
 
 
 def _named_beam(spec: TaskSpec, world: World) -> Parcel:

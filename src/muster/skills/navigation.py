@@ -17,7 +17,7 @@ from numpy.typing import NDArray
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.spots import ZoneSpot
 from muster.core.types import Blocker, Pose2D
-from muster.execution.skills import SHUT, BodyView, Trouble, Twist2D
+from muster.execution.skills import SHUT, TOP_SPEED, BodyView, Trouble, Twist2D
 from muster.runtime.files.floor import BODY_M
 from muster.runtime.site_traffic import traffic_of
 from muster.skills.avoidance import (
@@ -34,7 +34,7 @@ from muster.skills.steering import SIDESTEP_LIMIT, body_command
 
 Array = NDArray[np.float64]
 
-SPEED = 0.6
+SPEED = TOP_SPEED
 """[m/s] on a free way."""
 CARROT_M = 0.7
 """[m] along the route that a robot aims ahead."""
@@ -122,6 +122,7 @@ class Navigator:
         """Where the body heads after the goal, if it does not stop there."""
         self._rests_at: Pose2D | None = None
         self._must_arrive = must_arrive
+        self._speed = SPEED
         self.goal = goal
         self._router = router
         self._floor = router.floor_at(goal)
@@ -155,7 +156,7 @@ class Navigator:
             leg = body.piloting.walk(self, self.goal, body)
             getting = Getting.NOWHERE if leg.trouble else Getting[leg.getting.name]
             return Leg(getting, leg.command, leg.remaining_m, leg.path, leg.detail, leg.trouble)
-        here, goal = body.pose, self.goal
+        here, goal, self._speed = body.pose, self.goal, body.top_speed
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
         is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
         if (np.hypot(*velocities[is_close].T) > STILL_M_S).any():
@@ -317,7 +318,7 @@ class Navigator:
             self._rests_at = spot
             return STANDING
         self._rests_at = None
-        speed = min(SPEED, APPROACH_GAIN * distance)
+        speed = min(self._speed, APPROACH_GAIN * distance)
         wanted = np.array((spot.x - here.x, spot.y - here.y)) / distance * speed
         soon = replace(around, others=around.others + LAG_S * around.velocities)
         velocity = self._avoidance.choose(_soon(body), wanted, soon)
@@ -328,7 +329,7 @@ class Navigator:
         self._looks_at_s = body.now_s + LOOKS_AROUND_S
         zone, _ = self._router.zones.ahead((body.pose, *self._route), math.inf)
         # In a crowd the other way has a queue too, and changing loses the place in this one.
-        metres = SPEED * LOOKS_AROUND_S / max(1, len(body.neighbours) - 1)
+        metres = self._speed * LOOKS_AROUND_S / max(1, len(body.neighbours) - 1)
         self._detours[zone] = self._detours.get(zone, 0.0) + metres
         self._route = self._find_way(body) or self._route
 
@@ -401,7 +402,7 @@ class Navigator:
             if self._floor.clearance(ahead).min() > COMFORT_M:
                 offset = (offset + aside) * distance / float(np.hypot(*(offset + aside)))
         left_m = distance if self._rides_next() else self._remaining(here)
-        speed = min(SPEED, APPROACH_GAIN * (left_m + self._run_out(here)))
+        speed = min(self._speed, APPROACH_GAIN * (left_m + self._run_out(here)))
         return offset / max(distance, 1e-6) * speed
 
     def _run_out(self, here: Pose2D) -> float:
@@ -413,7 +414,7 @@ class Navigator:
         if abs(math.sin(bearing - here.yaw)) * gap(here, goal) > ARRIVED_M / 2:
             return 0.0
         turn = math.atan2(onward.y - goal.y, onward.x - goal.x) - bearing
-        return max(0.0, math.cos(turn)) * min(span(goal, onward), SPEED / APPROACH_GAIN)
+        return max(0.0, math.cos(turn)) * min(span(goal, onward), self._speed / APPROACH_GAIN)
 
     def _is_occupied(self, others: Array) -> bool:
         return _nearest(self.goal, others) < OCCUPIED_M

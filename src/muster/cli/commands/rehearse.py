@@ -42,9 +42,9 @@ def rehearse(
     event.
 
     SCENARIO is a file, or the name of one in config/scenarios: the same that `muster demo` plays.
-    The coordinators are the real ones, as the team file configures them. Bodies have no physics:
-    they walk the team's routes at its speed. Fields of the files that have no effect here are
-    listed before the run. A minute of the team's time takes a second or two.
+    The coordinators and the installed skills are the real ones. Bodies follow velocity commands
+    without physics. Fields of the files that have no effect here are listed before the run.
+    A minute of the team's time takes a second or two.
 
     A run fails if an invariant is broken, or a task is not done within the scenario's time limit.
 

@@ -274,6 +274,10 @@ class Coordinator:
         """The average of what the squad's robots have learned; None unless this robot leads."""
         return self._leadership.mean_update(now) if self._leadership is not None else None
 
+    def lease_remaining_s(self, now: float) -> float:
+        """[s] for which the body may still do exclusive work, at a steady time."""
+        return self._performer.lease.remaining(now)
+
     def has_lease(self, now: float) -> bool:
         """Whether the robot may do exclusive work."""
         return now < self._performer.lease.expires_at()

@@ -20,8 +20,6 @@ from sensor_msgs.msg import BatteryState, Temperature
 from std_msgs.msg import Bool, String
 
 from muster.core.health.handicaps import Handicap, Handicaps
-from muster.core.site.obstacles import ObstacleMemory
-from muster.core.site.rules import RouteConditions
 from muster.core.types import LEVEL_MARK, Pose2D, RobotReport
 from muster.execution.skills import BodyView, Sight, Twist2D
 from muster.ros.base import names, qos
@@ -71,7 +69,8 @@ class Body:
         self._pose = Pose2D(0.0, 0.0, 0.0, level)
         self._levels = levels
         self._unknown_level = ''
-        self.obstacles = ObstacleMemory()
+        self.obstacles: tuple[Pose2D, ...] = ()
+        """Those that its skills have met recently."""
         self._velocity = Twist2D()
         self.battery = BatteryGauge()
         self._battery_scale = battery_scale
@@ -149,13 +148,7 @@ class Body:
         """The robot is on another level of the world now."""
         self._pose = Pose2D(self._pose.x, self._pose.y, self._pose.yaw, level)
 
-    def view(
-        self,
-        now_s: float,
-        wait_at: Pose2D | None = None,
-        conditions: RouteConditions = RouteConditions(),
-        is_held: bool = False,
-    ) -> BodyView:
+    def view(self, now_s: float) -> BodyView:
         """What a skill sees; `now_s` is node time.
 
         What health says is lost counts for work to come alone: a robot that limps ends what it is
@@ -175,9 +168,6 @@ class Body:
             is_sitting=self._is_sitting,
             sensed_age_s=self.sensed_age(),
             lost_capabilities=bodily.lost_capabilities,
-            wait_at=wait_at,
-            conditions=conditions,
-            is_held=is_held,
         )
 
     def report(self, flaw: str) -> RobotReport:
@@ -192,7 +182,7 @@ class Body:
             has_fallen=self._is_fallen,
             lost_capabilities=tuple(sorted(handicap.lost_capabilities)),
             speed_factor=handicap.speed_factor or 1.0,
-            obstacles=self.obstacles.points,
+            obstacles=self.obstacles,
             is_limping=handicap.is_limping,
             is_battery_known=self.battery.is_known(self.time()),
         )

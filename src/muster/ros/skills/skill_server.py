@@ -4,7 +4,7 @@
 """The `execute_task` action, reduced to what a robot has: one body, at one attempt at a time.
 
 It decides which goals are taken (fencing) and tells their clients what becomes of them. Stepping
-the attempt is the business of the node, which asks for `execution` and answers with `tell`.
+the attempt is the business of the node, which answers with `tell`.
 """
 
 from __future__ import annotations
@@ -18,10 +18,10 @@ from rclpy.action.server import ServerGoalHandle
 from rclpy.lifecycle import LifecycleNode
 from rclpy.timer import Timer
 
-from muster.core.types import ConfigurationError, MusterError, Outcome
+from muster.core.types import ConfigurationError, Outcome
 from muster.execution.execution import Execution
-from muster.execution.fencing import Fence
-from muster.execution.skills import SkillStep, Trouble
+from muster.execution.executor import NotHereError, SkillExecutor, refusal
+from muster.execution.skills import SkillStep
 from muster.ros.base import names
 from muster.ros.base.conversions import spec_from_msg
 from muster.ros.base.fuse import Fuse
@@ -33,20 +33,12 @@ STOPPING_S = 0.02
 """[s] between checks that the work of an ended attempt has stopped."""
 
 
-class NotHereError(MusterError):
-    """This robot cannot perform an attempt, though another may."""
-
-    def __init__(self, detail: str, trouble: Trouble) -> None:
-        super().__init__(detail)
-        self.trouble = trouble
-
-
 class SkillServer:
     """One robot's server; everything happens on its node's executor.
 
     Parameters
     ----------
-    begin : makes the execution of an accepted goal. Raises ConfigurationError when nobody could
+    begin : begins the attempt of an accepted goal. Raises ConfigurationError when nobody could
         perform it, and NotHereError when this robot cannot.
     """
 
@@ -54,17 +46,16 @@ class SkillServer:
         self,
         node: LifecycleNode,
         fuse: Fuse,
-        begin: Callable[[ExecuteTask.Goal], Execution],
+        executor: SkillExecutor,
+        begin: Callable[[ExecuteTask.Goal], None],
     ) -> None:
         self.is_open = False
         """Whether goals are taken."""
-        self.execution: Execution | None = None
-        """The attempt to be stepped."""
         self._node = node
         self._fuse = fuse
         self._stopping: Timer | None = None
         self._begin = begin
-        self._fence = Fence()
+        self._executor = executor
         self._goal: ServerGoalHandle | None = None
         self._is_taken = False
         self._last_step = SkillStep()
@@ -86,10 +77,10 @@ class SkillServer:
         self._stop_waiting()
         self._server.destroy()
 
-    def tell(self, step: SkillStep) -> None:
-        """The execution has made a step. After one with an outcome it is forgotten."""
+    def tell(self, execution: Execution, step: SkillStep) -> None:
+        """The execution has made a step."""
         if step.outcome is not None:
-            self._finish(step)
+            self._finish(step, execution)
         else:
             self._give_feedback(step.progress, step.activity)
 
@@ -102,32 +93,29 @@ class SkillServer:
     def _judge(self, goal: ExecuteTask.Goal) -> GoalResponse:
         if not self.is_open or self._is_taken:
             return GoalResponse.REJECT
-        if not self._fence.admit(goal.task_id, goal.attempt, spec_from_msg(goal.spec).first_step):
+        step = spec_from_msg(goal.spec).first_step
+        if not self._executor.admit(goal.task_id, goal.attempt, step):
             return GoalResponse.REJECT
         self._is_taken = True
         return GoalResponse.ACCEPT
 
     def _cancel(self, goal: ServerGoalHandle) -> CancelResponse:
-        if self.execution is not None:
-            self.execution.stop_reason = 'stopped by the coordinator'
+        self._executor.stop('stopped by the coordinator')
         return CancelResponse.ACCEPT
 
     def _take_up(self, goal: ServerGoalHandle) -> None:
         self._goal = goal
         self._feedback_due = 0.0
         try:
-            self.execution = self._begin(goal.request)
+            self._begin(goal.request)
         except (ConfigurationError, NotHereError) as error:
-            trouble = error.trouble if isinstance(error, NotHereError) else Trouble.NOT_POSSIBLE
-            last = SkillStep(outcome=Outcome.TASK_FAILED, detail=str(error), trouble=trouble)
-            self._finish(last)
+            self._finish(refusal(error))
 
-    def _finish(self, last: SkillStep) -> None:
+    def _finish(self, last: SkillStep, ended: Execution | None = None) -> None:
         """Have the goal concluded. `execute` comes at the end of the work because rclpy wants the
         result from its callback, and polls one that awaits without pause.
         """
         assert self._goal is not None
-        ended, self.execution = self.execution, None
         self._last_step = last
         if ended is not None:
             ended.cancel()

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The robot's skill server on ROS 2: the lifecycle and the clockwork around a `Workplace`.
+"""The robot's skill server on ROS 2: the lifecycle and the clockwork around a `SkillHost`.
 
 It performs one attempt at a time and holds the body still in every other case. It trusts the
 coordinator no further than the `Authority` that both share goes.
@@ -40,7 +40,7 @@ from muster.ros.skills.estop_server import EstopServer
 from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
 from muster.ros.skills.localisation import MAP, TIMEOUT_S
 from muster.ros.skills.nav2 import Nav2, Nav2Interfaces
-from muster.ros.skills.workplace import Workplace
+from muster.ros.skills.skill_host import SkillHost
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import World
@@ -131,7 +131,7 @@ class SkillsNode(BaseLifecycleNode):
             self, robot, faults, self._body, event_log, fuse, set(devices) - {''}, roster
         )
         self._piloting: Piloting | None = None
-        self._workplace: Workplace | None = None
+        self._host: SkillHost | None = None
 
     @property
     def skills(self) -> Mapping[str, SkillFactory]:
@@ -166,35 +166,35 @@ class SkillsNode(BaseLifecycleNode):
         """What the coordinator is told of the body. Any thread."""
         if self._brake.is_pulled:
             return self._body.report(STOPPED)
-        workplace = self._workplace
-        if workplace is None or steady_now() - workplace.stepped_at > STALL_S:
+        host = self._host
+        if host is None or steady_now() - host.stepped_at > STALL_S:
             return self._body.report('the skill server is not active')
         flaw = self._body.flaw(number(self, SENSING_TIMEOUT), number(self, LEAST_BATTERY))
-        return self._body.report(flaw or workplace.drive.flaw)
+        return self._body.report(flaw or host.drive.flaw)
 
     def sense(self) -> BodySensed:
         """The same, and where the body is among the zones. Any thread."""
-        workplace = self._workplace
-        if workplace is None:
+        host = self._host
+        if host is None:
             return BodySensed(self.report())
-        return BodySensed(self.report(), workplace.gate.whereabouts, workplace.cargo)
+        return BodySensed(self.report(), host.executor.whereabouts, host.executor.cargo)
 
     def halt(self, reason: str) -> None:
         """Stop what is under way and hold still, at once."""
-        if self._workplace is not None:
-            self._workplace.close(reason)
+        if self._host is not None:
+            self._host.close(reason)
 
     def _follow_brake(self) -> None:
-        if self._workplace is None:
+        if self._host is None:
             return
         if self._brake.is_pulled:
-            self._workplace.freeze(STOPPED)
+            self._host.freeze(STOPPED)
         else:
-            self._workplace.thaw()
+            self._host.thaw()
 
     @guarded_transition
     def on_configure(self, state: LifecycleState) -> TransitionCallbackReturn:
-        self._workplace = Workplace(
+        self._host = SkillHost(
             self,
             self._body,
             self._world,
@@ -208,19 +208,19 @@ class SkillsNode(BaseLifecycleNode):
             self._piloting,
         )
         if self._brake.is_pulled:
-            self._workplace.freeze(STOPPED)
+            self._host.freeze(STOPPED)
         return TransitionCallbackReturn.SUCCESS
 
     @guarded_transition
     def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
-        assert self._workplace is not None
-        step = self.fuse.guard(self._workplace.step)
+        assert self._host is not None
+        step = self.fuse.guard(self._host.step)
         look = self.fuse.guard(self._health.look)
         self._clockwork = (
             steady_timer(self, 1.0 / number(self, RATE), step),
             steady_timer(self, PERIOD_S, look),
         )
-        self._workplace.open()
+        self._host.open()
         return super().on_activate(state)
 
     @guarded_transition
@@ -232,9 +232,9 @@ class SkillsNode(BaseLifecycleNode):
 
     @guarded_transition
     def on_cleanup(self, state: LifecycleState) -> TransitionCallbackReturn:
-        assert self._workplace is not None
-        self._workplace.destroy()
-        self._workplace = None
+        assert self._host is not None
+        self._host.destroy()
+        self._host = None
         return TransitionCallbackReturn.SUCCESS
 
     @guarded_transition

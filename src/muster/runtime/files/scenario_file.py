@@ -19,9 +19,9 @@ from datetime import datetime
 from pathlib import Path
 from typing import Annotated, Any
 
-from pydantic import BeforeValidator, Field, model_validator
+from pydantic import BeforeValidator, ConfigDict, Field, model_validator
 
-from muster.core.types import MISSION, Pose2D, RobotId, Role, Step, Stop, TaskSpec
+from muster.core.types import CONFIRM, MISSION, Pose2D, RobotId, Role, Step, Stop, TaskSpec
 from muster.runtime.faults.failures import Failure, offences
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Amounts, Team, read_team
@@ -81,11 +81,21 @@ class StepEntry(Strict):
     stops: tuple[Annotated[StopEntry, BeforeValidator(_as_tuple)], ...] = ()
     duration_s: float = Field(default=0.0, ge=0)
     parameters: dict[str, Any] = Field(default_factory=dict)
+    timeout_s: Time = Field(default=0.0, ge=0, allow_inf_nan=False)
+    """confirm: [s] after which the mission fails unconfirmed; 0 = it waits for ever."""
+    answer_after_s: Time | None = Field(default=None, ge=0, allow_inf_nan=False)
+    """confirm: [s] of waiting after which the scenario confirms; left out, nobody does."""
 
     def step(self) -> Step:
         parameters = json.dumps(self.parameters) if self.parameters else ''
         stops = tuple(map(_stop, self.stops))
-        return Step(kind=self.kind, stops=stops, parameters=parameters, duration_s=self.duration_s)
+        return Step(
+            kind=self.kind,
+            stops=stops,
+            parameters=parameters,
+            duration_s=self.duration_s,
+            timeout_s=self.timeout_s,
+        )
 
 
 class Arrival(_Timed):
@@ -202,6 +212,19 @@ class Fault(_Timed):
         )
 
 
+class BodyEntry(Strict):
+    """The true values of a body in a rehearsal. Those left out are as the team file states."""
+
+    model_config = ConfigDict(allow_inf_nan=False)
+
+    speed: float | None = Field(default=None, gt=0)
+    """[m/s]"""
+    battery_j: float | None = Field(default=None, gt=0)
+    idle_w: float | None = Field(default=None, ge=0)
+    walking_w: float | None = Field(default=None, ge=0)
+    charge_w: float | None = Field(default=None, ge=0)
+
+
 class Scenario(Strict):
     """A scenario file."""
 
@@ -214,6 +237,13 @@ class Scenario(Strict):
     faults: tuple[Fault, ...] = ()
     hoist_needs_company: bool = False
     """Whoever falls is helped up only while another robot stands by."""
+    bodies: dict[str, BodyEntry] = Field(default_factory=dict)
+    """By robot. Its coordinator still plans with the values of the team file."""
+
+    def kinds(self) -> list[str]:
+        """The kind of every task, and of every step of a mission."""
+        steps = (step.kind for task in self.tasks for step in task.steps)
+        return [*(task.kind for task in self.tasks), *steps]
 
     @model_validator(mode='after')
     def _names_are_unique(self) -> Scenario:
@@ -247,6 +277,12 @@ def read_scenario(path: Path) -> Stage:
     team_file = find_config(scenario.team, 'teams', beside=path.parent)
     team, world = read_team(team_file)
     offences = [*_task_offences(scenario, team, world), *_fault_offences(scenario, team, world)]
+    robots = [one.name for one in team.robots]
+    offences += [
+        f'bodies names {name!r}, but robots are {", ".join(robots)}'
+        for name in scenario.bodies
+        if name not in robots
+    ]
     if offences:
         raise file_error(path, offences)
     return Stage(scenario, path, team, team_file, world)
@@ -262,7 +298,7 @@ def _task_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
         if (task.kind == MISSION) != bool(task.steps) or (task.steps and task.stops):
             offences.append(f'{where} needs either stops, or steps and the kind {MISSION}')
         for number, step in enumerate(task.steps):
-            offences += _skill_offences(step, f'{where}.steps[{number}]', team, world)
+            offences += _step_offences(step, f'{where}.steps[{number}]', team, world)
         offences += [
             f'{where}.after names {name!r}, which is no earlier task; move that task up'
             for name in task.after
@@ -284,6 +320,17 @@ def _task_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
         if task.deadline_is_soft and not task.deadline_s:
             offences.append(f'tasks[{index}].deadline_is_soft is true, but it has no deadline_s')
     return offences
+
+
+def _step_offences(step: StepEntry, where: str, team: Team, world: World) -> Iterator[str]:
+    if step.kind == CONFIRM:
+        if step.stops:
+            yield f'{where}.stops means nothing to {CONFIRM}: put a go_to step before it'
+        return
+    yield from _skill_offences(step, where, team, world)
+    for name in ('timeout_s', 'answer_after_s'):
+        if name in step.model_fields_set:
+            yield f'{where}.{name} means nothing to {step.kind}: move it to a {CONFIRM} step'
 
 
 def _skill_offences(

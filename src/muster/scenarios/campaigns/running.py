@@ -79,7 +79,7 @@ def play(job: Job, folder: Path) -> tuple[Outcome, Sequence[str]]:
 
 
 def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
-    rehearsal = Rehearsal(stage, job.seed)
+    rehearsal = Rehearsal(stage, job.seed, supplies_parcels=True)
     run, asked_at = rehearsal.team_run, rehearsal.asked_at
     batteries = [one.body.battery for one in run.robots.values()]
     levels = [one.level for one in batteries]

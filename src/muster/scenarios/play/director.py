@@ -12,12 +12,15 @@ from __future__ import annotations
 
 import heapq
 import itertools
+import math
 import random
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import TypeAlias
 
-from muster.core.types import RequestId, Response, RobotId, Submit, TaskId
+from muster.core.ledger.missions import awaits_confirmation
+from muster.core.ledger.task import Task
+from muster.core.types import Confirm, RequestId, Response, RobotId, Submit, TaskId
 from muster.runtime.files.scenario_file import FOLLOWER, LEADER, RANDOM, Arrival, Fault, Scenario
 
 EARLY = 0.5
@@ -97,8 +100,15 @@ class Director:
     _hit: set[RobotId] = field(default_factory=set)
     _awaited: int = 0
     _interrupted: dict[RobotId, TaskId] = field(default_factory=dict)
+    _waiting_since: dict[RequestId, float] = field(default_factory=dict)
+    """When each wait for a confirmation was first seen; infinite once it has been answered."""
 
     def __post_init__(self) -> None:
+        self._to_confirm = {
+            self.id_prefix + task.name: task.steps
+            for task in self.scenario.tasks
+            if any(step.answer_after_s is not None for step in task.steps)
+        }
         for arrival in self.scenario.tasks:
             for delay in (0.0, *arrival.again_after_s):
                 self._plan(arrival.at + delay, arrival)
@@ -134,6 +144,28 @@ class Director:
         for entry in postponed:
             heapq.heappush(self._agenda, entry)
         return actions
+
+    def confirmations(
+        self, now: float, tasks: Iterable[Task], answers: Mapping[RequestId, Response]
+    ) -> Iterator[Confirm]:
+        """The confirmations that are due, each once.
+
+        Parameters
+        ----------
+        now : [s] since the team was ready.
+        tasks : of the whole team.
+        """
+        asked = {answers[one].task_id: one for one in self._to_confirm if one in answers}
+        for task in tasks if asked else ():
+            if task.id not in asked or task.progress is None or not awaits_confirmation(task):
+                continue
+            step = task.progress.step
+            delay_s = self._to_confirm[asked[task.id]][step].answer_after_s
+            request = f'{asked[task.id]}.confirm.{step}.{task.progress.attempt}'
+            since = self._waiting_since.setdefault(request, now)
+            if delay_s is not None and now - since >= delay_s:
+                self._waiting_since[request] = math.inf
+                yield Confirm(request, task.id)
 
     def broke(self, action: Break, now: float) -> None:
         """The fault has been injected: a killed robot comes back in its time."""

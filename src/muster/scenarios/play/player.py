@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Bite, Injector, Requester
-from muster.core.types import Request, Response, RobotId, Submit, TaskState
+from muster.core.types import Request, RequestId, Response, RobotId, Submit, TaskState
 from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_SENT
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.scenarios.runs.team_run import TeamRun
@@ -46,6 +46,7 @@ class Player:
         self._asked: dict[int, _Asked] = {}
         self._numbers = itertools.count()
         self._ready_at = 0.0
+        self._confirmations: set[RequestId] = set()
         run.observer.hear_responses(self._note_answer)
 
     @property
@@ -107,6 +108,9 @@ class Player:
                         self._kill(action, is_leader)
                     else:
                         self._inject(action, is_leader)
+        for confirm in self._director.confirmations(scene.now, tasks, self._desk.answers):
+            self._confirmations.add(confirm.request_id)
+            self._desk.ask(confirm)
         self._requester.work()
         self._give_up_waiting()
 
@@ -128,7 +132,8 @@ class Player:
         """Everything was asked, answered, broken, brought back, and ended."""
         run = self._run
         known = {self._requester.own_id(task.request_id): task for task in run.observer.tasks}
-        accepted = [request for request, answer in self._desk.answers.items() if answer.accepted]
+        accepted = {request for request, answer in self._desk.answers.items() if answer.accepted}
+        accepted -= self._confirmations
         return (
             self.has_asked_all
             and all(request in known for request in accepted)
@@ -183,17 +188,18 @@ class Player:
     def _note_sending(self, request: Request, is_repeat: bool) -> None:
         data = {
             'request_id': request.request_id,
-            'operation': 'submit' if isinstance(request, Submit) else 'cancel',
+            'operation': 'submit' if isinstance(request, Submit) else 'confirm',
             'is_repeat': is_repeat,
         }
         self._run.recorder.note(REQUEST_SENT, data=data)
 
     def _note_answer(self, response: Response, robot: RobotId) -> None:
-        if not self._desk.answered(self._requester.own_response(response)):
+        own = self._requester.own_response(response)
+        if not self._desk.answered(own):
             return
         data = {
             'request_id': response.request_id,
-            'operation': 'submit',
+            'operation': 'confirm' if own.request_id in self._confirmations else 'submit',
             'accepted': response.accepted,
             'answered_by': robot,
         }

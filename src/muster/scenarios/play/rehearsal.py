@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Plays a scenario in virtual time: the real coordinators, with bodies that have no physics.
+"""Plays a scenario in virtual time: the real coordinators and skills, on bodies without physics.
 
 `rehearsal_faults` says what each failure does here, and `rehearsal_fields` what is ignored.
 """
@@ -15,15 +15,14 @@ from pathlib import Path
 
 import msgspec
 
-from muster.core.site.roadmap import Roadmap
-from muster.core.site.rules import lane
 from muster.core.types import TEAM, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.scenario_file import Stage, read_scenario
-from muster.runtime.files.world_file import World
+from muster.runtime.files.world_file import Parcel, World
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.scenarios.play.rehearsal_faults import FaultInjector
-from muster.simulation.bodies.terrain import Doorway
+from muster.scenarios.play.rehearsal_fields import runnable_skills
+from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import RunResult
 
@@ -45,19 +44,32 @@ def rehearse_one(job: tuple[Path, int]) -> RunResult:
 
 
 class Rehearsal:
-    """One scenario, once, from its seed to its verdict."""
+    """One scenario, once, from its seed to its verdict.
 
-    def __init__(self, stage: Stage, seed: int) -> None:
+    Parameters
+    ----------
+    supplies_parcels : each delivery finds a parcel at its first stop. That is always so in a world
+        that has no parcels.
+    """
+
+    def __init__(self, stage: Stage, seed: int, supplies_parcels: bool = False) -> None:
         self._stage = stage
         robots = [entry.name for entry in stage.team.robots]
-        configs = {name: coordinator_config(stage.team, stage.world, name) for name in robots}
+        is_supplied = supplies_parcels or not stage.world.parcels
+        world, spare = _with_spare_parcels(stage) if is_supplied else (stage.world, ())
+        configs = {name: coordinator_config(stage.team, world, name) for name in robots}
         team = GivenTeam(
             configs=configs,
             groups=upper_groups(stage.team),
             starts={name: stage.team.start_pose(name) for name in robots},
             batteries={entry.name: entry.battery for entry in stage.team.robots},
-            doors=tuple(_doorways(stage.world, configs[robots[0]].roadmap)),
-            takes_up_room=True,
+            world=world,
+            skills=runnable_skills(stage.team),
+            truths={
+                name: replace(configs[name].own_motion, **body.model_dump(exclude_none=True))
+                for name, body in stage.scenario.bodies.items()
+            },
+            spare_parcels=spare,
         )
         self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
         self._run.is_over = self._is_over
@@ -143,6 +155,9 @@ class Rehearsal:
             run.seconds += self._ready_at
             run.note('the team is ready: the times of the scenario count from here')
         now = run.agenda.now - self._ready_at
+        tasks = run.ledger.open_tasks()
+        for confirm in self._director.confirmations(now, tasks, run.operators.answers):
+            run.operators.ask(confirm)
         if not self._director.is_due(now):
             return
         for action in self._director.step(self._scene(now)):
@@ -192,14 +207,9 @@ class Rehearsal:
         )
 
 
-def _doorways(world: World, roadmap: Roadmap) -> Iterator[Doorway]:
-    """The doors of a world; one that names no lane is on all that lead between its posts."""
-    for door in world.doors:
-        width_m = world.leaf(door).size[1]
-        way = Doorway(world.door_pose(door), width_m, (), door.automatic, door.is_open)
-        crossing = (
-            (a, b)
-            for (a, b), _ in roadmap.lanes_near(way.at, width_m / 2)
-            if way.is_crossed(roadmap.places[a], roadmap.places[b])
-        )
-        yield replace(way, lanes=(lane(*door.lane),) if door.lane else tuple(crossing))
+def _with_spare_parcels(stage: Stage) -> tuple[World, tuple[str, ...]]:
+    """The world with one more parcel for each delivery of the scenario, and their names."""
+    count = sum(kind in FETCHING for kind in stage.scenario.kinds())
+    names = tuple(f'spare parcel {number + 1}' for number in range(count))
+    spare = (Parcel(name=name, place=next(iter(stage.world.places))) for name in names)
+    return stage.world.model_copy(update={'parcels': (*stage.world.parcels, *spare)}), names

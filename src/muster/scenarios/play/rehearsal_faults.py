@@ -16,10 +16,9 @@ from functools import partial
 from typing import TypeAlias, TypeVar
 
 from muster.core.site.rules import Lane, lane
-from muster.core.types import OBSTACLE, Blocker, RobotId, separation
+from muster.core.types import Pose2D, RobotId, separation
 from muster.runtime.faults.failures import MEND, Failure, severity_of
 from muster.runtime.files.scenario_file import Stage
-from muster.simulation.bodies.terrain import between
 from muster.simulation.faults import BadWeather, Partition, ThinNetwork
 from muster.simulation.given_team import GivenTeamRun
 
@@ -171,7 +170,7 @@ class FaultInjector:
             self._run.note(f'{failure.failure} has no effect: no lane is near {failure.robot}')
             return None
         a, b = map(self._stage.world.pose_of, ends)
-        obstacle = Blocker('', OBSTACLE, between(a, b, 0.5), (ends,))
+        obstacle = _middle(a, b)
         self._run.bites['lanes blocked'] += 1
         self._run.terrain.put(obstacle)
         return partial(self._run.terrain.remove, obstacle)
@@ -179,11 +178,16 @@ class FaultInjector:
     def _lane_ahead(self, name: RobotId) -> Lane | None:
         """The next lane of a robot's route; the nearest one if it has no route."""
         robot = self._run.robots[name]
-        roadmap, here, feet = robot.config.roadmap, robot.body.pose, robot.body.feet
-        steps = itertools.pairwise((here, *(feet.path if feet is not None else ())))
-        middles = (between(a, b, 0.5) for a, b in steps if 0 < separation(a, b) < math.inf)
+        roadmap, here = robot.config.roadmap, robot.body.pose
+        steps = itertools.pairwise((here, *robot.body.path))
+        middles = (_middle(a, b) for a, b in steps if 0 < separation(a, b) < math.inf)
         spot = next((at for at in middles if separation(at, here) > AHEAD_M), here)
         return next((ends for ends, _ in roadmap.lanes_near(spot, roadmap.access_m)), None)
+
+
+def _middle(a: Pose2D, b: Pose2D) -> Pose2D:
+    """Halfway between two poses, facing the second."""
+    return Pose2D((a.x + b.x) / 2, (a.y + b.y) / 2, math.atan2(b.y - a.y, b.x - a.x), a.level)
 
 
 def _add(items: list[Item], item: Item) -> Repair:

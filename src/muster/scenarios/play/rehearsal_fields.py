@@ -12,8 +12,11 @@ from collections.abc import Iterator, Mapping
 
 from pydantic import BaseModel
 
+from muster.execution.skills import SkillFactory, installed_skills
 from muster.runtime.files.scenario_file import Stage
+from muster.runtime.files.team_file import Team
 from muster.scenarios.play.rehearsal_faults import FALLS, STOPS
+from muster.simulation.bodies.parcels import FETCHING
 
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
@@ -29,21 +32,24 @@ HONOURED: Mapping[str, str] = {
     'Allocation': 'weight_sum weight_max weight_latency duration_quantile stability_s '
     'trade_budget_s',
     'World': 'name bounds walls boxes doors places lanes zones access_m room_m levels lifts '
-    'one_way speed_limits maps planning_speed passing_m',
+    'one_way speed_limits maps planning_speed passing_m parcels people',
     'Wall': 'start end thickness level',
     'Box': 'name center size yaw level',
     'Door': 'name lane width is_open posts level automatic',
+    'Parcel': 'name place size carriers',
+    'Person': 'places speed rests_s',
     'Place': 'x y yaw kind level',
     'ZoneEntry': 'lanes width kind',
     'Level': 'elevation',
     'Lift': 'places wait_s travel_s width',
     'SpeedLimit': 'speed lanes directed',
     'OccupancyMap': 'level resolution origin png',
-    'Scenario': 'title team time_limit_s tasks faults hoist_needs_company',
+    'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies',
+    'BodyEntry': 'speed battery_j idle_w walking_w charge_w',
     'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '
-    'again_after_s steps after robot',
-    'StepEntry': 'kind stops duration_s',
+    'again_after_s steps after robot parameters',
+    'StepEntry': 'kind stops duration_s parameters timeout_s answer_after_s',
     'RoleEntry': 'name capabilities quantities',
     'Fault': 'at target failure severity duration_s companions lane restart_after_s while_working',
 }
@@ -51,8 +57,8 @@ HONOURED: Mapping[str, str] = {
 
 _NO_PHYSICS = 'bodies have no physics'
 _NO_MODELS = 'no models run'
-_NO_SKILLS = 'no skill is run: a task is its stops and its duration'
-_NO_SERVERS = 'no server is called: a task is its stops and its duration'
+_STOPS_ONLY = 'a task is its stops and its duration'
+_NO_SERVERS = f'no server is called: {_STOPS_ONLY}'
 IGNORED: Mapping[str, Mapping[str, str]] = {
     'Team': {
         'network': 'the network is simulated',
@@ -65,28 +71,35 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
     'Retention': {'archive_days': 'nothing is archived'},
     'RobotEntry': {
         'model': _NO_PHYSICS,
-        'walks_by': _NO_PHYSICS,
+        'walks_by': "muster's own navigator walks",
         'ladders': _NO_MODELS,
         'tier': _NO_PHYSICS,
     },
     'SkillEntry': {'ros': _NO_SERVERS},
-    'World': {
-        'stairs': 'they are walked like level floor',
-        'parcels': 'a delivery visits its stops, and nothing is carried',
-        'people': 'nobody is in the way of a body',
-    },
+    'World': {'stairs': 'they are walked like level floor'},
+    'Parcel': {'mass_kg': _NO_PHYSICS},
     'Wall': {'height': 'every wall is in the way'},
-    'Arrival': {'parameters': _NO_SKILLS},
-    'StepEntry': {'parameters': _NO_SKILLS},
     'Fault': {'direction': _NO_PHYSICS, 'joints': _NO_PHYSICS, 'sensor': 'bodies have no sensors'},
 }
 """The reason, by model and field."""
+
+
+def runnable_skills(team: Team) -> dict[str, SkillFactory]:
+    """The installed skills, without those that the team file replaces by a ROS server."""
+    remote = {kind for kind, entry in team.skills.items() if entry.ros is not None}
+    return {kind: skill for kind, skill in installed_skills().items() if kind not in remote}
 
 
 def ignored_in(stage: Stage) -> list[str]:
     """One line for each ignored field that the files set, and for each approximated failure."""
     files = {'team': stage.team, 'world': stage.world, 'scenario': stage.scenario}
     lines = [line for name, model in files.items() for line in _ignored(model, f'{name}: ')]
+    kinds = set(stage.scenario.kinds())
+    for kind in sorted(kinds & stage.team.skills.keys() - installed_skills().keys()):
+        if stage.team.skills[kind].ros is None:
+            lines.append(f'team: skills.{kind} (not installed: {_STOPS_ONLY})')
+    if kinds.intersection(FETCHING) and not stage.world.parcels:
+        lines.append('world: parcels (there are none: each delivery finds one at its first stop)')
     for name in (fault.failure for fault in stage.scenario.faults):
         if name in FALLS | STOPS:
             effect = 'falls' if name in FALLS else 'is unfit for work'

@@ -1,89 +1,89 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Cuts the router's routes into timed legs, each inside one zone or outside all zones."""
+"""How a body without physics follows velocity commands."""
 
 from __future__ import annotations
 
-import itertools
 import math
-from collections.abc import Iterator
-from dataclasses import dataclass
+from typing import Protocol
 
-from muster.core.site.roadmap import Roadmap
-from muster.core.site.zones import PROBE_M, Zones
-from muster.core.types import Pose2D, separation
-from muster.simulation.bodies.terrain import Terrain, between
+from muster.core.types import Pose2D
+from muster.execution.pilot import STANDING
+from muster.execution.skills import TOP_SPEED, Twist2D
+from muster.simulation.bodies.terrain import Terrain
 
-DOOR_S = 1.5
-"""[s] that an automatic door takes to open."""
-
-
-@dataclass(frozen=True)
-class Leg:
-    """A straight walk, a lift ride, or the work at a stop."""
-
-    start: Pose2D
-    end: Pose2D
-    zone: str
-    seconds: float
-    is_work: bool = False
-
-    @property
-    def is_ride(self) -> bool:
-        return self.start.level != self.end.level
-
-    @property
-    def metres(self) -> float:
-        """[m] walked."""
-        return 0.0 if self.is_ride else separation(self.start, self.end)
-
-    def pose_after(self, seconds: float) -> Pose2D:
-        """Where a body is that has been on it for so long. An unfinished ride leaves it on the
-        level where it entered."""
-        if not self.metres or seconds <= 0:
-            return self.start
-        return between(self.start, self.end, min(1.0, seconds / self.seconds))
+ACCELERATION = (1.0, 0.8, 2.5)
+"""Forward, sideways [m/s^2] and turning [rad/s^2], as the walking robots in PyBullet manage."""
+ROOM_M = 0.25
+"""[m] that a body's centre keeps from anything solid."""
 
 
-def legs_to(
-    start: Pose2D, goal: Pose2D, speed: float, roadmap: Roadmap, zones: Zones, terrain: Terrain
-) -> list[Leg] | None:
-    """The legs from one pose to another at a speed [m/s]; None when there is no route."""
-    route = roadmap.route(start, goal)
-    if not route:
-        return None
-    legs = []
-    for a, b in itertools.pairwise(map(roadmap.on_level, (start, *route))):
-        if a.level != b.level:
-            legs.append(Leg(a, b, zones.at(a), _ride_s(roadmap, a, b)))
-        elif separation(a, b):
-            allowed = min(speed, roadmap.speed_limit(between(a, b, 0.5), b))
-            for begin, end, zone in _pieces(a, b, zones):
-                doors_s = DOOR_S * terrain.automatic_doors_between(begin, end)
-                legs.append(Leg(begin, end, zone, separation(begin, end) / allowed + doors_s))
-    return legs
+class Legs(Protocol):
+    """Moves one body: by integration, or in a physics engine."""
+
+    velocity: Twist2D
+    """In the body's frame."""
+
+    def command(self, wanted: Twist2D) -> None:
+        """Follow this velocity from now on."""
+        ...
+
+    def advance(self, pose: Pose2D, seconds: float) -> Pose2D:
+        """Where the body is, some time after it was at a pose."""
+        ...
 
 
-def _pieces(a: Pose2D, b: Pose2D, zones: Zones) -> Iterator[tuple[Pose2D, Pose2D, str]]:
-    """A straight path, cut at the last point before each zone and at the first one after it."""
-    if not (zones.ahead((a, b), separation(a, b))[0] or zones.at(b)):
-        yield a, b, ''
-        return
-    count = math.ceil(separation(a, b) / PROBE_M)
-    points = [a, *(between(a, b, step / count) for step in range(1, count)), b]
-    inside = [zones.at(point) for point in points]
-    for zone, group in itertools.groupby(range(count), lambda n: inside[n] or inside[n + 1]):
-        steps = list(group)
-        yield points[steps[0]], points[steps[-1] + 1], zone
+class KinematicLegs:
+    """Follow commands with limited speed and acceleration, and stop before anything solid."""
 
+    def __init__(self, terrain: Terrain, top_speed: float = TOP_SPEED) -> None:
+        self.velocity = STANDING
+        self._terrain = terrain
+        self._top_speed = top_speed
+        self._agility = max(1.0, top_speed / TOP_SPEED)
+        self._wanted = STANDING
+        self._probed = (Pose2D(0.0, 0.0), -1, 0.0)
+        """Where the room was last measured, the terrain's version then, and the room [m]."""
 
-def _ride_s(roadmap: Roadmap, start: Pose2D, end: Pose2D) -> float:
-    return min(
-        (
-            separation(roadmap.places[a], start) + separation(roadmap.places[b], end),
-            lift.ride_s(a, b),
+    def command(self, wanted: Twist2D) -> None:
+        speed = math.hypot(wanted.vx, wanted.vy)
+        if speed > self._top_speed:
+            share = self._top_speed / speed
+            wanted = Twist2D(share * wanted.vx, share * wanted.vy, wanted.wz)
+        self._wanted = wanted
+
+    def advance(self, pose: Pose2D, seconds: float) -> Pose2D:
+        before, wanted = self.velocity, self._wanted
+        if before == wanted == STANDING:
+            return pose
+        forward, sideways, turning = (one * seconds for one in ACCELERATION)
+        self.velocity = after = Twist2D(
+            _towards(before.vx, wanted.vx, forward * self._agility),
+            _towards(before.vy, wanted.vy, sideways * self._agility),
+            _towards(before.wz, wanted.wz, turning),
         )
-        for lift in roadmap.rules.lifts.values()
-        for a, b in itertools.permutations(lift.stops, 2)
-    )[1]
+        ahead, aside = (before.vx + after.vx) * seconds / 2, (before.vy + after.vy) * seconds / 2
+        turn = (before.wz + after.wz) * seconds / 2
+        cos, sin = math.cos(pose.yaw + turn / 2), math.sin(pose.yaw + turn / 2)
+        yaw = math.remainder(pose.yaw + turn, math.tau)
+        x, y = pose.x + ahead * cos - aside * sin, pose.y + ahead * sin + aside * cos
+        there = Pose2D(x, y, yaw, pose.level)
+        if self._is_blocked(pose, there):
+            self.velocity = Twist2D(0.0, 0.0, after.wz)
+            return Pose2D(pose.x, pose.y, yaw, pose.level)
+        return there
+
+    def _is_blocked(self, here: Pose2D, there: Pose2D) -> bool:
+        """Whether a step leads into something solid; one out of it is allowed."""
+        terrain, (at, version, room_m) = self._terrain, self._probed
+        is_current = version == terrain.version and at.level == there.level
+        if is_current and math.hypot(there.x - at.x, there.y - at.y) < room_m - ROOM_M:
+            return False
+        room_m = terrain.room_at(there)
+        self._probed = (there, terrain.version, room_m)
+        return room_m < ROOM_M and room_m < terrain.room_at(here)
+
+
+def _towards(value: float, wanted: float, most: float) -> float:
+    return wanted if abs(wanted - value) <= most else value + math.copysign(most, wanted - value)

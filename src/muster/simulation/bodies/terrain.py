@@ -1,97 +1,185 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The physical state of a simulated site that the roadmap does not hold: doors and obstacles."""
+"""The physical state of a simulated site, and what the sensors of its robots show of it."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Sequence
+from typing import Protocol
 
-from muster.core.site.rules import Lane
-from muster.core.types import Blocker, Pose2D, separation
+import numpy as np
 
-HIT_M = 0.3
-"""[m] from a path within which an obstacle stops a body."""
+from muster.core.types import Pose2D, RobotId, separation
+from muster.execution.skills import FALLEN, SHUT, Sight
+from muster.runtime.files.floor import floor_of
+from muster.runtime.files.world_file import DOCK, Box, World
+from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.building import TICK_S, Building, distance_to
+from muster.simulation.bodies.lifts import Transfer
+from muster.simulation.bodies.parcels import Parcels
+from muster.simulation.bodies.pedestrians import Pedestrians
+from muster.skills.inspect import HALF_VIEW
+from muster.skills.sightings import SIGHT_M
+
+SENSING_M = 5.0
+"""[m] within which a robot senses other bodies and obstacles."""
+CRATES = (0.5, 2.2, 1.0)
+"""[m] along a lane, across it and up, of what blocks it."""
+PICTURE_S = 0.5
+"""[s] between two pictures of a camera."""
 
 
-@dataclass(frozen=True)
-class Doorway:
-    """A door. An automatic one delays a body; another closes its lanes until it is opened."""
+class Occupant(Protocol):
+    """A robot's body, as the site sees it."""
 
-    at: Pose2D
-    """Its middle; the yaw points through it."""
-    width_m: float
-    lanes: tuple[Lane, ...] = ()
-    is_automatic: bool = False
-    is_open: bool = False
+    pose: Pose2D
+    has_fallen: bool
 
-    def is_crossed(self, start: Pose2D, end: Pose2D) -> bool:
-        """Whether a straight path leads between its posts."""
-        if math.isinf(separation(start, self.at) + separation(end, self.at)):
-            return False
-        cos, sin = math.cos(self.at.yaw), math.sin(self.at.yaw)
-        a, b = ((one.x - self.at.x) * cos + (one.y - self.at.y) * sin for one in (start, end))
-        if (a < 0) == (b < 0):
-            return False
-        return separation(between(start, end, a / (a - b)), self.at) <= self.width_m / 2
+    def carried_to(self, pose: Pose2D) -> None: ...
 
 
 class Terrain:
-    """Shared by all bodies of a run. They see shut doors from anywhere, and obstacles only when
-    they run into them."""
+    """Shared by all bodies of a run.
 
-    def __init__(self, doors: Sequence[Doorway] = ()) -> None:
-        self.watchers: list[Callable[[], None]] = []
-        """Called after every change."""
-        self._automatic = [door for door in doors if door.is_automatic]
-        self._shut = [door for door in doors if not (door.is_automatic or door.is_open)]
-        self._obstacles: list[Blocker] = []
+    Parameters
+    ----------
+    spare_parcels : see `Parcels`.
+    is_there : whether a robot's body is on the site.
+    """
 
-    @property
-    def shut_lanes(self) -> frozenset[Lane]:
-        return frozenset(ends for door in self._shut for ends in door.lanes)
+    def __init__(
+        self,
+        world: World,
+        agenda: Agenda,
+        spare_parcels: Sequence[str] = (),
+        is_there: Callable[[RobotId], bool] = lambda robot: True,
+    ) -> None:
+        self.world = world
+        self.bodies: dict[RobotId, Occupant] = {}
+        self.parcels = Parcels(world, lambda: agenda.now, spare_parcels)
+        self.building = Building(world, agenda, self._transfer, self._changed)
+        self.version = 0
+        """Grows whenever something solid comes or goes."""
+        self._agenda = agenda
+        self._is_there = is_there
+        self._obstacles: list[Pose2D] = []
+        self._places: dict[str, list[Pose2D]] = {}
+        for name, place in world.places.items():
+            self._places.setdefault(place.kind, []).append(world.pose_of(name))
+        self._people = Pedestrians(world, TICK_S)
+        self._people_levels = [world.pose_of(one.places[0]).level for one in world.people]
+        if world.people:
+            agenda.after(TICK_S, self._move_people)
 
-    def automatic_doors_between(self, start: Pose2D, end: Pose2D) -> int:
-        return sum(door.is_crossed(start, end) for door in self._automatic)
+    def places_of(self, kind: str) -> Sequence[Pose2D]:
+        return self._places.get(kind, ())
 
-    def open_door_at(self, place: str) -> None:
-        """Open the shut doors on the lanes of a place."""
-        self._shut = [one for one in self._shut if not any(place in ends for ends in one.lanes)]
-        self._changed()
-
-    def put(self, obstacle: Blocker) -> None:
+    def put(self, obstacle: Pose2D) -> None:
+        """Put crates across a lane. The pose's yaw is the direction of the lane."""
         self._obstacles.append(obstacle)
         self._changed()
 
-    def remove(self, obstacle: Blocker) -> None:
+    def remove(self, obstacle: Pose2D) -> None:
         self._obstacles.remove(obstacle)
         self._changed()
 
-    def first_obstacle(self, start: Pose2D, end: Pose2D) -> tuple[float, Blocker] | None:
-        """The first obstacle on a straight path, and its distance [m] from the start."""
-        length = separation(start, end)
-        hits = []
-        for one in self._obstacles if 0 < length < math.inf else ():
-            ahead = along(start, end, one.at)
-            beside = separation(between(start, end, ahead / length), one.at)
-            if 0 < ahead <= length and beside < HIT_M:
-                hits.append((ahead, one))
-        return min(hits, key=lambda hit: hit[0], default=None)
+    def room_at(self, pose: Pose2D) -> float:
+        """[m] from a pose to the nearest solid thing."""
+        crates = (
+            Box(name='crates', center=(at.x, at.y), size=CRATES, yaw=at.yaw, level=at.level)
+            for at in self._obstacles
+        )
+        movable = (distance_to(box, pose) for box in (*self.building.shut.values(), *crates))
+        return min((floor_of(self.world, pose.level).room_at(pose), *movable))
+
+    def grip(self, robot: RobotId) -> None:
+        """Close a robot's hands, on the handle of a door or else on a parcel."""
+        here = self.bodies[robot].pose
+        if not self.building.pull(here):
+            self.parcels.take(robot, here)
+
+    def neighbours(self, robot: RobotId) -> tuple[Pose2D, ...]:
+        """The robots, people and obstacles that a robot senses."""
+        here = self.bodies[robot].pose
+        near = [
+            body.pose
+            for name, body in self.bodies.items()
+            if name != robot and separation(here, body.pose) <= SENSING_M and self._is_there(name)
+        ]
+        if self._obstacles or self._people_levels:
+            others = (*self._outlines(), *self._person_poses())
+            near += (at for at in others if separation(here, at) <= SENSING_M)
+        return tuple(near)
+
+    def objects(self, robot: RobotId) -> dict[str, Pose2D]:
+        """All parcels, fallen robots, and doors that must be opened by hand."""
+        found = dict(self.parcels.poses)
+        for name, body in self.bodies.items():
+            if body.has_fallen and name != robot:
+                found[FALLEN + name] = body.pose
+        for name, leaf in self.building.shut.items():
+            if name not in self.building.automatic:
+                found[SHUT + name] = Pose2D(*leaf.center, leaf.yaw, leaf.level)
+        return found
+
+    def sight(self, robot: RobotId) -> Sight:
+        """What a faultless detector finds in a robot's newest picture."""
+        here = self.bodies[robot].pose
+        floor = floor_of(self.world, here.level)
+
+        def is_visible(at: Pose2D) -> bool:
+            bearing = math.atan2(at.y - here.y, at.x - here.x) - here.yaw
+            is_in_view = separation(here, at) < SIGHT_M and math.cos(bearing) > math.cos(HALF_VIEW)
+            return is_in_view and not floor.between(*np.array(((here.x, here.y), (at.x, at.y))))
+
+        things = [
+            *(('person', at) for at in self._person_poses()),
+            *(('dock', at) for at in self.places_of(DOCK)),
+            *((_kind_of(name), at) for name, at in self.objects(robot).items()),
+        ]
+        taken_s = self._agenda.now // PICTURE_S * PICTURE_S
+        return Sight(taken_s, tuple(one for one in things if is_visible(one[1])))
+
+    def _outlines(self) -> Iterator[Pose2D]:
+        for at in self._obstacles:
+            for metres in (-0.9, -0.45, 0.0, 0.45, 0.9):
+                x, y = at.x - metres * math.sin(at.yaw), at.y + metres * math.cos(at.yaw)
+                yield Pose2D(x, y, 0.0, at.level)
+
+    def _person_poses(self) -> Iterator[Pose2D]:
+        for (x, y, yaw), level in zip(
+            self._people.poses.tolist(), self._people_levels, strict=True
+        ):
+            yield Pose2D(x, y, yaw, level)
+
+    def _move_people(self) -> None:
+        self._agenda.after(TICK_S, self._move_people)
+        poses = (body.pose for body in self.bodies.values())
+        robots = [(at.x, at.y) for at in poses if at.level in self._people_levels]
+        self._people.tick(self._agenda.now, np.array(robots).reshape(-1, 2))
+
+    def _transfer(self, transfer: Transfer) -> None:
+        x, y = transfer.start.tolist()
+        dx, dy = transfer.shift.tolist()
+        cabin = Pose2D(x, y, 0.0, transfer.levels[0])
+
+        def moved(at: Pose2D) -> Pose2D:
+            return Pose2D(at.x + dx, at.y + dy, at.yaw, transfer.levels[1])
+
+        for name, at in self.parcels.poses.items():
+            if separation(at, cabin) < transfer.half_m:
+                self.parcels.poses[name] = moved(at)
+        for body in self.bodies.values():
+            if separation(body.pose, cabin) < transfer.half_m:
+                body.carried_to(moved(body.pose))
 
     def _changed(self) -> None:
-        for watcher in self.watchers:
-            watcher()
+        self.version += 1
 
 
-def between(start: Pose2D, end: Pose2D, share: float) -> Pose2D:
-    """The pose a share [0..1] of the way from one pose to another, on the level of the first."""
-    dx, dy = end.x - start.x, end.y - start.y
-    return Pose2D(start.x + share * dx, start.y + share * dy, math.atan2(dy, dx), start.level)
-
-
-def along(start: Pose2D, end: Pose2D, pose: Pose2D) -> float:
-    """[m] from `start` to the projection of a pose onto the line through two distinct poses."""
-    dx, dy = end.x - start.x, end.y - start.y
-    return ((pose.x - start.x) * dx + (pose.y - start.y) * dy) / math.hypot(dx, dy)
+def _kind_of(name: str) -> str:
+    if name.startswith(FALLEN):
+        return 'fallen robot'
+    return 'door' if name.startswith(SHUT) else 'parcel'

@@ -56,15 +56,19 @@ class JobReferee:
             self._fail('I11', f'{robot} begins step {index} of {task.id} after step {last}')
         self._begun[task.id] = start.attempt, index
 
-    def check_at_end(self, every_s: float) -> None:
-        """Judge the missions that are done, and the tasks of a schedule with this interval."""
-        tasks = self._newest().tasks.values()
-        for task in tasks:
+    def check_missions(self) -> None:
+        """Judge the missions that are done."""
+        for task in self._newest().tasks.values():
             steps, last = task.spec.steps, self._begun.get(task.id, (0, -1))[1]
             if steps and task.state is TaskState.DONE:
                 self._bites['missions done'] += 1
                 if _next_on_body(steps, last + 1) < len(steps):
                     self._fail('I11', f'{task.id} is done after step {last} of {len(steps)}')
+
+    def check_at_end(self, every_s: float) -> None:
+        """Judge the missions that are done, and the tasks of a schedule with this interval."""
+        self.check_missions()
+        tasks = self._newest().tasks.values()
         made = [task for task in tasks if OCCURRENCE in task.spec.labels]
         self._bites['occurrences'] += len(made)
         for one, other in pairwise(made):

@@ -99,12 +99,19 @@ class Referee:
                 group.agreement.crashed(robot)
 
     def execution_began(self, robot: RobotId, start: StartTask) -> None:
-        """I1: nobody else is at it, but for the rest of the same attempt's crew."""
+        self.count_execution(robot, start)
+        self.works_on(robot, start)
+
+    def count_execution(self, robot: RobotId, start: StartTask) -> None:
+        """A body begins an attempt."""
         self.executions += 1
         self.on_began(robot, start)
         if self._executed_by.get(start.task_id, robot) != robot:
             self.handovers += 1
         self._executed_by[start.task_id] = robot
+
+    def works_on(self, robot: RobotId, start: StartTask) -> None:
+        """I1: nobody else is at it, but for the rest of the same attempt's crew."""
         if not start.spec.exclusive:
             return
         at_it = self._executing.setdefault(start.task_id, {})

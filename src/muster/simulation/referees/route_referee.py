@@ -5,20 +5,20 @@
 
 from __future__ import annotations
 
-from muster.core.site.access import ON_LANE_M
 from muster.core.site.roadmap import Roadmap
-from muster.core.site.rules import RouteConditions
+from muster.core.site.rules import Lane, RouteConditions
 from muster.core.types import Pose2D, RobotId, separation
 from muster.simulation.agenda import Agenda
-from muster.simulation.bodies.terrain import along
 from muster.simulation.referees.referee import InvariantViolationError
 
-ON_M = 0.01
-"""[m] within which a pose is on a lane's line."""
+ON_LANE_M = 0.3
+"""[m] within which a body follows a lane, unless another is as near."""
+PAST_M = 0.7
+"""[m] on either side of a lane's middle that a body must cover to have walked the lane."""
 
 
 class RouteReferee:
-    """Judges the legs of one run by their geometry, on a roadmap whose lanes do not overlap.
+    """Judges bodies by their poses alone.
 
     A body may leave a closed lane, or enter it for a stop, on its own half. It may back out of a
     one-way lane that is closed or blocked.
@@ -28,33 +28,39 @@ class RouteReferee:
         self._agenda = agenda
         self._roadmap = roadmap
         self._known: dict[RobotId, RouteConditions] = {}
+        self._entered: dict[RobotId, tuple[Lane, float]] = {}
+        """The lane that each body follows, and where on it [m from its middle] that began."""
 
     def told(self, robot: RobotId, conditions: RouteConditions) -> None:
         """A body's coordinator has passed on these conditions."""
+        if conditions.closed != self._known.get(robot, RouteConditions()).closed:
+            self._entered.pop(robot, None)
         self._known[robot] = conditions
 
-    def follows(self, robot: RobotId, start: Pose2D, end: Pose2D) -> None:
-        """A body begins a straight walk."""
-        known = self._known.get(robot, RouteConditions())
-        for ends in sorted(known.closed & self._roadmap.lanes):
-            walk = self._on_lane(ends, start, end)
-            if walk is not None and min(walk[:2]) + ON_M < walk[2] / 2 < max(walk[:2]) - ON_M:
-                self._fail(f'{robot} walks the closed lane between {ends[0]} and {ends[1]}')
-        excused = {*known.closed, *(ends for one in known.blockers for ends in one.lanes)}
-        for a, b in sorted(self._roadmap.rules.one_way):
-            walk = None if excused & {(a, b), (b, a)} else self._on_lane((a, b), start, end)
-            if walk is not None and walk[0] - walk[1] > ON_LANE_M + ON_M:
-                self._fail(f'{robot} walks against the one-way lane from {a} to {b}')
+    def moved(self, robot: RobotId, at: Pose2D) -> None:
+        """A body has come to a pose."""
+        known, one_way = self._known.get(robot, RouteConditions()), self._roadmap.rules.one_way
+        near = self._roadmap.lanes_near(at, ON_LANE_M) if known.closed or one_way else []
+        if len(near) != 1:
+            self._entered.pop(robot, None)
+            return
+        lane = near[0][0]
+        along = self._from_middle(lane, at)
+        if self._entered.setdefault(robot, (lane, along))[0] != lane:
+            self._entered[robot] = (lane, along)
+        began = self._entered[robot][1]
+        if min(began, along) > -PAST_M or max(began, along) < PAST_M:
+            return
+        start, end = lane if began < along else lane[::-1]
+        if lane in known.closed:
+            self._fail(f'{robot} walks the closed lane between {lane[0]} and {lane[1]}')
+        if (end, start) in one_way and not any(lane in one.lanes for one in known.blockers):
+            self._fail(f'{robot} walks against the one-way lane from {end} to {start}')
 
-    def _on_lane(
-        self, ends: tuple[str, str], start: Pose2D, end: Pose2D
-    ) -> tuple[float, float, float] | None:
-        """[m] along a lane of both poses, and its length; None unless both are on it."""
-        a, b = (self._roadmap.places[name] for name in ends)
-        length = separation(a, b)
-        if any(separation(a, at) + separation(at, b) > length + 1e-6 for at in (start, end)):
-            return None
-        return along(a, b, start), along(a, b, end), length
+    def _from_middle(self, lane: Lane, at: Pose2D) -> float:
+        a, b = (self._roadmap.places[name] for name in lane)
+        dx, dy = at.x - (a.x + b.x) / 2, at.y - (a.y + b.y) / 2
+        return (dx * (b.x - a.x) + dy * (b.y - a.y)) / max(separation(a, b), 1e-9)
 
     def _fail(self, text: str) -> None:
         raise InvariantViolationError('routes', self._agenda.now, text)

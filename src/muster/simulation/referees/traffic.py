@@ -49,9 +49,8 @@ class TrafficReferee:
         self.passages = 0
         """Ways through a zone, or into one."""
         self.routes: RouteReferee | None = None
-        """Where the geometry lets routes be judged."""
         self.crowd: Crowd | None = None
-        """Where the site has aisles."""
+        """Where bodies take up room."""
         self._agenda = agenda
         self._top = top
         self._skills = skills
@@ -69,7 +68,7 @@ class TrafficReferee:
         self._inside[robot] = zone
 
     def walks(self, robot: RobotId, zone: str) -> None:
-        """A body begins to move, or to work, in a zone."""
+        """A body is commanded to move in a zone."""
         self.passages += self._inside[robot] != zone
         self._inside[robot] = zone
         other = self._walking.setdefault(zone, robot)
@@ -81,13 +80,26 @@ class TrafficReferee:
         if self.routes is not None:
             self.routes.told(robot, conditions)
 
-    def follows(self, robot: RobotId, start: Pose2D, end: Pose2D) -> None:
-        """A body begins a leg of its route."""
+    def appears(self, robot: RobotId, at: Pose2D) -> None:
+        """A body that takes up room is put on the floor."""
+        if self.crowd is not None:
+            self.crowd.appears(robot, at)
+
+    def moved(self, robot: RobotId, at: Pose2D) -> None:
+        """A body has come to a pose."""
         if self.routes is not None:
-            self.routes.follows(robot, start, end)
+            self.routes.moved(robot, at)
+        if self.crowd is not None:
+            self.crowd.moved(robot, at)
+
+    def strives(self, robot: RobotId, at: Pose2D, wants_to_walk: bool, is_working: bool) -> None:
+        """See `Crowd.strives`."""
+        if self.crowd is not None:
+            self.crowd.strives(robot, at, wants_to_walk, is_working)
 
     def stands(self, robot: RobotId) -> None:
-        self._walking = {zone: one for zone, one in self._walking.items() if one != robot}
+        if robot in self._walking.values():
+            self._walking = {zone: one for zone, one in self._walking.items() if one != robot}
 
     def takes(self, robot: RobotId, spec: TaskSpec) -> None:
         """A body begins work. Who of several has the tools is not told."""

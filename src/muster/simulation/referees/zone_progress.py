@@ -39,8 +39,7 @@ class ZoneProgress(ProgressReferee):
     ) -> bool:
         """It moves, or nobody could expect it to, or it waits for somebody of whom that is
         true."""
-        feet = self._shared.robots[robot].body.feet
-        if robot not in fit or feet is None or feet.is_moving:
+        if robot not in fit or self._shared.robots[robot].body.is_getting_on:
             return True
         if robot in seen:
             return False

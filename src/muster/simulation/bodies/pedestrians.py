@@ -17,7 +17,6 @@ from numpy.typing import NDArray
 from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import Person, World
 from muster.skills.routing import Router
-from muster_sim.bodies.robot_model import TICK_S
 
 Array = NDArray[np.float64]
 
@@ -42,7 +41,8 @@ class Pedestrians:
         if no way leads from one of somebody's places to the next: people open no doors.
     """
 
-    def __init__(self, world: World) -> None:
+    def __init__(self, world: World, period_s: float = 0.02) -> None:
+        self._period_s = period_s
         shut = frozenset(door.name for door in world.doors if not (door.is_open or door.automatic))
         router = Router(world, shut) if world.people else None
         self._ways = [_way(router, world, person) for person in world.people if router]
@@ -74,7 +74,7 @@ class Pedestrians:
         target, is_place = way[self._at[number]]
         offset = np.array(target) - pose[:2]
         distance = float(np.hypot(*offset))
-        step = self._speeds[number] * TICK_S
+        step = self._speeds[number] * self._period_s
         if distance <= step:
             self._at[number] = (self._at[number] + self._turns[number]) % len(way)
             self._goes_on_s[number] = now_s + self._rests[number] * is_place
@@ -84,7 +84,7 @@ class Pedestrians:
         lengths = np.hypot(*gaps.T)
         pose[2] = np.arctan2(ahead[1], ahead[0])
         if ((lengths < STOPS_M) & (gaps @ ahead > AHEAD * lengths)).any():
-            self._stands_s[number] += TICK_S
+            self._stands_s[number] += self._period_s
             if self._stands_s[number] > PATIENCE_S:
                 self._stands_s[number] = 0.0
                 self._turns[number] *= -1

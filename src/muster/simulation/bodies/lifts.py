@@ -12,7 +12,7 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from muster_sim.simulation_setup import Setup
+from muster.runtime.files.world_file import World
 
 Array = NDArray[np.float64]
 
@@ -27,6 +27,8 @@ class Transfer:
     start: Array
     shift: Array
     half_m: float
+    levels: tuple[str, str] = ('', '')
+    """From which level, and to which."""
 
     def takes(self, positions: Array) -> list[int]:
         """The rows of positions (k, 2 or 3) that are in the cabin."""
@@ -45,16 +47,21 @@ class _Cabin:
 
 
 class Lifts:
-    """All of a world, by name."""
+    """All of a site, by name.
 
-    def __init__(self, setup: Setup) -> None:
-        site = setup.site or setup.world
+    Parameters
+    ----------
+    laid_out : the same places with the levels side by side, in a simulator that has one plane.
+    """
+
+    def __init__(self, site: World, laid_out: World | None = None) -> None:
+        places = (laid_out or site).places
         self._lifts = site.lifts
         upwards = sorted(site.levels, key=lambda name: site.levels[name].elevation)
         self._ranks = {level: rank for rank, level in enumerate(upwards)}
         self._cabins: dict[str, _Cabin] = {}
         for name, lift in site.lifts.items():
-            flat = {site.pose_of(stop).level: setup.world.places[stop] for stop in lift.places}
+            flat = {site.pose_of(stop).level: places[stop] for stop in lift.places}
             stops = {level: np.array((at.x, at.y)) for level, at in flat.items()}
             first = next(iter(stops))
             self._cabins[name] = _Cabin(stops, first, first, first)
@@ -81,5 +88,6 @@ class Lifts:
                 cabin.remaining_s = max(lift.wait_s / 2, DOOR_S) + floors * lift.travel_s
             cabin.remaining_s = max(0.0, cabin.remaining_s - period_s)
             if cabin.goal != cabin.level and cabin.remaining_s <= DOOR_S:
+                levels = cabin.level, cabin.goal
                 start, cabin.level = cabin.stops[cabin.level], cabin.goal
-                yield Transfer(start, cabin.stops[cabin.goal] - start, lift.width / 2)
+                yield Transfer(start, cabin.stops[cabin.goal] - start, lift.width / 2, levels)

@@ -1,0 +1,227 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The skill executor: one attempt at a time, from a skill's wishes to a body's command.
+
+A driver has these duties:
+
+1. Renew the `Authority` from the coordinator, and pass on its clearances and route conditions.
+2. Call `admit` and then `begin` for each attempt.
+3. Call `step` at a fixed rate, also while there is no attempt, and carry out the `Output`.
+4. Report `whereabouts`, `obstacles` and `cargo` to the coordinator.
+
+Each step applies, in this order: a stop, the lease, the body's fitness, the skill, collision
+monitoring, zones and aisles, doors and lifts, and speed limits.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+
+from muster.core.coordinator.base.events import Whereabouts
+from muster.core.site.obstacles import ObstacleMemory
+from muster.core.site.zones import Zones
+from muster.core.traffic.aisles import Aisles
+from muster.core.traffic.spots import Spots
+from muster.core.types import (
+    Cargo,
+    ConfigurationError,
+    MusterError,
+    Outcome,
+    Pose2D,
+    TaskId,
+    TaskSpec,
+)
+from muster.execution.authority import Authority
+from muster.execution.building_access import BuildingAccess, BuildingStatus, Needs
+from muster.execution.execution import Execution, Limits
+from muster.execution.fencing import Fence
+from muster.execution.gate import Gate
+from muster.execution.pilot import STANDING
+from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
+from muster.execution.speed_limit import within_speed_limit
+from muster.runtime.files.world_file import World
+from muster.runtime.site_traffic import traffic_of
+
+IDLE = SkillStep()
+
+
+class NotHereError(MusterError):
+    """This robot cannot perform an attempt, though another may."""
+
+    def __init__(self, detail: str, trouble: Trouble) -> None:
+        super().__init__(detail)
+        self.trouble = trouble
+
+
+@dataclass(frozen=True)
+class Output:
+    """The result of one step."""
+
+    step: SkillStep = IDLE
+    """The part of the skill's wishes that is allowed. Its command is zero after an outcome."""
+    execution: Execution | None = None
+    """The attempt that was stepped. After an outcome, the driver must `cancel` it, and report its
+    end only when nothing is `running` any more."""
+    needs: Needs = field(default_factory=Needs)
+    """The doors and the lift to ask the building for."""
+    level: str = ''
+    """The level at which a lift ride has just ended; otherwise empty."""
+
+
+class SkillExecutor:
+    """Runs the skills of one robot within its authority. One thread steps it; any thread may read
+    `whereabouts`, `obstacles` and `cargo`.
+
+    Parameters
+    ----------
+    skills : by task kind.
+    zones : where the body may walk only with the coordinator's clearance.
+    piloting : how skills walk on a robot that has a pilot.
+    traffic : the aisles and waiting spots; by default those of the world.
+    """
+
+    def __init__(
+        self,
+        world: World,
+        skills: Mapping[str, SkillFactory],
+        authority: Authority,
+        zones: Zones,
+        piloting: PilotAccess | None = None,
+        traffic: tuple[Aisles, Spots | None] | None = None,
+    ) -> None:
+        self.execution: Execution | None = None
+        """The attempt under way."""
+        self.cargo: tuple[TaskId, Cargo] | None = None
+        """The newest parcel that was taken up."""
+        self._world = world
+        self._skills = skills
+        self._authority = authority
+        self._piloting = piloting
+        self._places = {name: world.pose_of(name) for name in world.places}
+        self._limited_roadmap = world.roadmap() if world.speed_limits else None
+        self._fence = Fence()
+        self._gate = Gate(zones, *(traffic or traffic_of(world)))
+        self._access = BuildingAccess(world, zones)
+        self._obstacles = ObstacleMemory()
+
+    @property
+    def whereabouts(self) -> Whereabouts:
+        """The zone and the aisle slots that the body uses or needs next."""
+        return self._gate.whereabouts
+
+    @property
+    def obstacles(self) -> tuple[Pose2D, ...]:
+        """The obstacles that skills have met recently."""
+        return self._obstacles.points
+
+    @property
+    def wait_at(self) -> Pose2D | None:
+        """Where the body waits for its turn in a zone or an aisle; None if it need not."""
+        return self._gate.wait_at
+
+    @property
+    def is_held(self) -> bool:
+        """The body waits for a door or a lift."""
+        return self._access.is_held
+
+    @property
+    def building(self) -> BuildingStatus | None:
+        """The states of doors and lifts, which the driver updates; None if the site has none."""
+        return self._access.status if self._access else None
+
+    def admit(self, task_id: TaskId, attempt: int, step: int = 0) -> bool:
+        """Check the fencing token: an attempt is admitted once, and never after a later one."""
+        return self.execution is None and self._fence.admit(task_id, attempt, step)
+
+    def begin(self, task_id: TaskId, attempt: int, spec: TaskSpec, limits: Limits) -> Execution:
+        """Begin an admitted attempt.
+
+        Raises
+        ------
+        ConfigurationError
+            if no robot could perform it.
+        NotHereError
+            if this robot cannot.
+        """
+        skill = self._skill_for(spec)
+        self.execution = Execution(
+            task_id, attempt, spec, skill, self._authority, limits, self._places
+        )
+        return self.execution
+
+    def stop(self, reason: str) -> None:
+        """End the attempt under way, if there is one, at the next step."""
+        if self.execution is not None:
+            self.execution.stop_reason = reason
+
+    def step(self, view: BodyView, now: float, site_now: float | None = None) -> Output:
+        """Advance by one period.
+
+        Parameters
+        ----------
+        view : what the sensors last told. `sensed_age_s` is infinite before the first odometry.
+        now : [s] steady time, on the clock of the authority.
+        site_now : [s] time that passes as fast as the site does; by default `now`.
+        """
+        site_now = now if site_now is None else site_now
+        execution, cleared = self.execution, self._authority.cleared(now)
+        here = view.pose
+        if level := self._access.arrival():
+            here = Pose2D(here.x, here.y, here.yaw, level)
+        if execution is None:
+            if math.isfinite(view.sensed_age_s):
+                self._gate.stand(here, cleared)
+                self._note_obstacle(here, None, site_now)
+                self._use_building(IDLE, here, cleared.zone, site_now)
+            return Output(needs=self._access.needs, level=level)
+        view = replace(
+            view,
+            pose=here,
+            wait_at=self._gate.wait_at,
+            conditions=self._gate.conditions(self._authority.conditions, here),
+            is_held=self._access.is_held,
+            piloting=self._piloting,
+        )
+        step = execution.step(view, now)
+        if self._piloting is not None:
+            step = replace(step, command=self._piloting.pilot.screen(step.command))
+        step = self._gate.let(step, here, cleared, view)
+        step = self._use_building(step, here, cleared.zone, site_now)
+        if self._limited_roadmap is not None:
+            step = within_speed_limit(step, here, self._limited_roadmap)
+        self._note_obstacle(here, step.obstacle, site_now)
+        if execution.cargo is not None:
+            self.cargo = (execution.task_id, execution.cargo)
+        if step.outcome is not None:
+            self.execution, step = None, replace(step, command=STANDING)
+        return Output(step, execution, self._access.needs, level)
+
+    def _use_building(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
+        return self._access.let(step, here, zone, now) if self._access else step
+
+    def _note_obstacle(self, here: Pose2D, met: Pose2D | None, now: float) -> None:
+        if met is not None or self._obstacles.points:
+            self._obstacles.update(here, met, now)
+
+    def _skill_for(self, spec: TaskSpec) -> Skill:
+        factory = self._skills.get(spec.kind)
+        if factory is None:
+            known = ', '.join(sorted(self._skills)) or 'none'
+            detail = f'no skill {spec.kind!r} is installed here; there is: {known}'
+            raise NotHereError(detail, Trouble.OTHER)
+        try:
+            return factory(spec, self._world)
+        except ConfigurationError:
+            raise
+        except Exception as error:  # foreign code: it must not end one robot after another
+            detail = f'skill {spec.kind} broke: {type(error).__name__}: {error}'
+            raise NotHereError(detail, Trouble.SKILL_BROKE) from error
+
+
+def refusal(error: ConfigurationError | NotHereError) -> SkillStep:
+    """The last step of an attempt that could not begin."""
+    trouble = error.trouble if isinstance(error, NotHereError) else Trouble.NOT_POSSIBLE
+    return SkillStep(outcome=Outcome.TASK_FAILED, detail=str(error), trouble=trouble)

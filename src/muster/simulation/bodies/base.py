@@ -1,0 +1,159 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The part that all simulated bodies share: their state, and their link to a robot's process.
+
+A body obeys a process, but is not part of it. When the process dies or stalls, the body goes on
+until its command time-out, as real ones do.
+"""
+
+from __future__ import annotations
+
+import abc
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
+from muster.core.coordinator.base.events import Event
+from muster.core.coordinator.execution.right_of_way import way_out_of
+from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
+from muster.core.coordinator.execution.way_home import WAY_HOME
+from muster.core.coordinator.planning.planner import CHARGE
+from muster.core.types import Pose2D, RobotId, RobotReport, TaskId
+from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.battery import Battery
+from muster.simulation.referees.energy import EnergyReferee
+from muster.simulation.referees.referee import Referee
+
+COMMAND_TIMEOUT_S = 0.5
+SENSE_S = 0.4
+"""[s] between two reports of a body that has no news."""
+
+
+@dataclass(frozen=True)
+class ProcessLink:
+    """Lets the executor read the clock and the lease of the process that it runs in."""
+
+    steady: Callable[[], float] = lambda: 0.0
+    lease_remaining_s: Callable[[float], float] = lambda now: 0.0
+
+
+class SimulatedBody(abc.ABC):
+    """One robot's body. `tell` brings events to the process that commands it at the moment."""
+
+    def __init__(
+        self,
+        robot: RobotId,
+        pose: Pose2D,
+        agenda: Agenda,
+        referee: Referee,
+        energy: EnergyReferee,
+        battery: Battery,
+    ) -> None:
+        self.robot = robot
+        self.pose = pose
+        self.battery = battery
+        self.has_fallen = False
+        self.defects: list[str] = []
+        """Reasons for which it stands and cannot work."""
+        self.lost_capabilities: list[str] = []
+        self.tell: Callable[[Event], None] = lambda event: None
+        self._agenda = agenda
+        self._referee = referee
+        self._energy = energy
+        self._silent_since: float | None = None
+
+    @property
+    def unfit_reason(self) -> str:
+        """Why it cannot work; empty when it can."""
+        if self.has_fallen:
+            return 'it has fallen'
+        return self.defects[0] if self.defects else ''
+
+    @property
+    @abc.abstractmethod
+    def doing(self) -> tuple[TaskId, float]:
+        """The task that it is at, and its progress [0..1]; an empty id for none."""
+
+    @property
+    def is_getting_on(self) -> bool:
+        """It does not stand idle, and does not wait for a zone."""
+        return True
+
+    @property
+    def path(self) -> tuple[Pose2D, ...]:
+        """The route ahead."""
+        return ()
+
+    @abc.abstractmethod
+    def sense(self) -> None:
+        """Report the state of the body, now and every `SENSE_S`."""
+
+    @abc.abstractmethod
+    def start(self, effect: StartTask) -> None:
+        """Begin an attempt, unless a newer one of the task was seen or another is under way."""
+
+    @abc.abstractmethod
+    def stop(self, effect: StopTask) -> None:
+        """End an attempt."""
+
+    @abc.abstractmethod
+    def clear(self, effect: ClearZone) -> None:
+        """Take note of the zone and the aisle slots that the body may use."""
+
+    @abc.abstractmethod
+    def reroute(self, effect: Reroute) -> None:
+        """Take note of closed and blocked lanes."""
+
+    def process_started(
+        self, tell: Callable[[Event], None], link: ProcessLink = ProcessLink()
+    ) -> None:
+        """A new process commands the body; it has no memory of attempts."""
+        self.tell = tell
+        self._silent_since = None
+        self._report()
+
+    @abc.abstractmethod
+    def process_died(self) -> None:
+        """Nobody commands the body any more; no later process will go on with its work."""
+
+    @abc.abstractmethod
+    def process_stalled(self) -> None:
+        """No commands come: the body stops after its time-out, unless they come again."""
+
+    def process_resumed(self) -> None:
+        """Commands come again, perhaps before the body has noticed that there were none."""
+        self._silent_since = None
+
+    def fall(self) -> None:
+        self.has_fallen = True
+        self._report()
+
+    def stand_up(self) -> None:
+        self.has_fallen = False
+        self._report()
+
+    @abc.abstractmethod
+    def _report(self) -> None:
+        """Tell the process the state of the body."""
+
+    def _state(self, obstacles: tuple[Pose2D, ...] = ()) -> RobotReport:
+        reason = self.unfit_reason
+        return RobotReport(
+            pose=self.pose,
+            battery=self.battery.level,
+            is_fit=not reason,
+            unfit_reason=reason,
+            has_fallen=self.has_fallen,
+            lost_capabilities=tuple(sorted(set(self.lost_capabilities))),
+            obstacles=obstacles,
+        )
+
+
+def is_charge(start: StartTask) -> bool:
+    return start.spec.kind == CHARGE
+
+
+def is_errand(start: StartTask) -> bool:
+    """Whether it is a walk out of a zone, home or ahead, which concerns no other robot."""
+    return start.task_id.startswith((way_out_of(''), WAY_HOME, WAY_AHEAD))

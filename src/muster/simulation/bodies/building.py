@@ -1,0 +1,106 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The controllers of a simulated site's doors and lifts."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from functools import partial
+
+from muster.core.types import Pose2D
+from muster.execution.building_access import BuildingStatus, Needs
+from muster.runtime.files.world_file import Box, World
+from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.lifts import Lifts, Transfer
+
+SLIDE_S = 1.5
+"""[s] that a door takes to open."""
+HELD_S = 2.0
+"""[s] for which one request holds an automatic door open."""
+HANDLE_M = 0.9
+"""[m] from a door's leaf within which a robot can open it by hand."""
+TICK_S = 0.1
+
+
+class Building:
+    """Opens doors and moves lifts as robots ask.
+
+    Parameters
+    ----------
+    on_transfer : called when a cabin arrives, to move what is in it.
+    on_door : called when a door has opened or shut.
+    """
+
+    def __init__(
+        self,
+        world: World,
+        agenda: Agenda,
+        on_transfer: Callable[[Transfer], None],
+        on_door: Callable[[], None],
+    ) -> None:
+        self._leaves = {door.name: world.leaf(door) for door in world.doors}
+        self.shut = {one.name: self._leaves[one.name] for one in world.doors if not one.is_open}
+        """The leaves of the doors that nobody can pass, by name."""
+        self.automatic = frozenset(door.name for door in world.doors if door.automatic)
+        self._agenda = agenda
+        self._on_transfer = on_transfer
+        self._on_door = on_door
+        self._lift_names = tuple(world.lifts)
+        self._lifts = Lifts(world)
+        self._opening: set[str] = set()
+        self._asked_at: dict[str, float] = {}
+        if world.lifts or self.automatic:
+            agenda.after(TICK_S, self._tick)
+
+    def show(self, status: BuildingStatus) -> None:
+        """Tell a robot the states of the automatic doors and the lifts."""
+        status.is_door_open = {name: name not in self.shut for name in self.automatic}
+        status.lift_open_at = dict(zip(self._lift_names, self._lifts.open_at(), strict=True))
+
+    def ask(self, needs: Needs) -> None:
+        """Take a robot's request."""
+        for name in sorted(needs.doors):
+            self._asked_at[name] = self._agenda.now
+            self._slide_open(name)
+        self._lifts.call(needs.lift, needs.level)
+
+    def pull(self, hand: Pose2D) -> bool:
+        """Open a shut door by hand; returns whether there is one in reach."""
+        for name, leaf in self.shut.items():
+            if name not in self.automatic and distance_to(leaf, hand) <= HANDLE_M:
+                self._slide_open(name)
+                return True
+        return False
+
+    def _slide_open(self, name: str) -> None:
+        if name in self.shut and name not in self._opening:
+            self._opening.add(name)
+            self._agenda.after(SLIDE_S, partial(self._open, name))
+
+    def _open(self, name: str) -> None:
+        self._opening.remove(name)
+        del self.shut[name]
+        self._on_door()
+
+    def _tick(self) -> None:
+        self._agenda.after(TICK_S, self._tick)
+        for transfer in self._lifts.tick(TICK_S):
+            self._on_transfer(transfer)
+        for name, asked_at in list(self._asked_at.items()):
+            if self._agenda.now - asked_at > HELD_S:
+                del self._asked_at[name]
+                self.shut[name] = self._leaves[name]
+                self._on_door()
+
+
+def distance_to(box: Box, pose: Pose2D) -> float:
+    """[m] from a pose to a box; negative inside it, and infinite from another level."""
+    if box.level != pose.level:
+        return math.inf
+    dx, dy = pose.x - box.center[0], pose.y - box.center[1]
+    cos, sin = math.cos(box.yaw), math.sin(box.yaw)
+    along = abs(dx * cos + dy * sin) - box.size[0] / 2
+    across = abs(dy * cos - dx * sin) - box.size[1] / 2
+    return math.hypot(max(along, 0.0), max(across, 0.0)) + min(max(along, across), 0.0)

@@ -1,0 +1,326 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Drives the real skill executor in virtual time, as the ROS skills node does on a robot.
+
+This module holds no rule about zones, aisles, doors or lifts. It passes the coordinator's effects
+to the executor and the executor's commands to the body, and tells the invariant checkers what the
+body does. Subclasses say which skills there are, and how a command moves the body.
+"""
+
+from __future__ import annotations
+
+import abc
+import math
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import partial
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
+from muster.core.coordinator.base.events import (
+    BodySensed,
+    Event,
+    SkillEnded,
+    SkillProgressed,
+    Whereabouts,
+)
+from muster.core.site.rules import RouteConditions
+from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskSpec
+from muster.execution.authority import Authority
+from muster.execution.execution import Execution, Limits
+from muster.execution.executor import IDLE, NotHereError, SkillExecutor, refusal
+from muster.execution.skills import BodyView, SkillFactory, SkillStep, Trouble
+from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.base import (
+    COMMAND_TIMEOUT_S,
+    SENSE_S,
+    ProcessLink,
+    SimulatedBody,
+    is_charge,
+    is_errand,
+)
+from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.referees.energy import EnergyReferee
+from muster.simulation.referees.referee import Referee
+from muster.simulation.referees.traffic import TrafficReferee
+
+LIMITS = Limits(sensing_timeout_s=1.0, coordinator_timeout_s=1.0)
+"""The defaults of the skills node."""
+PERIOD_S = 0.1
+"""[s] between two steps of the executor."""
+REACTION_S = 0.02
+"""[s] from an effect of the coordinator to the next step of an idle executor."""
+
+
+@dataclass(frozen=True)
+class Setting:
+    """What the bodies of one run share."""
+
+    agenda: Agenda
+    terrain: Terrain
+    referee: Referee
+    energy: EnergyReferee
+    traffic: TrafficReferee
+    on_ended: Callable[[StartTask, SkillStep], None] = lambda start, last: None
+    """Called with the last step of every attempt."""
+
+
+class ExecutorBody(SimulatedBody):
+    """A body that does what its robot's `SkillExecutor` commands."""
+
+    def __init__(
+        self, config: CoordinatorConfig, pose: Pose2D, battery: Battery, setting: Setting
+    ) -> None:
+        pose = config.roadmap.on_level(pose)
+        super().__init__(config.me, pose, setting.agenda, setting.referee, setting.energy, battery)
+        self.executor: SkillExecutor | None = None
+        """None while the process is dead."""
+        self.last = IDLE
+        """The step that the body is carrying out."""
+        self._config = config
+        self._setting = setting
+        self._terrain = setting.terrain
+        self._traffic = setting.traffic
+        self._link = ProcessLink()
+        self._authority = Authority()
+        self._work: StartTask | None = None
+        self._occupying: StartTask | None = None
+        """The attempt for which the checkers count the body as working."""
+        self._ending: tuple[Execution, SkillStep] | None = None
+        """An attempt that has ended, while its skill still has something running."""
+        self._due = math.inf
+        self._zone = (pose, config.zones.at(pose))
+        self._traffic.comes_to(self.robot, self._zone[1])
+        self._terrain.bodies[self.robot] = self
+
+    @property
+    def doing(self) -> tuple[TaskId, float]:
+        return ('', 0.0) if self._work is None else (self._work.task_id, self.last.progress)
+
+    @property
+    def is_getting_on(self) -> bool:
+        if self._work is None or self.executor is None:
+            return False
+        cleared = self._authority.cleared(self._link.steady()).zone
+        at = self.executor.whereabouts
+        is_waiting = self.executor.wait_at is not None or not self._is_commanded_to_walk()
+        return at.zone in ('', cleared) or not is_waiting
+
+    @property
+    def path(self) -> tuple[Pose2D, ...]:
+        return self.last.path
+
+    def sense(self) -> None:
+        self._agenda.after(SENSE_S, self.sense)
+        if self._due == math.inf:
+            self._step()
+        self._report()
+        if (work := self._work) is not None:
+            last = self.last
+            self.tell(SkillProgressed(work.task_id, work.attempt, last.progress, last.activity))
+
+    def start(self, effect: StartTask) -> None:
+        self._agenda.after(0.0, partial(self._begin, self.executor, effect))
+
+    def stop(self, effect: StopTask) -> None:
+        def stop() -> None:
+            work, attempt = self._work, (effect.task_id, effect.attempt)
+            if self.executor is not None and work and (work.task_id, work.attempt) == attempt:
+                self.executor.stop(effect.reason or 'stopped by the coordinator')
+
+        self._agenda.after(0.0, stop)  # after the start, if that is still on its way
+
+    def clear(self, effect: ClearZone) -> None:
+        self._authority.clear(effect)
+        if self._due == math.inf:
+            self._wake(REACTION_S)
+
+    def reroute(self, effect: Reroute) -> None:
+        self._authority.reroute(effect)
+        self._traffic.told(self.robot, effect.conditions)
+
+    def carried_to(self, pose: Pose2D) -> None:
+        """A lift has taken the body to another level."""
+        self.pose = pose
+        self._watch_zone()
+
+    def process_started(
+        self, tell: Callable[[Event], None], link: ProcessLink = ProcessLink()
+    ) -> None:
+        config = self._config
+        self._halt()
+        self._link = link
+        self.executor = SkillExecutor(
+            self._terrain.world,
+            self._skills(),
+            self._authority,
+            config.zones,
+            traffic=(config.aisles, config.spots),
+        )
+        self._silent_since = None
+        self._step()
+        super().process_started(tell, link)
+
+    def process_died(self) -> None:
+        self.tell = lambda event: None
+        self.process_stalled()
+        self.executor = self._work = self._ending = None
+        self._authority = Authority()
+        self._traffic.told(self.robot, RouteConditions())
+
+    def process_stalled(self) -> None:
+        def time_out(since: float) -> None:
+            if self._silent_since == since:
+                self._halt()
+
+        if self._silent_since is None:
+            self._silent_since = self._agenda.now
+            self._agenda.after(COMMAND_TIMEOUT_S, partial(time_out, self._silent_since))
+
+    def process_resumed(self) -> None:
+        super().process_resumed()
+        self._wake(REACTION_S)
+
+    # What a subclass supplies
+
+    @abc.abstractmethod
+    def _skills(self) -> Mapping[str, SkillFactory]:
+        """The skills of a new process, by task kind."""
+
+    @abc.abstractmethod
+    def _view(self) -> BodyView:
+        """The readings of the body's sensors."""
+
+    @abc.abstractmethod
+    def _carry_out(self, step: SkillStep) -> float:
+        """Obey a step. Returns the time [s] until the next one; infinite for a body at rest."""
+
+    def _catch_up(self) -> None:
+        """Bring the pose up to the present, before a step."""
+
+    def _prepare(self, start: StartTask) -> TaskSpec:
+        """Get ready for an attempt, and return what its skill is given."""
+        return start.spec
+
+    # The executor's loop
+
+    def _wake(self, after_s: float) -> None:
+        def ring(due: float) -> None:
+            if self._due == due:
+                self._step()
+
+        due = self._agenda.now + after_s
+        if due < self._due:
+            self._due = due
+            self._agenda.at(due, partial(ring, due))
+
+    def _step(self) -> None:
+        self._due = math.inf
+        self._catch_up()
+        executor = self.executor
+        if executor is None or self._silent_since is not None:
+            self._obey(self.last)
+            return
+        now, whereabouts = self._link.steady(), executor.whereabouts
+        self._authority.renew(now, self._link.lease_remaining_s(now))
+        if (status := executor.building) is not None:
+            self._terrain.building.show(status)
+        output = executor.step(self._view(), now)
+        self._terrain.building.ask(output.needs)
+        step = output.step
+        if output.execution is not None and step.outcome is not None:
+            output.execution.cancel()
+            self._ending = (output.execution, step)
+        elif self._work is not None and self._occupying is None and self._ending is None:
+            self._occupy(self._work)  # the attempt has outlived a stall
+        self._obey(step)
+        if self._ending is not None and not self._ending[0].running:
+            self._end(self._ending[1])
+        elif executor.whereabouts != whereabouts:
+            self._report()
+
+    def _obey(self, step: SkillStep) -> None:
+        self.last = step
+        period_s = self._carry_out(step)
+        self._watch_zone()
+        if self._work is not None and self._silent_since is None and period_s == math.inf:
+            period_s = PERIOD_S
+        self._wake(period_s)
+
+    def _halt(self) -> None:
+        """The body has missed its commands."""
+        self._catch_up()
+        self._vacate()
+        self._obey(SkillStep(progress=self.last.progress))
+
+    def _begin(self, executor: SkillExecutor | None, start: StartTask) -> None:
+        if executor is None or executor is not self.executor:
+            return  # the process has died meanwhile
+        token = start.task_id, start.attempt
+        if self._work is not None or not executor.admit(*token, start.spec.first_step):
+            self.tell(SkillEnded(*token, Outcome.ROBOT_FAILED, 'refused'))
+            return
+        self._work, self.last = start, IDLE
+        try:
+            executor.begin(*token, self._prepare(start), LIMITS)
+        except (ConfigurationError, NotHereError) as error:
+            self._end(refusal(error))
+            return
+        if not (is_charge(start) or is_errand(start)):
+            self._energy.work_began(self.robot, start, self.pose, self.battery.level)
+            self._referee.count_execution(self.robot, start)
+        self._occupy(start)
+        self._wake(REACTION_S)
+        self.tell(SkillProgressed(*token, 0.0, 'starting'))
+
+    def _end(self, last: SkillStep) -> None:
+        work, self._work, self._ending, self.last = self._work, None, None, IDLE
+        assert work is not None and last.outcome is not None
+        self._vacate()
+        self._setting.on_ended(work, last)
+        self._report()
+        is_impossible = last.trouble is Trouble.NOT_POSSIBLE
+        self.tell(SkillEnded(work.task_id, work.attempt, last.outcome, last.detail, is_impossible))
+
+    def _report(self) -> None:
+        executor = self.executor
+        if executor is None:
+            self.tell(BodySensed(self._state(), Whereabouts()))
+            return
+        state = self._state(executor.obstacles)
+        self.tell(BodySensed(state, executor.whereabouts, executor.cargo))
+
+    # What the checkers are told
+
+    def _occupy(self, start: StartTask) -> None:
+        self._occupying = start
+        if is_charge(start):
+            self._energy.charge_began(self.robot, start.spec.stops[0].place)
+        elif not is_errand(start):
+            self._referee.works_on(self.robot, start)
+            self._traffic.takes(self.robot, start.spec)
+
+    def _vacate(self) -> None:
+        start, self._occupying = self._occupying, None
+        if start is None:
+            return
+        self._traffic.lays_down(self.robot)
+        if is_charge(start):
+            self._energy.charge_ended(self.robot, start.spec.stops[0].place)
+        elif not is_errand(start):
+            self._referee.execution_ended(self.robot, start)
+
+    def _watch_zone(self) -> None:
+        if self.pose is not self._zone[0]:
+            self._zone = (self.pose, self._config.zones.at(self.pose))
+            self._traffic.moved(self.robot, self.pose)
+        zone = self._zone[1]
+        self._traffic.stands(self.robot)
+        if zone and self._is_commanded_to_walk():
+            self._traffic.walks(self.robot, zone)
+        self._traffic.comes_to(self.robot, zone)
+
+    def _is_commanded_to_walk(self) -> bool:
+        return bool(self.last.command.vx or self.last.command.vy)

@@ -1,0 +1,183 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A body that runs the real skills: it integrates their commands, and has hands and a battery.
+
+Its sensors are those of the PyBullet simulator, without noise: odometry, the bodies and obstacles
+within range, and all parcels, shut doors and fallen robots.
+"""
+
+from __future__ import annotations
+
+import math
+import random
+from collections.abc import Mapping
+
+from msgspec.structs import replace
+
+from muster.core.allocation.config import MotionProfile
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.types import Outcome, Pose2D, TaskSpec, separation
+from muster.execution.pilot import STANDING
+from muster.execution.skills import TOP_SPEED, BodyView, Skill, SkillFactory, SkillStep
+from muster.runtime.files.world_file import DOCK, SEAT, World
+from muster.simulation.bodies.battery import Battery
+from muster.simulation.bodies.executor_body import PERIOD_S, ExecutorBody, Setting
+from muster.simulation.bodies.legs import KinematicLegs, Legs
+from muster.simulation.bodies.stand_in import VisitStops
+from muster.skills.navigation import Navigator
+from muster.skills.routing import Router
+
+TOP_OVER_MEAN = TOP_SPEED / 0.55
+"""A body's top speed over the speed in its team file, which includes stops and turns."""
+AT_DOCK_M = 0.5
+AT_SEAT_M = 0.35
+WALKING_M_S = 0.05
+"""[m/s] from which a body draws its walking power."""
+SETS_DOWN_S = 3.0
+"""[s] without commands after which a body sets down its load."""
+CAMERA = 'camera'
+
+
+class KinematicBody(ExecutorBody):
+    """Performs tasks with installed skills, and other kinds with a stand-in that walks by the
+    real `Navigator`.
+
+    Parameters
+    ----------
+    skills : by task kind.
+    truth : the body's true speed and power; by default those of its configuration.
+    legs : what moves it; by default `KinematicLegs`.
+    """
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        pose: Pose2D,
+        battery: Battery,
+        setting: Setting,
+        rng: random.Random,
+        skills: Mapping[str, SkillFactory],
+        truth: MotionProfile | None = None,
+        legs: Legs | None = None,
+    ) -> None:
+        super().__init__(config, pose, battery, setting)
+        self._truth = truth or config.own_motion
+        self._top_speed = self._truth.speed * TOP_OVER_MEAN
+        self.legs = legs or KinematicLegs(setting.terrain, self._top_speed)
+        self._rng = rng
+        self._installed = skills
+        self._moved_at = setting.agenda.now
+        self._is_sitting = False
+        self._traffic.appears(self.robot, self.pose)
+
+    @property
+    def unfit_reason(self) -> str:
+        return super().unfit_reason or ('' if self.battery.level else 'its battery is empty')
+
+    def fall(self) -> None:
+        self._catch_up()
+        self.legs.velocity = STANDING
+        self.legs.command(STANDING)
+        self._terrain.parcels.release(self.robot)
+        super().fall()
+
+    def process_stalled(self) -> None:
+        def set_down(since: float | None) -> None:
+            if self._silent_since == since:
+                self._terrain.parcels.release(self.robot)
+
+        super().process_stalled()
+        since = self._silent_since
+        self._agenda.after(SETS_DOWN_S, lambda: set_down(since))
+
+    def _skills(self) -> Mapping[str, SkillFactory]:
+        return {**dict.fromkeys(self._config.skills, self._stand_in), **self._installed}
+
+    def _stand_in(self, spec: TaskSpec, world: World) -> Skill:
+        router, is_alone = Router(world), spec.robots_needed == 1
+        stops = [router.pose_of(stop) for stop in spec.stops]
+        work_s = self._energy.work_s(spec)
+        return VisitStops(stops, lambda goal: Navigator(router, goal, is_alone), work_s)
+
+    def _prepare(self, start: StartTask) -> TaskSpec:
+        spec = start.spec
+        self._terrain.parcels.supply(start)
+        if not spec.duration_spread_s:
+            return spec
+        work_s = self._rng.gauss(self._energy.work_s(spec), spec.duration_spread_s)
+        return replace(spec, duration_s=max(0.1, work_s))
+
+    def _end(self, last: SkillStep) -> None:
+        if last.outcome is Outcome.SUCCEEDED:
+            self._terrain.parcels.take_away(self.robot)
+        super()._end(last)
+
+    def _catch_up(self) -> None:
+        now = self._agenda.now
+        seconds, self._moved_at = now - self._moved_at, now
+        if seconds and (pose := self.legs.advance(self.pose, seconds)) is not self.pose:
+            self.pose = pose
+            self._terrain.parcels.follow(self.robot, pose)
+
+    def _view(self) -> BodyView:
+        terrain, here = self._terrain, self.pose
+        if self._work is None:
+            return BodyView(self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen)
+        can_see = CAMERA not in self.lost_capabilities
+        return BodyView(
+            self._agenda.now,
+            here,
+            self.legs.velocity,
+            self.battery.level,
+            self.has_fallen,
+            neighbours=terrain.neighbours(self.robot),
+            objects=terrain.objects(self.robot) if can_see else {},
+            sight=terrain.sight(self.robot) if can_see and self.last.looks else None,
+            is_holding=bool(terrain.parcels.held_by(self.robot)),
+            is_sitting=self._is_sitting,
+            lost_capabilities=frozenset(self.lost_capabilities),
+            top_speed=self._top_speed,
+        )
+
+    def _carry_out(self, step: SkillStep) -> float:
+        is_able = not self.unfit_reason
+        command = step.command if is_able else STANDING
+        self.legs.command(command)
+        if step.grip is False:
+            self._terrain.parcels.release(self.robot)
+        elif step.grip and is_able:
+            self._terrain.grip(self.robot)
+        if step.sit is not None or command != STANDING:
+            self._is_sitting = bool(step.sit) and self._is_at(SEAT, AT_SEAT_M)
+        self.battery.draw(self._power_w(step))
+        is_at_work = self._occupying is not None and step.outcome is None
+        self._traffic.strives(
+            self.robot,
+            self.pose,
+            wants_to_walk=is_at_work and is_able and bool(step.path) and self._waits_for_bodies(),
+            is_working=is_at_work and not step.path,
+        )
+        return math.inf if command == self.legs.velocity == STANDING else PERIOD_S
+
+    def _waits_for_bodies(self) -> bool:
+        """Whether only other robots can be what keeps the body standing: I4 covers waits for a
+        zone, a lift or a leader."""
+        executor = self.executor
+        if executor is None or executor.is_held or not self.is_getting_on:
+            return False
+        permit = self._authority.cleared(self._link.steady()).aisles
+        return executor.wait_at is None or (permit is not None and bool(permit.refused))
+
+    def _power_w(self, step: SkillStep) -> float:
+        truth, velocity, work = self._truth, self.legs.velocity, self._occupying
+        if math.hypot(velocity.vx, velocity.vy, velocity.wz) > WALKING_M_S:
+            return truth.walking_w
+        if truth.charge_w and not self.has_fallen and self._is_at(DOCK, AT_DOCK_M):
+            return -truth.charge_w
+        skill = self._config.skills.get(work.spec.kind) if work and not step.path else None
+        return truth.idle_w + (skill.power_w if skill else 0.0)
+
+    def _is_at(self, kind: str, within_m: float) -> bool:
+        return any(separation(self.pose, at) <= within_m for at in self._terrain.places_of(kind))

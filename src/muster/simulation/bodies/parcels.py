@@ -1,0 +1,126 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Parcels without physics: they lie where they were put, or move with their carriers."""
+
+from __future__ import annotations
+
+import json
+import math
+from collections.abc import Callable, Sequence
+
+from muster.core.coordinator.base.effects import StartTask
+from muster.core.missions import PICK
+from muster.core.types import Pose2D, RobotId, TaskId, separation
+from muster.runtime.files.world_file import World, end_of
+
+REACH_M = 0.8
+"""[m] within which a robot can take a parcel, or the end of one for two."""
+HELD_M = 0.3
+"""[m] ahead of a robot at which it holds a parcel, and sets it down."""
+PARTNER_S = 2.0
+"""[s] for which hands at one end of a parcel for two wait for hands at the other."""
+FETCHING = ('carry_parcel', PICK)
+"""The kinds of tasks that begin by taking a parcel at their first stop."""
+
+
+class Parcels:
+    """All parcels of one run.
+
+    Parameters
+    ----------
+    spare : parcels of the world that are absent until a task needs one. Each then appears at the
+        task's first stop, and vanishes when it has been delivered.
+    """
+
+    def __init__(self, world: World, now: Callable[[], float], spare: Sequence[str] = ()) -> None:
+        self._spare = list(reversed(spare))
+        self._supplied = frozenset(spare)
+        self.poses = {
+            one.name: world.pose_of(one.place)
+            for one in world.parcels
+            if one.name not in self._supplied
+        }
+        self._world = world
+        self._now = now
+        self._ends_m = {one.name: end_of(one) for one in world.parcels if one.carriers == 2}
+        self._held: dict[RobotId, str] = {}
+        self._put_down: dict[RobotId, str] = {}
+        self._served: set[tuple[TaskId, int]] = set()
+        self._offers: dict[tuple[str, int], tuple[RobotId, float]] = {}
+        """Hands that have closed at an end of a parcel for two, and when."""
+        self._ends: dict[RobotId, tuple[int, Pose2D]] = {}
+        """The side that each carrier of such a parcel has, and where it is."""
+
+    def held_by(self, robot: RobotId) -> str:
+        """The parcel in a robot's hands; empty for none."""
+        return self._held.get(robot, '')
+
+    def supply(self, start: StartTask) -> None:
+        """Put a spare parcel where a task is to fetch one, once for each task or step."""
+        spec, work = start.spec, (start.task_id, start.spec.first_step)
+        if not (self._spare and spec.kind in FETCHING and spec.stops) or work in self._served:
+            return
+        self._served.add(work)
+        if not json.loads(spec.parameters or '{}').get('parcel'):
+            stop, world = spec.stops[0], self._world
+            at = Pose2D(stop.pose.x, stop.pose.y, 0.0, world.level_of(stop.pose.level))
+            self.poses[self._spare.pop()] = world.pose_of(stop.place) if stop.place else at
+
+    def take_away(self, robot: RobotId) -> None:
+        """Remove the spare parcel that a robot has just delivered, if it has."""
+        name = self._put_down.pop(robot, '')
+        if name in self._supplied and name not in self._held.values():
+            self.poses.pop(name, None)
+
+    def take(self, robot: RobotId, here: Pose2D) -> None:
+        """Close a robot's hands on the nearest parcel, or end of one, that is in reach."""
+        if robot in self._held:
+            return
+        self._put_down.pop(robot, None)
+        handles = (
+            (separation(here, self._handle(name, side)), name, side)
+            for name in self.poses.keys() - self._held.values()
+            for side in ((1, -1) if name in self._ends_m else (0,))
+        )
+        metres, name, side = min(handles, default=(math.inf, '', 0))
+        if metres > REACH_M:
+            return
+        if not side:
+            self._held[robot] = name
+            self.follow(robot, here)
+            return
+        self._offers[name, side], self._ends[robot] = (robot, self._now()), (side, here)
+        partner, since = self._offers.get((name, -side), (robot, -math.inf))
+        if partner != robot and self._now() - since <= PARTNER_S:
+            self._held[robot] = self._held[partner] = name
+
+    def release(self, robot: RobotId) -> None:
+        """Open a robot's hands. Its partner at a parcel for two lets go as well."""
+        self._offers = {end: one for end, one in self._offers.items() if one[0] != robot}
+        if name := self._held.get(robot):
+            self._put_down[robot] = name
+            self._held = {one: held for one, held in self._held.items() if held != name}
+
+    def follow(self, robot: RobotId, here: Pose2D) -> None:
+        """Move what a robot holds along with it."""
+        name = self._held.get(robot)
+        if name is None:
+            return
+        if name not in self._ends_m:
+            x, y = here.x + HELD_M * math.cos(here.yaw), here.y + HELD_M * math.sin(here.yaw)
+            self.poses[name] = Pose2D(x, y, here.yaw, here.level)
+            return
+        side = self._ends[robot][0]
+        self._ends[robot] = (side, here)
+        partner = next(one for one, held in self._held.items() if held == name and one != robot)
+        other = self._ends[partner][1]
+        yaw = math.atan2(side * (here.y - other.y), side * (here.x - other.x))
+        self.poses[name] = Pose2D((here.x + other.x) / 2, (here.y + other.y) / 2, yaw, here.level)
+        if separation(here, other) > 2 * (self._ends_m[name] + REACH_M):
+            self.release(robot)
+
+    def _handle(self, name: str, side: int) -> Pose2D:
+        at, metres = self.poses[name], side * self._ends_m.get(name, 0.0)
+        x, y = at.x + metres * math.cos(at.yaw), at.y + metres * math.sin(at.yaw)
+        return Pose2D(x, y, at.yaw, at.level)
