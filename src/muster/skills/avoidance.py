@@ -74,15 +74,18 @@ class Neighbourhood:
 
     MATCH_M = 0.6
     SMOOTHING = 0.35
+    RESTING_S = 0.3
+    """[s] after which an unchanged reading means that everybody stands, not that it is old."""
 
     def __init__(self) -> None:
         self._tracks: list[_Track] = []
         self._last: Sequence[Pose2D] = ()
+        self._read_s = -math.inf
 
     def update(self, now_s: float, neighbours: Sequence[Pose2D]) -> tuple[Array, Array]:
         """Positions (k, 2) [m] and smoothed velocities (k, 2) [m/s]."""
-        if neighbours != self._last:
-            self._last = neighbours
+        if neighbours != self._last or now_s - self._read_s > self.RESTING_S:
+            self._last, self._read_s = neighbours, now_s
             old = list(self._tracks)
             self._tracks = [self._match(now_s, pose, old) for pose in neighbours]
         return (
