@@ -8,6 +8,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+import yaml
 
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.floor import floor_of
@@ -89,11 +90,31 @@ def test_an_unusable_lane_is_left_out_with_what_lies_behind_it(
     assert 'charger: cut off by the lanes and places left out' in site.left_out
 
 
-def test_a_charger_inside_a_mutex_group_is_no_dock(tmp_path: Path) -> None:
+def test_a_charger_in_a_mutex_group_of_its_own_is_a_dock(tmp_path: Path) -> None:
     site = load_site(edited(BUILDING, tmp_path, ('[6, 7, {', '[6, 7, {mutex: [1, bay], ')))
-    assert 'bay' in site.world.zones
-    assert site.world.places['charger'].kind == 'station'
-    assert any('the charger at charger' in line for line in site.left_out)
+    assert site.world.places['charger'].kind == 'dock'
+    assert 'bay' not in site.world.zones
+
+
+@pytest.mark.parametrize(('charger', 'kind', 'zone_lanes'), [(5, 'dock', 3), (2, 'station', 4)])
+def test_a_mutex_group_keeps_the_lanes_that_lead_past_a_charger(
+    tmp_path: Path, charger: int, kind: str, zone_lanes: int
+) -> None:
+    """A side branch of two lanes leaves a corridor; the charger is at either end of it."""
+    points = [(0, 0), (4, 0), (8, 0), (12, 0), (8, 3), (8, 6), (16, 0)]
+    vertices = [
+        [x, y, {'name': f'v{n}', 'is_charger': n == charger}] for n, (x, y) in enumerate(points)
+    ]
+    ends = {(0, 1): '', (1, 2): 'm', (2, 3): 'm', (2, 4): 'm', (4, 5): 'm', (3, 6): ''}
+    lanes = [
+        [*way, {'mutex': group}] for pair, group in ends.items() for way in (pair, pair[::-1])
+    ]
+    path = tmp_path / 'nav_graph.yaml'
+    path.write_text(yaml.safe_dump({'levels': {'L1': {'vertices': vertices, 'lanes': lanes}}}))
+    site = load_site(path)
+    assert site.world.places[f'v{charger}'].kind == kind
+    assert len(site.world.zones['m'].lanes) == zone_lanes
+    assert any('charger' in line for line in site.left_out) == (kind == 'station')
 
 
 def test_a_mutex_group_with_nowhere_to_wait_is_left_out(tmp_path: Path) -> None:

@@ -17,7 +17,7 @@ from muster.runtime.files.floor import Floor
 from muster.runtime.files.limits import MAX_EXTENT_M
 from muster.runtime.files.occupancy import decode_map, to_world
 from muster.runtime.files.site_entries import SpeedLimit
-from muster.runtime.files.world_file import Door, Point, World, ZoneEntry
+from muster.runtime.files.world_file import WAYPOINT, Door, Point, World, ZoneEntry
 from muster.sites.connectivity import graph_of, largest_component, travel_graph
 from muster.sites.draft import STATION, Arc, Draft, distinct_lanes, unused
 from muster.sites.site import Site, listed
@@ -161,7 +161,11 @@ def _cross(first: tuple[Point, Point], second: tuple[Point, Point]) -> bool:
 
 
 def _with_resources(world: World, draft: Draft) -> World:
-    """Add the lifts and zones that can work. A dock inside one becomes a station."""
+    """Add the lifts and zones that can work.
+
+    A spur to a dock needs no zone, because the dock admits one robot anyway. Any other dock inside
+    a zone becomes a station.
+    """
     lifts = {}
     for name, lift in draft.lifts.items():
         stops = tuple(stop for stop in lift.places if stop in draft.places)
@@ -170,10 +174,12 @@ def _with_resources(world: World, draft: Draft) -> World:
         else:
             lifts[name] = lift.model_copy(update={'places': stops})
     zones: dict[str, ZoneEntry] = {}
+    spurs = _spurs_to_docks(world)
     for name, arcs in draft.zones.items():
-        if lanes := distinct_lanes(arc for arc in arcs if arc in draft.arcs):
-            zones[unused(name, lifts, zones)] = ZoneEntry(lanes=tuple(lanes))
-        else:
+        marked = distinct_lanes(arc for arc in arcs if arc in draft.arcs)
+        if lanes := tuple(ends for ends in marked if frozenset(ends) not in spurs):
+            zones[unused(name, lifts, zones)] = ZoneEntry(lanes=lanes)
+        elif not marked:
             draft.left_out.append(f'zone {name}: it has no lanes')
     world = _with_each(_with_each(world, 'lifts', lifts, draft), 'zones', zones, draft)
     exclusive = world.one_at_a_time()
@@ -185,6 +191,22 @@ def _with_resources(world: World, draft: Draft) -> World:
                 'a station'
             )
     return _changed(world, places=draft.places)
+
+
+def _spurs_to_docks(world: World) -> set[frozenset[str]]:
+    """The lanes that lead to a dock and to nothing else."""
+    adjacent: dict[str, set[str]] = {name: set() for name in world.places}
+    for a, b in world.lanes:
+        adjacent[a].add(b)
+        adjacent[b].add(a)
+    spurs: set[frozenset[str]] = set()
+    for dock in world.docks():
+        at, onward = dock, adjacent[dock]
+        while len(onward) == 1 and (at == dock or world.places[at].kind == WAYPOINT):
+            (following,) = onward
+            spurs.add(frozenset((at, following)))
+            at, onward = following, adjacent[following] - {at}
+    return spurs
 
 
 def _with_each(world: World, field: str, entries: dict[str, Any], draft: Draft) -> World:
