@@ -6,7 +6,8 @@
 Each robot decides that for itself, by the same evaluation that its bids rest on: it wants a dock
 when its next task has to be preceded by one, or when it has nothing to do and its battery has
 sunk below `MotionProfile.charge_below`. It then takes a place in the ledger's queue for the dock.
-Until its turn comes it goes on with what it can do without charging.
+Until its turn comes it goes on with what it can do without charging. The emptier battery goes
+first, and a robot below its reserve has the dock as soon as the one there has enough.
 
 A charge runs like an exclusive task that nobody has asked for: `charge@<dock>`, with the number of
 the turn as its attempt. The body may be at it only while the ledger says that the turn is this
@@ -44,6 +45,7 @@ from muster.core.types import (
     Instant,
     Outcome,
     Outlook,
+    Pose2D,
     RobotReport,
     Severity,
     Standing,
@@ -60,10 +62,16 @@ PLENTY = 0.8
 """[0..1] at which a robot without work makes room for those who wait behind it."""
 HEAD_START = 0.05
 """[0..1] above `charge_below` at which a robot without work can be called away from its dock."""
+NEEDS = 20
+"""Levels of charge by which a dock's queue is ordered: the emptier battery goes first."""
 AT_DOCK_M = 0.5
 """Nearer than this, a robot that charges does not walk any more."""
 STEP = 0.01
 """[0..1] by which the charge must have changed for the schedule to be looked at again."""
+LAST_RESERVE = 0.5
+"""Share of `battery_reserve` that a robot keeps for its arrival at a dock, even if it must give
+back the task that it is at."""
+RAN_LOW = 'its battery lasts only for the way to a dock'
 NOT_LOOKED_AT = Endurance()
 
 
@@ -122,6 +130,8 @@ class Charging:
         self._wake = math.inf
         self._looked_at: Any = None
         self._look = NOT_LOOKED_AT
+        self._ran_low_in: TaskId = ''
+        self._checked: tuple[TaskId, int] | None = None
 
     # What comes in
 
@@ -221,6 +231,37 @@ class Charging:
             return ''
         return 'its battery does not last for it, and charging on the way would not be enough'
 
+    def reason_to_break_off(self, report: RobotReport, running: Running) -> str:
+        """Why the running task must be given back now, so that the robot still reaches a dock.
+
+        Plans leave the whole reserve at a dock, so only a task that takes more than was planned,
+        or a battery that holds less, gets down to `LAST_RESERVE` of it.
+        """
+        seen = (running.task_id, math.floor(report.battery / (STEP / 4)))
+        if seen == self._checked or not (self._open and report.is_battery_known):
+            return ''
+        self._checked = seen
+        least = LAST_RESERVE * self._motion.battery_reserve
+        if self._left_at_dock(report, report.pose, report.battery) >= least:
+            return ''
+        end = self._planner.outlook(report, running)
+        if self._left_at_dock(report, end.pose, end.battery) >= least:
+            return ''  # the task leads towards a dock
+        self._is_hungry = True
+        return RAN_LOW
+
+    def ran_low_again(self, task_id: TaskId) -> bool:
+        """Note that a task was broken off for the battery; returns whether it was before."""
+        is_again, self._ran_low_in = task_id == self._ran_low_in, task_id
+        return is_again
+
+    def _left_at_dock(self, report: RobotReport, start: Pose2D, battery: float) -> float:
+        """[0..1] charge after the walk to the nearest dock; infinite if none can be reached."""
+        motion, roadmap = self._motion.at(report.pace), self._team.roadmap
+        metres = min(roadmap.distance(start, roadmap.places[dock]) for dock in self._open)
+        walk_j = metres / max(motion.speed, 1e-3) * motion.walking_w
+        return battery - walk_j / motion.battery_j if math.isfinite(metres) else math.inf
+
     def seek(
         self,
         report: RobotReport,
@@ -244,8 +285,10 @@ class Charging:
         if self._stay is not None or (running is not None and report.is_fit):
             return
         wish = self._wish(report, prospect, turns)
+        is_urgent = report.battery < self._motion.battery_reserve
         for dock, turn in turns.items():
-            if wish is None or dock != wish.dock:
+            asks_again = is_urgent and turn.is_waiting and not turn.is_inside
+            if wish is None or dock != wish.dock or asks_again:
                 self._over.add(turn.number)
                 self._claims.make(FreeResources(self._me, turn.number))
         asks_for = wish.dock if wish is not None else ''
@@ -253,7 +296,9 @@ class Charging:
             self._asks_for = asks_for
             self._claims.withdraw(ReserveResources, DOCK)
         if asks_for and asks_for not in turns:
-            self._claims.make(ReserveResources(self._me, DOCK, (asks_for,), _task_id(asks_for)))
+            need = round(NEEDS * (1.0 - report.battery))
+            wanted = (asks_for,), _task_id(asks_for)
+            self._claims.make(ReserveResources(self._me, DOCK, *wanted, 0, need, is_urgent))
 
     def begin(self, report: RobotReport, prospect: Prospect, now: Instant) -> Running | None:
         """What the body is to be at if it is the robot's turn at a dock that it wants. The robot
@@ -304,7 +349,10 @@ class Charging:
             return ''
         if has_work:
             return 'it has enough for the work that waits'
-        if turn.standing is not Standing.HAS and (stay.is_for_work or report.battery >= PLENTY):
+        can_spare = stay.is_for_work or report.battery >= PLENTY
+        if turn.standing is Standing.IN_THE_WAY or (
+            turn.standing is Standing.AWAITED and can_spare
+        ):
             self._is_hungry = False
             return 'it has enough, and others wait'
         return ''

@@ -26,7 +26,7 @@ from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.base.together import next_together
 from muster.core.coordinator.execution.backlog import Backlog
 from muster.core.coordinator.execution.bidding import Bidding
-from muster.core.coordinator.execution.charging import Prospect
+from muster.core.coordinator.execution.charging import RAN_LOW, Prospect
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun, let_go
@@ -189,6 +189,8 @@ class Performer:
             case Errand.WAY_AHEAD:
                 self._way_ahead.ended(outcome, now)
                 return
+        if detail == RAN_LOW and self.state.charging.ran_low_again(event.task_id):
+            outcome = Outcome.TASK_FAILED  # a task that outlasts every charge must not loop
         self.state.rest.ended(outcome, now)
         if running.is_alone:
             self.alone.ended(event.task_id, outcome, detail, now)
@@ -435,7 +437,8 @@ class Performer:
         if ledger.tasks[running.task_id].trouble:
             return ledger.tasks[running.task_id].trouble
         reason = self._reason_without_authority() if running.spec.exclusive else ''
-        return reason or self.state.reason_to_rest()
+        reason = reason or self.state.reason_to_rest()
+        return reason or self.state.charging.reason_to_break_off(self.state.report, running)
 
     def _reason_without_authority(self) -> str:
         if self.state.has_lease:
