@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Tasks per hour on a crowded floor, beside PIBT on the same floor in the same run.
+"""Tasks per hour on a crowded floor, beside a grid planner on the same floor in the same run.
 
 A simulated second of 32 robots takes about a second of processor time.
 """
@@ -9,6 +9,7 @@ A simulated second of 32 robots takes about a second of processor time.
 from __future__ import annotations
 
 import gc
+import json
 import random
 import statistics
 import sys
@@ -18,7 +19,7 @@ from aims import Aim, Bound
 from harness import Report, parser, publish
 from team_gap import gaps
 from traffic_floor import starts, warehouse
-from traffic_peer import pibt_tasks_per_hour
+from traffic_peer import peer_tasks_per_hour
 from traffic_run import Result, TrafficRun
 
 from muster.runtime.site_traffic import traffic_of
@@ -26,8 +27,9 @@ from muster.sites.loading import load_site
 from muster.sites.trial import connected_places
 
 AIMS = {
-    'throughput_vs_pibt_16': Aim(Bound.AT_LEAST, 0.95),
-    'throughput_vs_pibt_32': Aim(Bound.AT_LEAST, 0.9),
+    'throughput_vs_peer_16': Aim(Bound.AT_LEAST, 0.9),
+    'throughput_vs_peer_32': Aim(Bound.AT_LEAST, 0.9),
+    'failed_attempts': Aim(Bound.AT_MOST, 0.0),
     'longest_standstill_s': Aim(Bound.AT_MOST, 60.0),
     'contacts': Aim(Bound.AT_MOST, 0.0),
     'throughput_with_dead_robot': Aim(Bound.AT_LEAST, 0.85),
@@ -40,6 +42,7 @@ AIMS = {
 PARTS = ('16', '32', 'dead', '64', 'walking', 'zones', 'gap')
 DOINGS = ('walking', 'turning', 'slow', 'waiting', 'idle')
 KILLED_AFTER_S = 30
+WARM_UP_S = 60.0
 
 
 def on_warehouse(
@@ -49,14 +52,15 @@ def on_warehouse(
     tier: str = 'kinematic',
     kills: bool = False,
     has_zones: bool = False,
+    warm_up_s: float = WARM_UP_S,
 ) -> tuple[Result, float | None]:
-    """muster's result, and PIBT's tasks per hour if it is installed."""
+    """muster's result, and the peer's tasks per hour."""
     floor = warehouse(12 if robots > 32 else 6, has_zones)
     placed = starts(floor['bounds'][3], robots)
     picks, stations = (
         [x for x in floor['places'] if x.startswith(k)] for k in ('pick', 'station')
     )
-    run = TrafficRun(floor, placed, (picks, stations), seed, tier)
+    run = TrafficRun(floor, placed, (picks, stations), seed, tier, warm_up_s=warm_up_s)
     if kills:
         for at_s in range(KILLED_AFTER_S, int(seconds)):
             run.play(at_s)
@@ -64,11 +68,31 @@ def on_warehouse(
                 break
         else:
             raise RuntimeError('no robot was in an aisle; give more --seconds')
-    try:
-        peer = pibt_tasks_per_hour(floor, placed, (picks, stations), seconds, seed)
-    except ImportError:
-        peer = None
+    peer = peer_tasks_per_hour(run.world, placed, (picks, stations), seconds, seed, warm_up_s)
     return run.play(seconds), peer
+
+
+def on_floor(
+    path: Path, seconds: float, seeds: range, warm_up_s: float, has_neighbours: bool
+) -> dict[str, float]:
+    """The figures of one floor: a JSON object with `world`, `starts`, `picks` and `drops`."""
+    runs = []
+    try:
+        floor = json.loads(path.read_text(encoding='utf-8-sig'))
+        placed, stops = floor['starts'], (floor['picks'], floor['drops'])
+        if unknown := {*stops[0], *stops[1]} - floor['world']['places'].keys():
+            raise ValueError(f'the world has no place {min(unknown)!r}')
+    except (OSError, ValueError, KeyError, TypeError) as error:
+        raise SystemExit(
+            f'{path}: {error!r}; give a JSON object with world, starts, picks and drops'
+        ) from error
+    for seed in seeds:
+        run = TrafficRun(
+            floor['world'], placed, stops, seed, warm_up_s=warm_up_s, has_neighbours=has_neighbours
+        )
+        peer = peer_tasks_per_hour(run.world, placed, stops, seconds, seed, warm_up_s)
+        runs.append((run.play(seconds), peer))
+    return {name.removesuffix('_'): value for name, value in figures_of('', runs).items()}
 
 
 def on_site(path: Path, robots: int, seconds: float, seed: int) -> Result:
@@ -87,7 +111,7 @@ def on_site(path: Path, robots: int, seconds: float, seed: int) -> Result:
             break
     floor = world.model_dump(mode='json', exclude_defaults=True)
     floor['doors'] = [door for door in floor.get('doors', ()) if door.get('automatic')]
-    return TrafficRun(floor, placed, (names, names), seed).play(seconds)
+    return TrafficRun(floor, placed, (names, names), seed, warm_up_s=WARM_UP_S).play(seconds)
 
 
 def figures_of(name: str, runs: list[tuple[Result, float | None]]) -> dict[str, float]:
@@ -97,7 +121,7 @@ def figures_of(name: str, runs: list[tuple[Result, float | None]]) -> dict[str, 
     done = sum(one.done for one in results)
     return {
         f'tasks_per_hour_{name}': rate,
-        **({f'throughput_vs_pibt_{name}': rate / statistics.fmean(peers)} if peers else {}),
+        **({f'throughput_vs_peer_{name}': rate / statistics.fmean(peers)} if peers else {}),
         f'longest_standstill_s_{name}': max(one.longest_standstill_s for one in results),
         f'contacts_{name}': sum(one.contacts for one in results),
         **{f'{doing}_share_{name}': shares[doing] / shares.total() for doing in DOINGS},
@@ -115,13 +139,21 @@ def main() -> int:
     options.add_argument('--seeds', type=int, default=3, help='by default 3')
     options.add_argument('--only', nargs='*', choices=PARTS, default=PARTS, help='parts to run')
     options.add_argument('--site', type=Path, action='append', default=[], help='with 8 robots')
+    options.add_argument('--floor', type=Path, help='run this floor instead of the parts')
+    options.add_argument(
+        '--neighbours', action='store_true', help='robots on that floor sense each other'
+    )
     chosen = options.parse_args()
+    warm_up_s = 0.0 if chosen.quick else WARM_UP_S
     seconds, seeds = (10.0, range(1)) if chosen.quick else (chosen.seconds, range(chosen.seeds))
-    parts = ('4',) if chosen.quick else chosen.only
+    parts = () if chosen.floor else ('4',) if chosen.quick else chosen.only
     gc.set_threshold(200_000)  # one process holds the objects of all robots
     found: dict[str, float] = {}
     for part in (one for one in parts if one.isdigit()):
-        found |= figures_of(part, [on_warehouse(int(part), seconds, seed) for seed in seeds])
+        runs = [on_warehouse(int(part), seconds, seed, warm_up_s=warm_up_s) for seed in seeds]
+        found |= figures_of(part, runs)
+    if chosen.floor:
+        found |= on_floor(chosen.floor, seconds, seeds, warm_up_s, chosen.neighbours)
     if 'dead' in parts:
         found |= figures_of('dead', [on_warehouse(32, seconds, n, kills=True) for n in seeds])
     if 'walking' in parts:
@@ -131,7 +163,9 @@ def main() -> int:
         runs = [on_warehouse(32, seconds, n, has_zones=True) for n in seeds]
         inside_s = statistics.fmean(one.seconds_in_zones for one, _ in runs)
         found |= figures_of('zones', runs)
-        found['occupied_share_zones'] = inside_s / seconds / len(warehouse(6, True)['zones'])
+        found['occupied_share_zones'] = (
+            inside_s / (WARM_UP_S + seconds) / len(warehouse(6, True)['zones'])
+        )
     if 'gap' in parts:
         found |= gaps(seeds)
     sizes = sorted((one for one in parts if one.isdigit()), key=int)

@@ -87,7 +87,10 @@ class TrafficRun:
         seed: int,
         tier: str = 'kinematic',
         search_steps: int = SEARCH_STEPS,
+        warm_up_s: float = 0.0,
+        has_neighbours: bool = True,
     ) -> None:
+        self._counts_from = START_S + warm_up_s
         search.warm()
         kernel.use_compiled(True)
         team, self.world = _read(floor, starts)
@@ -101,6 +104,7 @@ class TrafficRun:
             poses,
             world=self.world,
             skills={'go_to': GoTo},
+            has_neighbours=has_neighbours,
             legs=legs if self._physics else {},
         )
         self.run = run = GivenTeamRun(given, seed, 1e9)
@@ -120,11 +124,13 @@ class TrafficRun:
             run.agenda.at(0.0, self._step_physics)
 
     def play(self, seconds: float) -> Result:
-        """Go on until the team has worked for so long."""
-        self.run.agenda.run(START_S + seconds)
+        """Go on until the team has worked for so long after its warm-up."""
+        self.run.agenda.run(self._counts_from + seconds)
         robots, result = self.run.robots.values(), self.result
         result.tasks_per_hour = result.done * 3600 / seconds
-        result.envelopes_per_robot_s = sum(one.sent for one in robots) / len(robots) / seconds
+        result.envelopes_per_robot_s = (
+            sum(one.sent for one in robots) / len(robots) / self.run.agenda.now
+        )
         result.contacts = self.run.traffic.crowd.contacts
         if self._physics:
             result.falls = int((self._physics.robots.position[:, 2] < 0.4).sum())
@@ -153,7 +159,7 @@ class TrafficRun:
         if not start.task_id.startswith('task'):
             return
         if last.outcome is Outcome.SUCCEEDED:
-            self.result.done += 1
+            self.result.done += self.run.agenda.now > self._counts_from
             self._submit()
         else:
             self.result.failures[last.outcome.name] += 1
@@ -168,7 +174,7 @@ class TrafficRun:
         for n, body in enumerate(self.bodies):
             velocity, executor, has_work = body.legs.velocity, body.executor, body.doing[0]
             speed = math.hypot(velocity.vx, velocity.vy)
-            result.metres += speed
+            result.metres += speed * (now > self._counts_from)
             is_turning = abs(velocity.wz) > TURNING_RAD_S
             doing = 'walking' if speed >= FULL_SPEED else 'turning' if is_turning else 'slow'
             if executor is not None:

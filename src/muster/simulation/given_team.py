@@ -51,6 +51,8 @@ class GivenTeam:
     """True speeds and powers of bodies in a world that differ from their configuration."""
     spare_parcels: tuple[str, ...] = ()
     """Parcels of the world that appear where a task needs one."""
+    has_neighbours: bool = True
+    """Bodies in a world sense each other."""
     legs: Mapping[RobotId, Legs] = field(default_factory=dict)
     """What moves bodies in a world, in place of `KinematicLegs`."""
 
@@ -119,6 +121,7 @@ class GivenTeamRun(TeamRun):
         energy = EnergyReferee(self.agenda, first.roadmap, first.motion, first.skills, first.docks)
         world = team.world or world_of(first.roadmap)
         self.terrain = Terrain(world, self.agenda, team.spare_parcels, self._is_there)
+        self.terrain.shows_neighbours = team.has_neighbours
         judges = self.referee, energy, self.traffic
         setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
         for name in names:

@@ -62,6 +62,8 @@ class Terrain:
         self.building = Building(world, agenda, self._transfer, self._changed)
         self.version = 0
         """Grows whenever something solid comes or goes."""
+        self.shows_neighbours = True
+        """False for robots that have only odometry."""
         self._agenda = agenda
         self._is_there = is_there
         self._obstacles: list[Pose2D] = []
@@ -102,6 +104,8 @@ class Terrain:
 
     def neighbours(self, robot: RobotId) -> tuple[Pose2D, ...]:
         """The robots, people and obstacles that a robot senses."""
+        if not self.shows_neighbours:
+            return ()
         here = self.bodies[robot].pose
         near = [
             body.pose
