@@ -31,6 +31,8 @@ ABOARD_M = 0.4
 """[m] from the cabin's place within which a body may ride."""
 DOOR_PATIENCE_S = 20.0
 """[s] after which a door that stays shut counts as an obstacle."""
+LIFT_LATE_S = 20.0
+"""[s] beyond the longest journey of a cabin, after which the team is told to avoid its lift."""
 LIFT_PATIENCE_S = 120.0
 """[s] without the cabin, after which the attempt fails."""
 
@@ -105,6 +107,10 @@ class BuildingAccess:
             for name, lift in world.lifts.items()
             for place in lift.places
         ]
+        self._late_s = {
+            name: lift.wait_s + lift.travel_s * (len(world.levels) - 1) + LIFT_LATE_S
+            for name, lift in world.lifts.items()
+        }
         self._ride: tuple[str, str] | None = None
         """The lift that it is in, and where that is going. A ride outlasts its attempt."""
         self._waits: tuple[object, float] | None = None
@@ -112,6 +118,15 @@ class BuildingAccess:
 
     def __bool__(self) -> bool:
         return bool(self._doors or self._cabins)
+
+    @property
+    def is_riding(self) -> bool:
+        """The body is in a cabin that has been sent to another level."""
+        return self._ride is not None
+
+    def is_in_lift(self, here: Pose2D) -> bool:
+        """Whether something that a body sets down here would lie in a cabin or its doorway."""
+        return any(separation(here, at) < half_m + DOORWAY_M for _, at, half_m in self._cabins)
 
     def arrival(self) -> str:
         """The level at which a ride has just ended; otherwise empty."""
@@ -148,10 +163,20 @@ class BuildingAccess:
             return dataclasses.replace(
                 held, outcome=Outcome.TASK_FAILED, detail=detail, trouble=Trouble.WAY_BLOCKED
             )
+        if must_wait and self._ride is None and waited_s > self._late_s[lift]:
+            return dataclasses.replace(held, obstacle=self._entrance(lift, here))
         if not must_wait and shut is not None and waited_s > DOOR_PATIENCE_S:
             self.is_held = False
             return dataclasses.replace(held, obstacle=shut.at)
         return held
+
+    def _entrance(self, lift: str, here: Pose2D) -> Pose2D:
+        """A point just inside a lift's cabin, on the side of a body that waits for it."""
+        cabins = (at for name, at, _ in self._cabins if name == lift)
+        cabin = min(cabins, key=lambda at: separation(at, here))
+        share = ABOARD_M / max(separation(cabin, here), ABOARD_M)
+        x, y = cabin.x + share * (here.x - cabin.x), cabin.y + share * (here.y - cabin.y)
+        return Pose2D(x, y, 0.0, cabin.level)
 
     def _doors_ahead(self, path: Sequence[Pose2D]) -> tuple[frozenset[str], _Door | None]:
         """The doors to hold open, and one that the body has to wait for."""

@@ -20,6 +20,8 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
+from msgspec import structs
+
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.zones import Zones
@@ -106,11 +108,13 @@ class SkillExecutor:
         self._gate = Gate(zones, *(traffic or traffic_of(world)))
         self._access = BuildingAccess(world, zones)
         self._obstacles = ObstacleMemory()
+        self._owes_release = False
 
     @property
     def whereabouts(self) -> Whereabouts:
         """The zone and the aisle slots that the body uses or needs next."""
-        return self._gate.whereabouts
+        seen = self._gate.whereabouts
+        return structs.replace(seen, is_riding=True) if self._access.is_riding else seen
 
     @property
     def obstacles(self) -> tuple[Pose2D, ...]:
@@ -176,7 +180,7 @@ class SkillExecutor:
                 self._gate.stand(here, cleared)
                 self._note_obstacle(here, None, site_now)
                 self._use_building(IDLE, here, cleared.zone, site_now)
-            return Output(needs=self._access.needs, level=level)
+            return Output(self._keep_lift_clear(IDLE, view), None, self._access.needs, level)
         view = replace(
             view,
             pose=here,
@@ -190,6 +194,7 @@ class SkillExecutor:
             step = replace(step, command=self._piloting.pilot.screen(step.command))
         step = self._gate.let(step, here, cleared, view)
         step = self._use_building(step, here, cleared.zone, site_now)
+        step = self._keep_lift_clear(step, view)
         if self._limited_roadmap is not None:
             step = within_speed_limit(step, here, self._limited_roadmap)
         self._note_obstacle(here, step.obstacle, site_now)
@@ -201,6 +206,15 @@ class SkillExecutor:
 
     def _use_building(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
         return self._access.let(step, here, zone, now) if self._access else step
+
+    def _keep_lift_clear(self, step: SkillStep, view: BodyView) -> SkillStep:
+        """Put off setting a load down until the body has left the lift."""
+        if step.carries or step.grip or not view.is_holding:
+            self._owes_release = False
+        if not (view.is_holding and (self._owes_release or step.grip is False)):
+            return step
+        self._owes_release = self._access.is_in_lift(view.pose)
+        return replace(step, grip=None if self._owes_release else False)
 
     def _note_obstacle(self, here: Pose2D, met: Pose2D | None, now: float) -> None:
         if met is not None or self._obstacles.points:

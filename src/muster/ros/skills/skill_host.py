@@ -132,7 +132,10 @@ class SkillHost:
         if execution is None:
             body.look(False)
             if not self._is_frozen:
+                self._gripper.want(step.grip)
                 self._gripper.insist()
+            elif step.grip is not None:
+                self._owed_grip = step.grip
             return
         if step.outcome is None:
             self._commanded_at = node_time

@@ -76,6 +76,10 @@ class KinematicBody(ExecutorBody):
     def unfit_reason(self) -> str:
         return super().unfit_reason or ('' if self.battery.level else 'its battery is empty')
 
+    def carried_to(self, pose: Pose2D) -> None:
+        super().carried_to(pose)
+        self._terrain.parcels.follow(self.robot, pose)
+
     def fall(self) -> None:
         self._catch_up()
         self.legs.velocity = STANDING
@@ -123,7 +127,8 @@ class KinematicBody(ExecutorBody):
 
     def _view(self) -> BodyView:
         terrain, here = self._terrain, self.pose
-        if self._work is None:
+        is_holding = bool(terrain.parcels.held_by(self.robot))
+        if self._work is None and not is_holding:  # an idle executor reads no more than this
             return BodyView(self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen)
         can_see = CAMERA not in self.lost_capabilities
         return BodyView(
@@ -135,7 +140,7 @@ class KinematicBody(ExecutorBody):
             neighbours=terrain.neighbours(self.robot),
             objects=terrain.objects(self.robot) if can_see else {},
             sight=terrain.sight(self.robot) if can_see and self.last.looks else None,
-            is_holding=bool(terrain.parcels.held_by(self.robot)),
+            is_holding=is_holding,
             is_sitting=self._is_sitting,
             lost_capabilities=frozenset(self.lost_capabilities),
             top_speed=self._top_speed,

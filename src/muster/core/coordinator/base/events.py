@@ -59,6 +59,8 @@ class Whereabouts(msgspec.Struct, frozen=True):
     heard: int = 0
     """`ClearZone.order` of the newest that it goes by."""
     aisles: Demand = Demand()
+    is_riding: bool = False
+    """It is in a lift between two levels, so its pose is about to change."""
 
 
 class BodySensed(msgspec.Struct, frozen=True):

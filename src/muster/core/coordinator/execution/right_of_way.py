@@ -208,6 +208,8 @@ class RightOfWay:
         mine = self._ledger.reservation_of(self._me, ZONE)
         if mine is None or self._cleared != zone or now < self._rest.until:
             return None
+        if self._seen.is_riding:  # the nearest refuge is on the level where the ride ends
+            return None
         self._ways_made = max(self._ways_made + 1, mine.number)
         distance = self._roadmap.distance
         refuge = min(self._zones.refuges(zone), key=lambda spot: distance(here, spot))
