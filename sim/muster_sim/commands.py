@@ -26,9 +26,13 @@ output_option = click.option(
     type=click.Path(dir_okay=False, path_type=Path),
     help='Write the world file here, instead of printing it.',
 )
-seed_option = click.option('--seed', default=0, show_default=True, help='Of what is random.')
+seed_option = click.option('--seed', default=0, show_default=True, help='Random seed.')
 docks_option = click.option(
-    '--docks', default=2, show_default=True, type=click.IntRange(0, 40), help='To charge at.'
+    '--docks',
+    default=2,
+    show_default=True,
+    type=click.IntRange(0, 40),
+    help='Number of charging docks.',
 )
 
 
@@ -39,53 +43,87 @@ def sim() -> None:
 
 @sim.group()
 def world() -> None:
-    """Make world files: generated ones, and roadmaps for your own.
+    """Generate world files, or derive a roadmap for your own.
 
-    A team uses a world by name or path: `world: hall.yaml` in its team file.
+    A team file names its world by name or path, such as `world: hall.yaml`.
     """
 
 
 @world.command()
-@click.option('--rows', default=4, show_default=True, type=click.IntRange(1, 26))
 @click.option(
-    '--shelves', default=3, show_default=True, type=click.IntRange(1, 40), help='In each row.'
+    '--rows',
+    default=4,
+    show_default=True,
+    type=click.IntRange(1, 26),
+    help='Number of rows of shelves.',
+)
+@click.option(
+    '--shelves',
+    default=3,
+    show_default=True,
+    type=click.IntRange(1, 40),
+    help='Number of shelves in each row.',
 )
 @click.option(
     '--narrow',
     default=1,
     show_default=True,
     type=click.IntRange(0, 25),
-    help='Aisles in which robots cannot pass each other.',
+    help='Number of aisles in which robots cannot pass each other.',
 )
 @docks_option
 @seed_option
 @output_option
 def warehouse(output: Path | None, seed: int, **size: int) -> None:
-    """Rows of shelves, stations, picks with parcels, docks."""
+    """Generate a warehouse with rows of shelves, stations, parcels and docks."""
     from muster_sim.worlds.warehouse import warehouse as generate
 
     _give(generate(random.Random(seed), **size), output, f'warehouse, seed {seed}')
 
 
 @world.command()
-@click.option('--rooms', default=8, show_default=True, type=click.IntRange(2, 60))
 @click.option(
-    '--people', default=0, show_default=True, type=click.IntRange(0, 40), help='Who walk about.'
+    '--rooms', default=8, show_default=True, type=click.IntRange(2, 60), help='Number of rooms.'
+)
+@click.option(
+    '--people',
+    default=0,
+    show_default=True,
+    type=click.IntRange(0, 40),
+    help='Number of people who walk about.',
 )
 @docks_option
 @seed_option
 @output_option
 def office(output: Path | None, seed: int, **size: int) -> None:
-    """A corridor with rooms on both sides, each behind a door."""
+    """Generate an office: a corridor with rooms on both sides, each behind a door."""
     from muster_sim.worlds.office import office as generate
 
     _give(generate(random.Random(seed), **size), output, f'office, seed {seed}')
 
 
 @world.command()
-@click.option('--width', default=24.0, show_default=True, type=click.FloatRange(12, 100))
-@click.option('--height', default=16.0, show_default=True, type=click.FloatRange(8, 100))
-@click.option('--victims', default=5, show_default=True, type=click.IntRange(1, 50))
+@click.option(
+    '--width',
+    default=24.0,
+    show_default=True,
+    type=click.FloatRange(12, 100),
+    help='Extent along x, in metres.',
+)
+@click.option(
+    '--height',
+    default=16.0,
+    show_default=True,
+    type=click.FloatRange(8, 100),
+    help='Extent along y, in metres.',
+)
+@click.option(
+    '--victims',
+    default=5,
+    show_default=True,
+    type=click.IntRange(1, 50),
+    help='Number of people to be found.',
+)
 @click.option(
     '--density',
     default=0.08,
@@ -98,13 +136,13 @@ def office(output: Path | None, seed: int, **size: int) -> None:
     default=0,
     show_default=True,
     type=click.IntRange(0, 4),
-    help='Holes in walls that steps lead over.',
+    help='Number of wall openings with steps.',
 )
 @docks_option
 @seed_option
 @output_option
 def disaster(output: Path | None, seed: int, **size: Any) -> None:
-    """Rubble, walls with holes, people to be found."""
+    """Generate a disaster site with rubble, broken walls and victims to find."""
     from muster_sim.worlds.disaster import disaster as generate
 
     _give(generate(random.Random(seed), **size), output, f'disaster site, seed {seed}')
@@ -114,10 +152,10 @@ def disaster(output: Path | None, seed: int, **size: Any) -> None:
 @click.argument('file', type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @output_option
 def roadmap(file: Path, output: Path | None) -> None:
-    """Lanes for the world in FILE, found from the room between its walls and boxes.
+    """Derive a roadmap from the free space between the walls and boxes of FILE.
 
-    Its places stay; waypoints are added where these do not see each other; lanes and zones that it
-    has are replaced.
+    The world's places are kept, and waypoints are added where places cannot be joined directly.
+    Existing lanes and zones are replaced.
     """
     from muster.runtime.files.world_file import read_world
 
@@ -158,16 +196,21 @@ def gazebo(team: str, output: Path) -> None:
     default='run.gif',
     show_default=True,
     type=click.Path(dir_okay=False, path_type=Path),
-    help='A .png has one picture; .mp4, .mkv and .webm take ffmpeg.',
+    help='The file to write: .gif, .png for one picture, or .mp4, .mkv or .webm with ffmpeg.',
 )
 @click.option(
     '--view',
     type=click.Choice(['side', 'top', 'chase']),
     default='side',
     show_default=True,
-    help='All from aside, all from above, or one robot from behind.',
+    help='Show the scene from the side or from above, or follow one robot from behind.',
 )
-@click.option('--robot', default='', metavar='NAME', help='Whom to chase; the first by default.')
+@click.option(
+    '--robot',
+    default='',
+    metavar='NAME',
+    help='The robot that --view chase follows; the first by default.',
+)
 @click.option(
     '--from',
     'from_s',
@@ -175,30 +218,34 @@ def gazebo(team: str, output: Path) -> None:
     default=0.0,
     show_default=True,
     metavar='SECONDS',
-    help='Since the team was ready, as in the report.',
+    help='Start time, counted from when the team was ready, as in the report.',
 )
 @click.option(
-    '--to', 'to_s', type=Duration(), metavar='SECONDS', help='The end of the run by default.'
+    '--to',
+    'to_s',
+    type=Duration(),
+    metavar='SECONDS',
+    help='End time; the end of the run by default.',
 )
 @click.option(
     '--speed',
     default=4.0,
     show_default=True,
     type=click.FloatRange(0.25, 100),
-    help='Seconds of the run per second of film.',
+    help='Seconds of the run per second of video.',
 )
 @click.option(
     '--width',
     default=640,
     show_default=True,
     type=click.IntRange(160, 1920),
-    help='Pixels; the height is 9/16 of it.',
+    help='Width in pixels. The height is 9/16 of it.',
 )
 def render(run: Path, output: Path, **wishes: Any) -> None:
-    """Make a film or picture of a run of `muster demo`.
+    """Render a video or picture of a run of `muster demo`.
 
-    RUN is its folder in runs/. Nothing is played again: the simulator has recorded what it looked
-    like. A display is not needed.
+    RUN is the run's folder in runs/. The command draws the motion that the simulator recorded, so
+    it simulates nothing and needs no display.
 
     \b
     Examples:

@@ -29,10 +29,10 @@ NEEDED = {
 
 @click.command(context_settings={'help_option_names': ['-h', '--help']})
 @click.option(
-    '--team', required=True, metavar='FILE', help='Team file, or the name of one that ships.'
+    '--team', required=True, metavar='FILE', help='Team file, or the name of one in config/teams.'
 )
 @click.option('--world', metavar='FILE', help="World file, instead of the team's own.")
-@click.option('--seed', default=0, show_default=True, help='Of everything that is random.')
+@click.option('--seed', default=0, show_default=True, help='Random seed.')
 @click.option(
     '--rate',
     default=1.0,
@@ -47,17 +47,17 @@ NEEDED = {
     show_default=True,
     type=Duration(min=0.0),
     metavar='SECONDS',
-    help='An assistant hoists a fallen robot upright after so long; 0 = never.',
+    help='Time until a fallen robot is lifted upright; 0 = never.',
 )
 @click.option(
     '--hoist-needs-company',
     is_flag=True,
-    help='The assistant does that only while another robot stands by.',
+    help='Lift a fallen robot only while another robot stands by.',
 )
 @click.option(
     '--film',
     type=click.Path(dir_okay=False, path_type=Path),
-    help='Record there what it looks like, for `muster sim render`.',
+    help='Record the motion in this file, for `muster sim render`.',
 )
 @network_option
 def cli(

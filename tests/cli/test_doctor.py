@@ -50,7 +50,7 @@ def test_one_thing_wrong_is_status_1_with_its_remedy(checks):
     result = CliRunner().invoke(cli, ['doctor'])
     assert result.exit_code == 1
     assert 'disk is broken' in result.stdout
-    assert 'to mend it: mend disk like this' in result.stdout
+    assert 'to fix it: mend disk like this' in result.stdout
 
 
 def test_for_programs_it_is_one_object(checks):

@@ -28,7 +28,7 @@ def muster(*arguments: str) -> Result:
 
 
 def test_operators_come_and_go() -> None:
-    assert 'Nobody but whoever serves the page' in muster('list').output
+    assert 'No operators' in muster('list').output
     assert muster('add', 'alice').output.startswith('alice.')
     assert json.loads(muster('add', 'olaf', '--observer', '--json').output)['name'] == 'olaf'
     told = {one['name']: one['may'] for one in json.loads(muster('list', '--json').output)}

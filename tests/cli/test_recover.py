@@ -45,9 +45,9 @@ def test_it_tells_what_would_be_lost_and_changes_nothing(team: DiskedTeam) -> No
     before = {path: path.read_bytes() for path in folder.glob('*.wal')}
     result = run(folder, *SURVIVORS)
     assert result.exit_code == ExitCode.FAILED
-    assert 'Given up for good: r3, r4, r5.' in result.stderr
+    assert 'Removed permanently: r3, r4, r5.' in result.stderr
     assert 'task_0001' in result.stderr
-    assert 'Nothing was changed. To go on so, add --i-accept-data-loss.' in result.stderr
+    assert 'Nothing was changed. To recover, add --i-accept-data-loss.' in result.stderr
     assert {path: path.read_bytes() for path in folder.glob('*.wal')} == before
 
 
@@ -83,7 +83,7 @@ def test_the_survivors_go_on_and_it_is_known_for_ever(team: DiskedTeam) -> None:
     assert [one.reason for one in team['r2'].machine.ledger.recoveries] == ['a fire']
     for name in ('r1', 'r2'):
         team.kill(name)
-    assert 'Done before, ' in run(team.folder / 'r2', *SURVIVORS).stderr
+    assert 'Earlier recovery, ' in run(team.folder / 'r2', *SURVIVORS).stderr
 
 
 def test_a_log_in_use_is_left_alone(team: DiskedTeam) -> None:

@@ -214,11 +214,11 @@ def test_having_a_robot_leave(start):
 @pytest.mark.slow
 def test_the_team_pauses_until_it_may_go_on(start):
     muster = start()
-    assert 'robots end what they are at' in muster('pause').stdout
+    assert 'robots finish their current tasks' in muster('pause').stdout
     assert 'PAUSED, finishing' in muster('status').stdout
     assert 'stand still' in muster('pause', '--hold').stdout
     assert json.loads(muster('status', '--json').stdout)['pause'] == 2
-    assert muster('resume').stdout == 'the team goes on\n'
+    assert muster('resume').stdout == 'the team has resumed work\n'
     assert 'PAUSED' not in muster('status').stdout
 
 
@@ -236,7 +236,7 @@ def test_robots_are_pinned_to_squads(start):
     muster = start()
     assert muster('squads', 'pin', 'g1_2').stdout == 'g1_2 is pinned\n'
     assert muster('squads', 'pin', 'g1_2', '--to', 'beta').stdout == 'g1_2 is pinned to beta\n'
-    assert muster('squads', 'unpin', 'g1_2').stdout == 'g1_2 is free to change\n'
+    assert muster('squads', 'unpin', 'g1_2').stdout == 'g1_2 is unpinned\n'
     refused = muster('squads', 'pin', 'nobody')
     assert refused.returncode == ExitCode.FAILED and 'no such robot' in refused.stderr
 
@@ -291,8 +291,8 @@ def test_an_award_is_explained_to_people_and_to_programs(start):
 def test_a_squad_is_explained_to_people_and_to_programs(start):
     muster = start()
     text = muster('explain', 'alpha').stdout
-    assert 'g1_1 leads alpha. It can decide: 2 of its 2 voters can be heard' in text
-    assert 'g1_2 was taken in when beta had lost its majority' in text
+    assert 'g1_1 leads alpha. It has a majority: 2 of its 2 voters are reachable' in text
+    assert 'g1_2 was adopted when beta had lost its majority' in text
     told = json.loads(muster('explain', 'squad', 'alpha', '--json').stdout)
     assert (told['leader'], told['can_decide']) == ('g1_1', True)
     assert [one['condition'] for one in told['robots']] == ['well', 'well']
@@ -404,7 +404,7 @@ def test_robots_are_stopped_one_by_one_and_the_silent_are_named(start):
     result = muster('estop', '--all')
     assert (result.returncode, result.stdout) == (0, 'g1_1, g1_2: stopped\n'), result.stderr
     result = muster('estop', 'g1_2', 'g1_9', '--release', '--timeout', '12')
-    assert (result.returncode, result.stdout) == (4, 'g1_2: may go on\n')
+    assert (result.returncode, result.stdout) == (4, 'g1_2: released\n')
     assert result.stderr.endswith('muster: g1_9 has not answered: it may still move\n')
 
 

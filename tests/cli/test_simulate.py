@@ -75,7 +75,7 @@ def test_a_failure_is_shrunk_and_can_be_repeated(monkeypatch):
     assert result.exit_code == ExitCode.FAILED
     assert 'an invariant was BROKEN' in result.stdout
     assert 'lease broken at' in result.stderr or 'fresh reads broken at' in result.stderr
-    assert 'faults that are enough for it' in result.stderr
+    assert 'faults that reproduce it' in result.stderr
     repeat = result.stderr.rpartition('repeat the whole run: muster ')[2].split()
     again = CliRunner().invoke(cli, repeat)
     assert again.exit_code == ExitCode.FAILED

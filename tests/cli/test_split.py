@@ -43,7 +43,7 @@ def test_a_small_model_is_best_left_whole(tmp_path: Path) -> None:
 def test_parts_are_written_with_ladder_files(tmp_path: Path) -> None:
     arguments = ['split', str(write_model(tmp_path)), '--room-mb', '0.0003', '--write', 'pipeline']
     result = CliRunner().invoke(cli, arguments)
-    assert result.output.splitlines()[-1] == 'Written. Ask for: net_1|net_2'
+    assert result.output.splitlines()[-1] == 'The parts are written. Request them as: net_1|net_2'
     assert 'do not split it' not in result.output
     names = {path.name for path in tmp_path.iterdir()}
     assert names == {'net.onnx', 'net_1.onnx', 'net_1.yaml', 'net_2.onnx', 'net_2.yaml'}

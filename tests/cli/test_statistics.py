@@ -20,7 +20,7 @@ def test_statistics_are_written_for_a_ladder_file(tmp_path: Path) -> None:
     target = tmp_path / 'known.npz'
     arguments = ['statistics', str(tmp_path / 'seen.npy'), '--write', str(target)]
     result = CliRunner().invoke(cli, arguments)
-    assert result.output == f'{target}: 500 questions of 3 values\n'
+    assert result.output == f'{target}: 500 inputs of 3 values\n'
     training = read_training(target)
     assert training.strangest((questions,)) is None
     assert training.strangest((np.array([[0.0, 9.0, 0.0]]),)) == 1

@@ -45,7 +45,7 @@ def test_the_return_is_told():
 @pytest.mark.parametrize(
     ('story', 'shortcoming'),
     [
-        (sample_run(bitten=False), 'process_kill of g1_2 did not bite'),
+        (sample_run(bitten=False), 'process_kill of g1_2 had no effect'),
         (sample_run(last_state='FAILED'), 't1 (inspect shelf_a_north) is FAILED'),
         (sample_run(last_state='EXECUTING'), 'I2 (nothing lost) is broken'),
         (sample_run(ending='time limit of 9 s'), 'time limit of 9 s'),
@@ -73,7 +73,7 @@ def test_a_robot_that_is_not_taken_in_again_fails_the_run():
         for record in sample_run().history
         if not (record.kind == 'robot_joined' and record.at > 120)
     ]
-    assert any('not taken in again' in one for one in summarise(history).shortcomings)
+    assert any('did not rejoin' in one for one in summarise(history).shortcomings)
 
 
 def test_a_record_of_something_else_is_an_error():

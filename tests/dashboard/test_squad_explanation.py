@@ -28,7 +28,7 @@ def test_it_says_how_many_voters_can_still_be_lost() -> None:
     explained = explain_squad(row, told, {})
     assert explained.can_decide
     assert 'a leads alpha.' in explained.summary
-    assert '3 of its 3 voters can be heard, and it takes 2' in explained.summary
+    assert '3 of its 3 voters are reachable, and it needs 2' in explained.summary
     assert 'It could lose 1 more of them.' in explained.summary
     assert '1 of 3 robots are at work; 2 tasks wait there.' in explained.summary
     assert [one.condition for one in explained.robots] == ['unfit', 'well', 'well']
@@ -40,5 +40,5 @@ def test_without_a_majority_it_names_who_must_come_back() -> None:
     (row,) = squad_rows(told, {'c': view('c', leader='')})
     explained = explain_squad(row, told, {})
     assert not explained.can_decide
-    assert 'Nobody leads alpha.' in explained.summary
+    assert 'alpha has no leader.' in explained.summary
     assert 'until enough of a, b are back' in explained.summary

@@ -64,7 +64,7 @@ def test_a_team_whose_ledger_is_lost_goes_on_when_somebody_decides_so(
         robots.kill(robot)
     ledger = robots.data / 'r4' / 'groups' / 'trio'
     told = muster('recover', ledger, '--survivors', 'r4')
-    assert 'Given up for good: r1, r2.' in told.stderr
+    assert 'Removed permanently: r1, r2.' in told.stderr
     done = muster('recover', ledger, '--survivors', 'r4', '--i-accept-data-loss')
     assert done.returncode == 0, done.stderr
     wire.events.clear()

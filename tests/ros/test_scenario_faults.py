@@ -46,9 +46,9 @@ def test_faults_at_the_same_moment_all_bite_and_none_is_aimed_at_the_dead(
     start('muster_sim', '--team', robots.team_file)
     status, said = play(WORK + MANY, robots, wire, start)
     assert status == 0, said
-    assert re.search(r'fast_clock bit r1: .* ms ahead', said)
-    assert re.search(r'slow_clock bit r2: .* ms behind', said)
-    killed, paused = re.findall(r'process_\w+ bit (\w+)', said)
+    assert re.search(r'fast_clock took effect on r1: .* ms ahead', said)
+    assert re.search(r'slow_clock took effect on r2: .* ms behind', said)
+    killed, paused = re.findall(r'process_\w+ took effect on (\w+)', said)
     assert robots.has_ended(killed) and not robots.has_ended(paused)
 
 
@@ -61,7 +61,7 @@ def test_the_time_limit_is_in_simulated_time_while_nobody_leads(
     wire.node.create_subscription(Clock, '/clock', ticks.append, qos.SENSORS)
     status, said = play(WORK + LEADERLESS, robots, wire, start)
     assert status == 1
-    assert said.count('message_loss bit') == 2
+    assert said.count('message_loss took effect') == 2
     assert 'not over at its time limit of 4 s' in said
     cut = next(one for one in wire.events if one.kind == 'links_cut')
     assert seconds(ticks[-1].clock) - seconds(cut.stamp) > 3.0

@@ -82,10 +82,10 @@ def test_a_scenario_is_played_with_the_faults_that_need_no_physics(
     gazebo: Gazebo, robots: RobotProcesses, wire: Wire, start: Start
 ) -> None:
     status, said = play(SCENARIO, robots, wire, start)
-    assert 'partition bit r' in said
-    assert 'radio_range bit r1: r1 | r2 (' in said
-    assert 'push did not bite r1: push needs PyBullet' in said
-    assert (status, said.splitlines()[-1]) == (1, 'muster: did not bite: push of r1')
+    assert 'partition took effect on r' in said
+    assert 'radio_range took effect on r1: r1 | r2 (' in said
+    assert 'push had no effect on r1: push needs PyBullet' in said
+    assert (status, said.splitlines()[-1]) == (1, 'muster: had no effect: push of r1')
     assert wire.kinds().count('leader_elected') > 1
     assert min(math.dist(at, EAST) for at in gazebo.positions.values()) < 0.5
 

@@ -43,7 +43,7 @@ def _offers(explanation: Explanation) -> Table:
 def _others(explanation: Explanation) -> Table:
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
     table.add_column('no offer', no_wrap=True)
-    table.add_column('because it')
+    table.add_column('reason')
     for robot, reason in explanation.refusals.items():
         table.add_row(robot, reason)
     for robot in explanation.silent:

@@ -63,7 +63,7 @@ class ResourceObserver:
 def resources_table(resources: Iterable[ResourceView]) -> Table:
     """Each resource with whoever has it and those that wait."""
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
-    for heading in ('kind', 'name', 'has it', 'for', 'wait'):
+    for heading in ('kind', 'name', 'holder', 'task', 'waiting'):
         table.add_column(heading)
     for one in resources:
         table.add_row(

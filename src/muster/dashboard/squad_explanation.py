@@ -55,10 +55,10 @@ def explain_squad(
     heard = [one for one in voters if one.is_alive]
     enough = len(voters) // 2 + 1
     can_decide = len(heard) >= enough
-    words = [f'{row.leader} leads {row.squad}.' if row.leader else f'Nobody leads {row.squad}.']
+    words = [f'{row.leader} leads {row.squad}.' if row.leader else f'{row.squad} has no leader.']
     words.append(_of_votes(voters, len(heard), enough))
     words += [
-        f'{one.robot} was taken in when {one.came_from} had lost its majority.'
+        f'{one.robot} was adopted when {one.came_from} had lost its majority.'
         for one in row.members
         if one.came_from
     ]
@@ -78,7 +78,7 @@ def explain_squad(
 def squad_parts(explained: SquadExplanation) -> tuple[RenderableType, ...]:
     """For people."""
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
-    for heading in ('robot', 'votes', 'is', 'because'):
+    for heading in ('robot', 'voter', 'condition', 'reason'):
         table.add_column(heading)
     for one in explained.robots:
         style = '' if one.condition == 'well' else 'yellow'
@@ -89,15 +89,15 @@ def squad_parts(explained: SquadExplanation) -> tuple[RenderableType, ...]:
 
 def _of_votes(voters: list[Member], heard: int, enough: int) -> str:
     if not voters:
-        return 'None of its robots is heard.'
-    count = f'{heard} of its {len(voters)} voters can be heard, and it takes {enough}'
+        return 'None of its robots is reachable.'
+    count = f'{heard} of its {len(voters)} voters are reachable, and it needs {enough}'
     if heard >= enough:
         spare = heard - enough
-        return f'It can decide: {count}. It could lose {spare or "none"} more of them.'
+        return f'It has a majority: {count}. It could lose {spare or "none"} more of them.'
     silent = ', '.join(one.robot for one in voters if not one.is_alive)
     return (
-        f'It can decide nothing: {count}. Its robots do no exclusive work until enough of '
-        f'{silent} are back, or until other squads take them in.'
+        f'It has no majority: {count}. Its robots do no exclusive work until enough of '
+        f'{silent} are back, or until other squads adopt them.'
     )
 
 

@@ -63,8 +63,8 @@ def squad_rows(
 def squads_table(rows: Iterable[SquadRow]) -> Table:
     """A row for each squad."""
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
-    for heading in ('squad', 'leader', 'robots', 'vote', 'came from'):
-        table.add_column(heading, justify='right' if heading == 'vote' else 'left')
+    for heading in ('squad', 'leader', 'robots', 'voters', 'came from'):
+        table.add_column(heading, justify='right' if heading == 'voters' else 'left')
     for row in rows:
         robots = Text(', ').join(
             Text(_words(one), '' if one.is_alive else 'yellow') for one in row.members

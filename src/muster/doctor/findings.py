@@ -36,7 +36,7 @@ def findings_table(findings: Iterable[Finding]) -> Table:
         sign = Text('ok', style='green') if one.is_well else Text('WRONG', style='bold red')
         detail = Text(one.detail)
         if one.remedy:
-            detail.append(f'\nto mend it: {one.remedy}', style='yellow')
+            detail.append(f'\nto fix it: {one.remedy}', style='yellow')
         if one.mend:
             detail.append('\n`muster doctor --fix` does it, if you agree', style='dim')
         table.add_row(one.name, sign, detail)

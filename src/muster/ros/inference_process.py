@@ -63,7 +63,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
-        prog='muster_inference', description='Answer with the models of one robot.'
+        prog='muster_inference', description='Serve the model ladders of one robot.'
     )
     parser.add_argument('--robot', required=True, help='name of the robot; its namespace')
     parser.add_argument(
@@ -71,8 +71,7 @@ def _parser() -> argparse.ArgumentParser:
         action='append',
         required=True,
         metavar='FILE',
-        help='which models answer a question: a file, or the name of one in config/ladders; may '
-        'be repeated',
+        help='a ladder file, or the name of one in config/ladders; may be repeated',
     )
     parser.add_argument(
         '--data', type=Path, metavar='FOLDER', help='the data folder that muster_robot is given'
@@ -82,16 +81,16 @@ def _parser() -> argparse.ArgumentParser:
         action='append',
         default=[],
         metavar='ROBOT',
-        help='another robot with the same ladders: questions go to whichever is likely to answer '
-        'first; may be repeated',
+        help='another robot with the same ladders: each request goes to the robot that is likely '
+        'to answer first; may be repeated',
     )
     parser.add_argument(
         '--balance',
         choices=BALANCES,
         default=Terms.balance,
-        help='who of them is asked: in turn (round_robin), with the fewest open questions '
-        '(least_loaded), so that each has as much to do (weighted), or whose answer would come '
-        'first (predicted, the default)',
+        help='how to choose among those robots: in turn (round_robin), by fewest open requests '
+        '(least_loaded), by equal load (weighted), or by the earliest predicted answer '
+        '(predicted, the default)',
     )
     return parser
 

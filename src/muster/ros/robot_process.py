@@ -71,14 +71,17 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument('--team', required=True, help='file, or name of one in config/teams')
     parser.add_argument('--robot', required=True, help='name of the robot in the team file')
     parser.add_argument(
-        '--data', required=True, type=Path, help='folder for the logs of consensus, by robot'
+        '--data',
+        required=True,
+        type=Path,
+        help='folder for the consensus logs, with one subfolder per robot',
     )
     parser.add_argument(
         '--join',
         action='append',
         default=[],
         metavar='ROBOT',
-        help='join the team that this robot belongs to, unless a member already; may be repeated',
+        help='join a running team through this member, unless already a member; may be repeated',
     )
     parser.add_argument(
         '--nav2',

@@ -25,10 +25,18 @@ OPTIONS = (
         help='Make a team and tasks for this world file, or any file that `muster import` reads.',
     ),
     click.option(
-        '--robots', type=click.IntRange(1), default=4, show_default=True, help='With --site.'
+        '--robots',
+        type=click.IntRange(1),
+        default=4,
+        show_default=True,
+        help='With --site: the number of robots.',
     ),
     click.option(
-        '--tasks', type=click.IntRange(0), default=8, show_default=True, help='With --site.'
+        '--tasks',
+        type=click.IntRange(0),
+        default=8,
+        show_default=True,
+        help='With --site: the number of tasks.',
     ),
 )
 

@@ -59,14 +59,14 @@ _OPTIONS = (
     click.option(
         '--priority',
         type=click.IntRange(0, 255),
-        help='255 is done first; a new task has 100.',
+        help='Higher priorities go first; 100 for a new task.',
     ),
     click.option(
         '--deadline',
         type=Moment(),
         metavar='WHEN',
-        help='Time from now (90, 5m, 1h30m) or a moment (2027-03-01T17:00); no robot takes the '
-        'task that cannot make it.',
+        help='Time from now (90, 5m, 1h30m) or a date and time (2027-03-01T17:00). Only a robot '
+        'that can finish by then gets the task.',
     ),
     click.option(
         '--soft-deadline',
@@ -78,41 +78,45 @@ _OPTIONS = (
         '--late-cost',
         type=click.FloatRange(min=0),
         metavar='NUMBER',
-        help='Seconds of work that a second after the soft deadline counts for; 1 for a new task.',
+        help='Cost of each second after the soft deadline, in seconds of work; 1 for a new task.',
     ),
     click.option(
         '--not-before',
         type=Moment(may_be_past=True),
         metavar='WHEN',
-        help='Time from now, or a moment; its robot goes there earlier, and waits.',
+        help='Earliest start, as a time from now or a date and time. The robot may walk there '
+        'earlier and wait.',
     ),
     click.option(
         '--duration',
         type=Duration(min=0),
         metavar='SECONDS',
-        help='Of work at the stops, if it is not the usual for this kind.',
+        help="Expected time of work at the stops, if it differs from the skill's estimate.",
     ),
     click.option(
         '--spread',
         type=Duration(min=0),
         metavar='SECONDS',
-        help='Standard deviation of that work; robots then plan with more than the mean.',
+        help='Standard deviation of that time. Plans then allow for more than the mean.',
     ),
     click.option(
-        '--capability', 'capabilities', multiple=True, help='A robot must have it; repeatable.'
+        '--capability',
+        'capabilities',
+        multiple=True,
+        help='A capability that the robot must have; repeatable.',
     ),
     click.option(
         '--needs',
         type=AMOUNT,
         multiple=True,
         metavar='NAME=AMOUNT',
-        help='A robot must have so much, e.g. payload_kg=8; repeatable.',
+        help='A quantity that the robot must have at least, e.g. payload_kg=8; repeatable.',
     ),
     click.option(
         '--robots',
         type=click.IntRange(1, 255),
         metavar='NUMBER',
-        help='How many do it together: 1 for a new task, or one for each --role.',
+        help='Number of robots that do the task together: 1 for a new task, or one per --role.',
     ),
     click.option(
         '--role',
@@ -120,35 +124,37 @@ _OPTIONS = (
         type=ROLE,
         multiple=True,
         metavar='NAME[:DEMAND,...]',
-        help='One robot of several, and what it must have on top of the rest: capabilities and '
-        'amounts; repeatable.',
+        help='A role for one robot of a joint task, with the further capabilities and quantities '
+        'that it needs; repeatable.',
     ),
     click.option(
         '--after',
         'predecessors',
         multiple=True,
         metavar='TASK',
-        help='Only once it is done; repeatable.',
+        help='Start only after this task is done; repeatable.',
     ),
     click.option(
         '--not-exclusive',
         is_flag=True,
-        help='It may be done twice, so robots also do it while nobody leads.',
+        help='Allow the task to be done twice, so that robots can do it without a leader.',
     ),
-    click.option('--robot', metavar='NAME', help='Only this robot may do it.'),
-    label_option('Your own key to find it by, such as order=4711'),
-    click.option('--interruptible', is_flag=True, help='It stops for a task of higher priority.'),
-    click.option('--critical', is_flag=True, help='Keep a second robot ready for it.'),
+    click.option('--robot', metavar='NAME', help='Only this robot may do the task.'),
+    label_option('A label for finding the task later, such as order=4711; repeatable.'),
+    click.option(
+        '--interruptible', is_flag=True, help='Let a task of higher priority interrupt this one.'
+    ),
+    click.option('--critical', is_flag=True, help='Keep a second robot ready to take over.'),
     click.option(
         '--retries',
         type=click.IntRange(0, 255),
-        help='Failed attempts that are tried again; 2 for a new task.',
+        help='How often a failed attempt is retried; 2 for a new task.',
     ),
     click.option(
         '--parameters',
         callback=_json_object,
         metavar='JSON',
-        help='Object for the skill, e.g. \'{"parcel": "parcel_1"}\'.',
+        help='The skill\'s parameters as a JSON object, e.g. \'{"parcel": "parcel_1"}\'.',
     ),
 )
 
@@ -156,7 +162,7 @@ synchronised = click.option(
     '--starts-with',
     multiple=True,
     metavar='TASK',
-    help='Set out at the same moment, on other robots; repeatable.',
+    help='Start at the same moment as this task, on another robot; repeatable.',
 )
 
 _FIELDS: dict[str, tuple[str, Callable[[Any], Any]]] = {

@@ -50,7 +50,7 @@ _PLAIN: dict[str, dict[str, Any]] = {
     'dropped',
     type=click.Choice(tuple(_PLAIN)),
     multiple=True,
-    help='Ask for it no more; repeatable.',
+    help='Remove this setting from the task; repeatable.',
 )
 @request_id_option
 @timeout_option('How long to wait for the answer.')
@@ -64,10 +64,10 @@ def amend(
     as_json: bool,
     **options: Any,
 ) -> None:
-    """Change a task: what is given replaces what was asked for, the rest stays.
+    """Change a task. Fields that you do not give keep their values.
 
-    TASK is its id, such as task_0007. Robots that have it stop, and it is awarded anew. Each STOP
-    is a place of the world by name, or x,y or x,y,yaw; without any the task goes where it went.
+    TASK is the task's id, such as task_0007. Its robots stop, and it is awarded again. Each STOP
+    is the name of a place, or x,y or x,y,yaw. Without any STOP, the task keeps its stops.
 
     \b
     Examples:

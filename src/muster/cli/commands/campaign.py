@@ -38,11 +38,11 @@ SHOWN = 10
     '--jobs',
     type=click.IntRange(1),
     default=None,
-    help='Processes.  [default: one per core; 1 for PyBullet]',
+    help='Worker processes.  [default: one per core; 1 for PyBullet]',
 )
 @scheduler_option
-@click.option('--retry', is_flag=True, help='Make the runs that crashed or hung again.')
-@click.option('--report-only', is_flag=True, help='Report the results so far; make no run.')
+@click.option('--retry', is_flag=True, help='Repeat the runs that crashed or hung.')
+@click.option('--report-only', is_flag=True, help='Report the results so far, and start no runs.')
 @click.option(
     '--seed', type=click.IntRange(0), help='Make one run with this seed, and print its trace.'
 )
@@ -50,7 +50,7 @@ SHOWN = 10
     '--only',
     multiple=True,
     metavar='AXIS=VALUE',
-    help='The configuration of that run.  [default: the first value of each axis]',
+    help='With --seed: the value of an axis for that run.',
 )
 @json_option
 def campaign(

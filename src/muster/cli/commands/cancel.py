@@ -23,10 +23,11 @@ PARCEL_S = 4.0
 @click.argument('task')
 @order_options
 def cancel(task: str, **how: Any) -> None:
-    """Take a task out of the team's work, wherever it is in its life.
+    """Cancel a task, whether it is waiting or running.
 
-    TASK is its id, such as task_0007. A robot that is at it stops and holds; a task that has ended
-    already is refused. A parcel is set down on the spot, and the answer says where.
+    TASK is the task's id, such as task_0007. A robot that is working on it stops. If the robot
+    carries a parcel, it sets the parcel down, and the answer says where. The request is refused if
+    the task has already ended.
     """
     from muster.core.types import Cancel
 

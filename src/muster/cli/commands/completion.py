@@ -13,10 +13,10 @@ from click.shell_completion import get_completion_class
 @click.argument('shell', type=click.Choice(['bash', 'zsh', 'fish']))
 @click.pass_context
 def completion(context: click.Context, shell: str) -> None:
-    """Print what makes a shell complete commands and options of muster.
+    """Print the shell completion script for muster.
 
     \b
-    Put this into its start-up file:
+    Put this into the shell's start-up file:
       source <(muster completion bash)      in ~/.bashrc
       source <(muster completion zsh)       in ~/.zshrc
       muster completion fish | source       in ~/.config/fish/config.fish

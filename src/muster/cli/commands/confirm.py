@@ -16,9 +16,10 @@ from muster.cli.client.order import order, order_options
 @click.argument('task')
 @order_options
 def confirm(task: str, **how: Any) -> None:
-    """Let a mission go on that waits for a confirmation.
+    """Continue a mission that is waiting for a confirmation.
 
-    TASK is its id, such as task_0007. It is refused unless a robot waits at a confirm step.
+    TASK is the mission's id, such as task_0007. The request is refused unless a robot is waiting
+    at a confirm step.
     """
     from muster.core.types import Confirm
 

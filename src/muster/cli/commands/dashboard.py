@@ -18,7 +18,7 @@ FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 @click.option(
     '--port',
     type=click.IntRange(0, 65535),
-    help='6878, or any that is free when that is taken, if not given.',
+    help='The port to listen on. The default is 6878, or a free port if that is taken.',
 )
 @click.option(
     '--host',
@@ -31,11 +31,17 @@ FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
     'team_file',
     default='',
     metavar='TEAM',
-    help='Team file, or the name of one in config/teams, for the map of a team that was not '
-    'started here.',
+    help='Team file, or the name of one in config/teams. It supplies the map if the team was '
+    'not started on this computer.',
 )
-@click.option('--certificate', type=FILE, help='Serve over TLS with this one; PEM.')
-@click.option('--private-key', type=FILE, help='Of the certificate; PEM, without a password.')
+@click.option(
+    '--certificate', type=FILE, help='Serve over TLS with this certificate, in PEM format.'
+)
+@click.option(
+    '--private-key',
+    type=FILE,
+    help="The certificate's private key, in PEM format and without a password.",
+)
 @json_option
 def dashboard(
     port: int | None,
@@ -45,12 +51,12 @@ def dashboard(
     private_key: Path | None,
     as_json: bool,
 ) -> None:
-    """Serve a web page that shows a running team, and steers it; and the HTTP API.
+    """Serve the web dashboard and the HTTP API of a running team.
 
-    It may run on any robot or on a laptop, before the team does or after, and any number of times:
-    the team knows nothing of it. Only this computer can open the page unless --host says
-    otherwise. Whoever opens the address that is printed may steer the team; others need a token
-    from `muster operators add`.
+    The server can run on any robot or on a laptop, and can start before or after the robots.
+    Several servers may run at once. Only this computer can connect, unless you pass --host. Anyone
+    who opens the printed link can control the team; others need a token from `muster operators
+    add`.
     """
     import asyncio
 

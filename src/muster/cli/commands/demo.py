@@ -22,16 +22,22 @@ from muster.client.exits import ExitCode
     type=click.Choice(['scenario', 'random-kill']),
     default='scenario',
     show_default=True,
-    help="The scenario's own faults, or instead one robot killed at random at a random time.",
+    help="Inject the scenario's faults, or instead kill a random robot at a random time.",
 )
 @click.option(
     '--repeat',
     type=click.IntRange(min=1),
     default=1,
     show_default=True,
-    help='Play it so many times.',
+    help='Number of runs.',
 )
-@click.option('--seed', type=int, default=0, show_default=True, help='Of the world and of chance.')
+@click.option(
+    '--seed',
+    type=int,
+    default=0,
+    show_default=True,
+    help='Random seed of the world and the faults.',
+)
 @rate_option
 @gui_option
 @dashboard_option
@@ -42,7 +48,7 @@ from muster.client.exits import ExitCode
     type=click.Path(file_okay=False, path_type=Path),
     default=Path('runs'),
     show_default=True,
-    help='Folder that gets a folder for each run.',
+    help='Folder in which each run gets a subfolder.',
 )
 @json_option
 @site_options('scenario')
@@ -59,14 +65,15 @@ def demo(
     runs: Path,
     as_json: bool,
 ) -> None:
-    """Play a scenario to a simulated team, and judge the run.
+    """Run a scenario on a simulated team, and check the result.
 
-    SCENARIO is a file, or the name of one in config/scenarios. Everything is recorded in a new
+    SCENARIO is a file, or the name of one in config/scenarios. The run is recorded in a new
     folder: events.jsonl, timeline.png, paths.png, summary.json, the logs of all processes, and
-    film.bin, from which `muster sim render` makes pictures and films.
+    film.bin, from which `muster sim render` makes pictures and videos.
 
-    The exit status is 0 only if every task was done, every invariant held, every fault bit and
-    every killed robot came back. With --repeat, run N uses seed SEED + N, counted from 0.
+    The exit status is 0 only if every task was done, every invariant held, every injected fault
+    took effect and every killed robot rejoined. With --repeat, run N uses seed SEED + N, counted
+    from 0.
 
     \b
     Examples:

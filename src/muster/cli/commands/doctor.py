@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 @click.command()
-@click.option('--fix', is_flag=True, help='Mend what can be mended; asks before each step.')
+@click.option('--fix', is_flag=True, help='Apply the available fixes, asking before each one.')
 @click.option('--yes', is_flag=True, help='With --fix: do not ask.')
 @click.option('--robot', metavar='NAME', help="Check this live robot's drivers instead.")
 @click.option(
@@ -46,12 +46,11 @@ if TYPE_CHECKING:
 def doctor(fix: bool, yes: bool, as_json: bool, robot: str | None = None, **options: Any) -> None:
     """Check this installation: interfaces, shared memory, discovery, disk, models, simulator.
 
-    Each check that fails says what is wrong and how to mend it. The exit status is 1 if any does.
-    With --fix, remedies that are commands are carried out, each if you agree to it, and everything
-    is checked again.
+    Each failed check says what is wrong and how to fix it. The exit status is 1 if any check
+    fails. With --fix, the command offers to run each remedy that it can, and then checks again.
 
-    With --robot, the topics, types, QoS, frames and rates of that robot's drivers are checked.
-    Nothing moves without --stop-test.
+    With --robot, it checks the topics, types, QoS, frames and rates of that robot's drivers. The
+    robot does not move unless you pass --stop-test.
 
     \b
     Examples:

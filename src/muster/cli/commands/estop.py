@@ -37,7 +37,7 @@ TELLINGS = 2
     is_flag=True,
     help='All robots of the roster, and any other that is found.',
 )
-@click.option('--release', is_flag=True, help='Let them go on.')
+@click.option('--release', is_flag=True, help='Release the robots, so that they work again.')
 @timeout_option('How long to look for robots, and to wait for their answers.')
 @json_option
 def estop(
@@ -45,12 +45,12 @@ def estop(
 ) -> None:
     """Stop robots where they are, at once.
 
-    Each of them stands still, keeps hold of what it has, gives back its work and takes no more,
-    until it is let go on with --release; a restart does not do that. Nobody need lead the team.
-    Stopping never needs a key; releasing does in a team with `operators`.
-    This is a message over the network, no substitute for the switch on the robot.
+    Each robot stands still, keeps hold of its load, returns its tasks and takes no new ones until
+    you release it with --release. A restart does not release it. The command needs no leader.
+    Stopping never needs a key, but releasing does in a team with `operators`. This is a network
+    message, and does not replace the robot's wired emergency stop.
 
-    The exit status is 4 when a robot has not answered: it may still move.
+    The exit status is 4 if a robot did not answer. That robot may still be moving.
 
     \b
     Examples:
@@ -115,7 +115,7 @@ def _tell_delay(pull: Pull, left_s: float) -> None:
     if not pull.is_begun:
         echo(f'No robot found yet: looking for {left_s:.0f} s more', err=True)
     elif pull.silent:
-        echo(f'No answer yet from {", ".join(sorted(pull.silent))}: asking on', err=True)
+        echo(f'No answer yet from {", ".join(sorted(pull.silent))}: still asking', err=True)
 
 
 def _tell_outcome(pull: Pull, release: bool, as_json: bool) -> None:
@@ -129,4 +129,4 @@ def _tell_outcome(pull: Pull, release: bool, as_json: bool) -> None:
             }
         )
     elif pull.done:
-        echo(f'{", ".join(sorted(pull.done))}: {"may go on" if release else "stopped"}')
+        echo(f'{", ".join(sorted(pull.done))}: {"released" if release else "stopped"}')

@@ -30,19 +30,19 @@ KINDS = 'task', 'robot', 'squad'
 @timeout_option('How long to wait for an answer of any robot.')
 @json_option
 def explain(words: tuple[str, ...], timeout: float, as_json: bool) -> None:
-    """Say why a task is where it is, or why a robot or a squad does less than its best.
+    """Explain the state of a task, a robot or a squad.
 
-    NAME says enough, unless a robot and a squad have the same.
+    Give the word task, robot or squad only if NAME alone is ambiguous.
 
-    A task has an id, such as task_0007. For an award: who offered what, in which terms the others
-    were dearer, and what ruled out those that made no offer. Any robot answers, whether or not one
-    leads; only the leader knows why nobody would take a task that waits.
+    For a task, such as task_0007, it shows each robot's bid, the cost terms in which the other
+    bids were higher, and why the remaining robots did not bid. Any robot can answer, with or
+    without a leader, but only the leader knows why a pending task got no bid.
 
-    Of a robot: its mode, and the tree of faults that leads to it with what was measured. `muster
-    explain mode ROBOT` is the same.
+    For a robot, it shows the health mode, and the faults and measurements that caused it. `muster
+    explain mode ROBOT` does the same.
 
-    Of a squad: who leads it, whether enough of its voters can be heard to decide anything, and
-    what keeps each of its robots from its best.
+    For a squad, it shows the leader, whether a majority of the voters is reachable, and what
+    restricts each robot.
     """
     kinds, subject = _subject(words)
     from muster.cli.client.self_report import SelfReport

@@ -14,16 +14,16 @@ from muster.cli.client.order import order, order_options
 
 @click.command()
 @click.argument('robot')
-@click.option('--release', is_flag=True, help='Call it back to work.')
+@click.option('--release', is_flag=True, help='Call the robot back to work.')
 @order_options
 def home(robot: str, release: bool, **how: Any) -> None:
-    """Send ROBOT home, where it stays until it is called back with --release.
+    """Send ROBOT home, and keep it there until you call it back with --release.
 
-    It ends what it is at, gives back the rest, and takes no more work; it still charges when it
-    has to. Home is what the team file says, or where it stood at the start.
+    The robot finishes its current task, returns the others and takes no new ones. It still charges
+    when it needs to. It goes to its `home` in the team file, or else to its starting position.
     """
     from muster.core.types import SetHome
 
-    goes = 'it ends what it is at, goes home, and stays there'
+    goes = 'it finishes its task, goes home, and stays there'
     said = f'{robot} works again' if release else f'{robot}: {goes}'
     order(lambda request_id: SetHome(request_id, robot, not release), said, **how)

@@ -40,7 +40,7 @@ def _described(kind: FailureKind) -> str:
     if kind.severity is not None:
         severity = kind.severity
         usual = f'{severity.usual:g} {severity.unit}'.rstrip()
-        parts.append(f'--severity: {severity.what}, usually {usual}')
+        parts.append(f'--severity: {severity.what}, default {usual}')
     if kind.lasts is Lasts.AS_TOLD:
         parts.append('needs --duration')
     own = [option_of(field.name) for field in fields(Failure) if field.name in kind.takes]
@@ -69,32 +69,47 @@ def _show_list(context: click.Context, parameter: click.Parameter, is_wanted: bo
     is_eager=True,
     expose_value=False,
     callback=_show_list,
-    help='Say what can be broken, and how badly, and do nothing.',
+    help='List the failures and their severities, and inject nothing.',
 )
-@click.option('--severity', type=float, default=0.0, help='How bad; as usual if not given.')
 @click.option(
-    '--direction', type=Angle(), default=0.0, help='Radians in the map frame, or such as 90deg.'
+    '--severity',
+    type=float,
+    default=0.0,
+    help='Strength of the failure; --list gives its unit and default.',
+)
+@click.option(
+    '--direction',
+    type=Angle(),
+    default=0.0,
+    help='Direction in the map frame, in radians or with a unit, such as 90deg.',
 )
 @click.option(
     '--duration',
     type=Duration(),
     default=0.0,
     metavar='SECONDS',
-    help='How long it lasts; until it is mended if not given.',
+    help='How long the failure lasts. By default it lasts until you inject `mend`.',
 )
 @click.option(
     '--with',
     'companions',
     multiple=True,
     metavar='ROBOT',
-    help='Who shares its fate; repeatable.',
+    help='Another robot on the same side of the partition; repeatable.',
 )
-@click.option('--joint', 'joints', multiple=True, help='Repeatable; all if not given.')
 @click.option(
-    '--sensor', type=click.Choice(SENSORS), help=f'Which one fails; {SENSORS[0]} if not given.'
+    '--joint',
+    'joints',
+    multiple=True,
+    help='A joint that the failure affects; repeatable. The default depends on the failure.',
 )
-@click.option('--lane', nargs=2, metavar='A B', help='Two neighbouring places of the roadmap.')
-@timeout_option('How long to wait until the simulator has seen it bite.')
+@click.option(
+    '--sensor', type=click.Choice(SENSORS), help=f'The sensor that fails; {SENSORS[0]} by default.'
+)
+@click.option(
+    '--lane', nargs=2, metavar='A B', help='The lane to block, given by the places at its ends.'
+)
+@timeout_option('How long to wait for the failure to take effect.')
 @json_option
 def inject(
     robot: str,
@@ -109,9 +124,10 @@ def inject(
     timeout: float,
     as_json: bool,
 ) -> None:
-    """Break something in the simulator on purpose.
+    """Inject a failure into a simulated robot.
 
-    `muster inject --list` says what there is. The exit status is 1 when it did not bite.
+    `muster inject --list` lists the failures. The exit status is 1 if the failure did not take
+    effect.
 
     \b
     Examples:
@@ -147,8 +163,8 @@ def _inject(wanted: Failure, timeout: float, as_json: bool) -> None:
     if as_json:
         print_json(bite)
     elif bite.accepted and bite.has_bitten:
-        echo(f'{wanted.failure} bit {wanted.robot}: {bite.detail}')
+        echo(f'{wanted.failure} took effect on {wanted.robot}: {bite.detail}')
     if not bite.accepted:
         raise RefusedError(f'refused: {bite.detail}')
     if not bite.has_bitten:
-        raise FailedError(f'{wanted.failure} did not bite {wanted.robot}: {bite.detail}')
+        raise FailedError(f'{wanted.failure} had no effect on {wanted.robot}: {bite.detail}')

@@ -14,13 +14,13 @@ from muster.cli.client.order import order, order_options
 
 @click.command()
 @click.argument('task')
-@click.option('--resume', is_flag=True, help='Let it go on instead.')
+@click.option('--resume', is_flag=True, help='Resume an interrupted task.')
 @order_options
 def interrupt(task: str, resume: bool, **how: Any) -> None:
     """Stop a task until it is resumed.
 
-    TASK is its id, such as task_0007. Its robot is free for other work meanwhile. A mission goes
-    on from its step; any other task begins again.
+    TASK is the task's id, such as task_0007. Its robot is free for other work meanwhile. When
+    resumed, a mission continues from its current step, and any other task starts again.
     """
     from muster.core.types import Interrupt
 

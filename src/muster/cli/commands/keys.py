@@ -32,10 +32,10 @@ _file = click.argument(
 
 @click.group()
 def keys() -> None:
-    """Make, change and hand out the keys by which robots of a team know each other.
+    """Create, rotate and distribute the keys that authenticate a team's robots.
 
-    A team whose team file names a key file (`keys: FILE`) believes only what is signed with one of
-    the keys in it. Robots notice a new file within a second or two, and need no restart.
+    If the team file names a key file (`keys: FILE`), robots accept only messages that are signed
+    with one of its keys. They load a changed file within two seconds, without a restart.
     """
 
 
@@ -44,7 +44,7 @@ def keys() -> None:
 @click.option('--team', required=True, help='Name of the team, as in its team file.')
 @json_option
 def create(file: Path, team: str, as_json: bool) -> None:
-    """Make the first key of a team, in a new FILE."""
+    """Create a team's first key in a new FILE."""
     from muster.core.trust.keys import Key, TeamKeys
     from muster.runtime.access.key_file import write_keys
 
@@ -54,7 +54,7 @@ def create(file: Path, team: str, as_json: bool) -> None:
     write_keys(file, made)
     _tell(
         made,
-        f'{file} has key {made.keys[-1].name}: bring it to every robot, name it in the team file '
+        f'{file} has key {made.keys[-1].name}: copy it to every robot, name it in the team file '
         f'(`keys: {file.name}`), and restart them',
         as_json,
     )
@@ -64,7 +64,7 @@ def create(file: Path, team: str, as_json: bool) -> None:
 @_file
 @json_option
 def show(file: Path, as_json: bool) -> None:
-    """Tell which keys there are, and for whom they no longer count; no secrets."""
+    """List the keys in FILE and the robots that they are revoked for, without secrets."""
     from rich.table import Table
 
     from muster.runtime.access.key_file import read_keys
@@ -73,7 +73,7 @@ def show(file: Path, as_json: bool) -> None:
     if as_json:
         print_json(_described(team))
         return
-    table = Table('key', 'made', 'revoked for', title=f'Keys of {team.team}')
+    table = Table('key', 'created', 'revoked for', title=f'Keys of {team.team}')
     for row in _described(team)['keys']:
         table.add_row(row['key'], row['made'], ', '.join(row['revoked']))
     print_rich(table)
@@ -83,15 +83,15 @@ def show(file: Path, as_json: bool) -> None:
 @_file
 @json_option
 def rotate(file: Path, as_json: bool) -> None:
-    """Add a new key to FILE, beside the old one.
+    """Add a new key to FILE, and keep the old one.
 
-    Robots with the old file and with the new one understand each other. When all have the new one
-    (`muster keys check`), `muster keys retire` ends the old key.
+    Robots with the old file and robots with the new one can still communicate. When `muster keys
+    check` shows that all have the new key, remove the old one with `muster keys retire`.
     """
     changed = _change(file, lambda keys: keys.rotate(_secret(), time.time()))
     _tell(
         changed,
-        f'{file} has key {changed.keys[-1].name}, too: bring it to every robot, and when '
+        f'{file} has key {changed.keys[-1].name}, too: copy it to every robot, and when '
         f'`muster keys check {file}` says that all have it, `muster keys retire {file}`',
         as_json,
     )
@@ -101,9 +101,9 @@ def rotate(file: Path, as_json: bool) -> None:
 @_file
 @json_option
 def check(file: Path, as_json: bool) -> None:
-    """Tell which robots of the running team have the newest key of FILE.
+    """Show which robots of the running team have the newest key of FILE.
 
-    The exit status is 1 if there is one that has not: the old keys are still needed.
+    The exit status is 1 if any robot lacks it. The old keys are then still needed.
     """
     from diagnostic_msgs.msg import DiagnosticArray
 
@@ -141,12 +141,13 @@ def check(file: Path, as_json: bool) -> None:
 @_file
 @json_option
 def retire(file: Path, as_json: bool) -> None:
-    """Take all keys but the newest out of FILE.
+    """Remove all keys but the newest from FILE.
 
-    Do this only when every robot has the newest (`muster keys check`): others are not heard then.
+    Do this only when `muster keys check` shows that every robot has the newest key. The team
+    ignores a robot that lacks it.
     """
     changed = _change(file, lambda keys: keys.retire())
-    text = f'{file} has only key {changed.keys[-1].name} now: bring it to every robot'
+    text = f'{file} has only key {changed.keys[-1].name} now: copy it to every robot'
     _tell(changed, text, as_json)
 
 
@@ -155,10 +156,10 @@ def retire(file: Path, as_json: bool) -> None:
 @click.argument('robots', metavar='ROBOT...', nargs=-1, required=True)
 @json_option
 def revoke(file: Path, robots: tuple[str, ...], as_json: bool) -> None:
-    """Have the team believe ROBOT no more, and add a new key that it does not know.
+    """Revoke ROBOT, and add a new key that it does not have.
 
-    Bring FILE to all other robots. ROBOT is not heard from then on, and its work goes to others.
-    It still has the old key, and could pose as another robot until that is retired.
+    Distribute FILE to all other robots. They then ignore ROBOT and take over its work. ROBOT still
+    has the old key, and could impersonate another robot until you retire that key.
     """
     for robot in robots:
         if not robot.isidentifier():
@@ -166,8 +167,8 @@ def revoke(file: Path, robots: tuple[str, ...], as_json: bool) -> None:
     changed = _change(file, lambda keys: keys.revoke(robots, _secret(), time.time()))
     _tell(
         changed,
-        f'{file} revokes {", ".join(robots)} and has a new key, {changed.keys[-1].name}: bring it '
-        f'to all others at once, then `muster keys retire {file}` and bring it to them again',
+        f'{file} revokes {", ".join(robots)} and has a new key, {changed.keys[-1].name}: copy it '
+        f'to all others at once, then `muster keys retire {file}` and copy it to them again',
         as_json,
     )
 
@@ -177,9 +178,9 @@ def revoke(file: Path, robots: tuple[str, ...], as_json: bool) -> None:
 @click.argument('places', metavar='PLACE...', nargs=-1, required=True)
 @json_option
 def distribute(file: Path, places: tuple[str, ...], as_json: bool) -> None:
-    """Bring FILE to every PLACE: a path, or HOST:PATH over ssh.
+    """Copy FILE to every PLACE, which is a path, or HOST:PATH over ssh.
 
-    Only the user who owns it there can read it: let that be the one who runs the robot.
+    Only the owner of each copy can read it, so log in as the user that runs the robot.
     """
     from muster.runtime.access.key_delivery import deliver
 

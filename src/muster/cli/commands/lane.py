@@ -14,10 +14,9 @@ from muster.cli.client.order import order, order_options
 
 @click.group()
 def lane() -> None:
-    """Tell the team that a way is blocked, or free again.
+    """Close a lane of the roadmap, or open it again.
 
-    A and B are neighbouring places of the roadmap, in any order. What goes another way is not
-    planned anew.
+    A and B are the places at the lane's ends, in any order.
     """
 
 
@@ -26,9 +25,10 @@ def lane() -> None:
 @click.argument('b')
 @order_options
 def close(a: str, b: str, **how: Any) -> None:
-    """Plan no way between A and B.
+    """Close the lane between A and B.
 
-    A robot that is on it walks on: its skill sees what is in the way.
+    Robots plan their routes again at once, and a robot that is on the lane leaves it by the nearer
+    end. Tasks that need the lane wait until it is opened.
     """
     _set(a, b, True, **how)
 
@@ -38,7 +38,7 @@ def close(a: str, b: str, **how: Any) -> None:
 @click.argument('b')
 @order_options
 def open_lane(a: str, b: str, **how: Any) -> None:
-    """Plan ways between A and B again."""
+    """Open the lane between A and B again."""
     _set(a, b, False, **how)
 
 

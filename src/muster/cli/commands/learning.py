@@ -32,7 +32,7 @@ def learning(context: click.Context) -> None:
 @learning.command()
 @json_option
 def status(as_json: bool) -> None:
-    """Show stated against learned values, and the error over time."""
+    """Compare the team file's values with the learned ones, and show their errors."""
     import msgspec
 
     from muster.client import Client
@@ -56,7 +56,7 @@ def _show(learned: Learning) -> None:
     for one in learned.values:
         amounts = (f'{amount:.4g} {one.unit}' for amount in (one.stated, one.learned))
         values.add_row(*map(Text, (one.robot or 'all', one.quantity, *amounts)))
-    errors = Table('version', 'error of stated durations', 'of learned ones', box=None)
+    errors = Table('version', 'error of stated durations', 'error of learned durations', box=None)
     for sample in learned.errors[-SHOWN_ERRORS:]:
         errors.add_row(str(sample.version), f'{sample.stated:.1%}', f'{sample.learned:.1%}')
     print_rich(values, *([errors] if learned.errors else []))
@@ -102,8 +102,14 @@ def _add_steering(action: LearningAction, said: str, text: str) -> None:
         order(lambda request_id: SteerLearning(request_id, action), said, **how)
 
 
-_add_steering('freeze', 'learning is frozen', 'Keep planning with what is learned; learn no more.')
-_add_steering('thaw', 'the team learns', 'Let a frozen team learn again.')
 _add_steering(
-    'reset', 'the stated values hold', "Forget what is learned, and the robots' records."
+    'freeze',
+    'learning is frozen',
+    'Stop learning, and keep planning with the values learned so far.',
+)
+_add_steering('thaw', 'the team learns', 'Resume learning after `muster learning freeze`.')
+_add_steering(
+    'reset',
+    "learning is reset to the team file's values",
+    "Discard the learned values and the robots' task records.",
 )

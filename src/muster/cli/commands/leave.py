@@ -16,11 +16,11 @@ from muster.cli.client.order import order, order_options
 @click.argument('robot')
 @order_options
 def leave(robot: str, **how: Any) -> None:
-    """Have ROBOT leave the team.
+    """Remove ROBOT from the team.
 
-    It takes no more work, ends what it is at, and gives back the rest. Then the others forget
-    it: it can be switched off, and another robot can join under its name. One that is lost for
-    good is forgotten as soon as its work is free.
+    The robot finishes its current task, returns the others and takes no new ones. It is then
+    removed from the roster: you can switch it off, and another robot can join under its name. A
+    robot that is permanently lost is removed as soon as its tasks have been released.
     """
     from muster.core.types import Leave
 

@@ -22,10 +22,10 @@ if TYPE_CHECKING:
 @task_options
 @submission_options
 def mission(file: Path, **options: Any) -> None:
-    """Ask for a mission: several steps, done by one robot.
+    """Submit a mission: several steps that one robot does in order.
 
-    FILE is YAML or JSON with `steps`, and perhaps `on_cancel` and `on_failure`. Options replace
-    what the file says; labels are added to its own.
+    FILE is YAML or JSON with `steps`, and optionally `on_cancel` and `on_failure`. Options
+    override the file's values, except that labels are added to the file's.
 
     \b
     Examples:

@@ -15,7 +15,7 @@ from muster.runtime.preparation import prepare_at_first_use
 @click.group()
 @click.pass_context
 def model(context: click.Context) -> None:
-    """Make ladders of your own models, and roll them out."""
+    """Build ladders from your own models, and roll them out."""
     if context.invoked_subcommand != ladder.name:  # the others need ROS
         prepare_at_first_use()
 

@@ -15,7 +15,7 @@ from muster.cli.terminal.output import echo
     '--fleet',
     default='',
     metavar='NAME',
-    help='What RMF calls the team; its own name if not given.',
+    help="The fleet's name in RMF; the team's name by default.",
 )
 @click.option(
     '--level',
@@ -34,14 +34,14 @@ from muster.cli.terminal.output import echo
 @click.option(
     '--beside-dispatcher',
     is_flag=True,
-    help="RMF's own dispatcher and other fleets are there: take only what names this fleet or its "
-    'tasks.',
+    help="Accept only requests that name this fleet or its tasks. Use this if RMF's "
+    'dispatcher or other fleets are running too.',
 )
 def open_rmf(fleet: str, level: str, server: str, beside_dispatcher: bool) -> None:
-    """Let the tools of Open-RMF work with a team: dispatch scripts, api-server, dashboard.
+    """Connect a team to Open-RMF's dispatch scripts, API server and dashboard.
 
-    It may run on any computer that hears the team, before the team does or after. Needs the ROS
-    package rmf_task_msgs.
+    The adapter can run on any computer that can reach the team, and can start before or after the
+    robots. It needs the ROS package rmf_task_msgs.
     """
     from muster.rmf_adapter.interfaces import task_messages
 

@@ -24,21 +24,22 @@ if TYPE_CHECKING:
 
 @click.group()
 def operators() -> None:
-    """Say who may steer the team: with a key, or from the page that is served here.
+    """Manage who may control the team, with signing keys or dashboard tokens.
 
-    A team whose file names `operators` accepts only signed requests: see keygen, grant and revoke.
-    Whoever serves the page may steer from it. Others sign in with a token.
+    If the team file names `operators`, the team accepts only signed requests: see keygen, grant
+    and revoke. The user who serves the dashboard can control the team from it. Others sign in with
+    a token: see add.
     """
 
 
 @operators.command()
 @click.argument('name')
-@click.option('--observer', is_flag=True, help='May only look, and stop robots in an emergency.')
+@click.option('--observer', is_flag=True, help='Allow only viewing and emergency stops.')
 @json_option
 def add(name: str, observer: bool, as_json: bool) -> None:
-    """Let NAME steer the team, and print the token to sign in with.
+    """Add the operator NAME, and print a token for the dashboard and the HTTP API.
 
-    It is shown this once: only what it takes to recognise it is kept.
+    The token is shown only once, because only its hash is stored.
     """
     from muster.runtime.access.operators import Right
 
@@ -53,7 +54,7 @@ def add(name: str, observer: bool, as_json: bool) -> None:
 @click.argument('name')
 @json_option
 def remove(name: str, as_json: bool) -> None:
-    """Have the token of NAME open nothing any more, from now on."""
+    """Remove the operator NAME. The token stops working at once."""
     _file().remove(name)
     if as_json:
         print_json({'name': name})
@@ -62,7 +63,7 @@ def remove(name: str, as_json: bool) -> None:
 @operators.command(name='list')
 @json_option
 def list_operators(as_json: bool) -> None:
-    """Show who may do what."""
+    """List the operators and their permissions."""
     from rich.table import Table
 
     file = _file()
@@ -74,11 +75,14 @@ def list_operators(as_json: bool) -> None:
         print_json(known)
         return
     if not known:
-        echo('Nobody but whoever serves the page. `muster operators add NAME` lets others.')
+        echo(
+            'No operators. Only the user who serves the dashboard has access; `muster operators '
+            'add NAME` adds others.'
+        )
         return
-    table = Table('name', 'may', 'since', box=None)
+    table = Table('name', 'permissions', 'added', box=None)
     for one in known:
-        what = 'steer' if one['may'] == 'operator' else 'look, and stop robots'
+        what = 'steer' if one['may'] == 'operator' else 'view, and stop robots'
         since = time.strftime('%Y-%m-%d %H:%M', time.localtime(float(one['added_at'])))
         table.add_row(str(one['name']), what, since)
     print_rich(table)
@@ -91,11 +95,11 @@ def list_operators(as_json: bool) -> None:
     default=30,
     show_default=True,
     metavar='N',
-    help='So much of what was done, and of what was refused.',
+    help='Number of accepted requests to show, and of refused ones.',
 )
 @json_option
 def log(last: int, as_json: bool) -> None:
-    """Show what was asked for through the page, by whom and when; refusals too."""
+    """List the requests made through the dashboard, including refused ones."""
     import msgspec
 
     from muster.dashboard.server.own_folder import DEEDS, REFUSALS, own_folder
@@ -114,10 +118,12 @@ def log(last: int, as_json: bool) -> None:
 
 
 @operators.command()
-@click.option('--port', type=click.IntRange(1, 65535), help='6878 if not given.')
+@click.option(
+    '--port', type=click.IntRange(1, 65535), help="The dashboard's port; 6878 by default."
+)
 @json_option
 def link(port: int | None, as_json: bool) -> None:
-    """Print the address of a page that you serve here, for a browser that is to steer."""
+    """Print the sign-in link of a dashboard that you serve on this computer."""
     from muster.dashboard.server.address import plain_address, signed_in
     from muster.runtime.processes.process_specs import DASHBOARD_PORT
 
@@ -134,9 +140,10 @@ def link(port: int | None, as_json: bool) -> None:
 def keygen(name: str, as_json: bool) -> None:
     """Create the key with which this account signs as NAME, and print its public key.
 
-    It is kept in ~/.config/muster/operator.key, or where MUSTER_OPERATOR_KEY says; an existing key
-    of that name is only printed. Commands, the page and the Open-RMF adapter use it for teams that
-    require signatures, once `muster operators grant` has entered it in the team's list.
+    The key is stored in ~/.config/muster/operator.key, or in the file that MUSTER_OPERATOR_KEY
+    names. If a key for NAME already exists, the command only prints it. Once `muster operators
+    grant` has added it to the team's list, commands, the dashboard and the Open-RMF adapter sign
+    their requests with it.
     """
     from muster.runtime.access.signing_key import create_key, own_key, own_key_path
 

@@ -13,21 +13,23 @@ from muster.cli.client.order import order, order_options
 
 
 @click.command()
-@click.option('--hold', is_flag=True, help='Robots stop what they are at, and stand still.')
+@click.option(
+    '--hold', is_flag=True, help='Also stop the running tasks, so that robots stand still.'
+)
 @order_options
 def pause(hold: bool, **how: Any) -> None:
-    """Have the team begin nothing new until `muster resume`.
+    """Pause the team: no new task starts until `muster resume`.
 
-    Robots end what they are at. With --hold they stop it, and stand still where they are; what
-    they stopped is begun again later. Those that charge at a dock go on charging. Tasks are still
-    taken and given out, and deadlines go on.
+    Robots finish their current tasks. With --hold, they stop at once and stand still, and the
+    stopped tasks start again later. Robots at a dock keep charging. Tasks are still accepted and
+    awarded, and deadlines keep running.
 
-    It takes a leader, and stays so whoever leads, also after a restart. To stop robots at once,
-    leader or not: `muster estop`.
+    Pausing needs a leader, and the pause survives leader changes and restarts. To stop robots at
+    once, with or without a leader, use `muster estop`.
     """
     from muster.core.types import Pause, SetPause
 
     kind = Pause.HOLDING if hold else Pause.FINISHING
-    does = 'robots stop, and stand still' if hold else 'robots end what they are at'
+    does = 'robots stop, and stand still' if hold else 'robots finish their current tasks'
     said = f'the team is paused: {does}; `muster resume` ends it'
     order(lambda request_id: SetPause(request_id, kind), said, **how)

@@ -25,31 +25,33 @@ from muster.cli.terminal.output import json_option
     type=click.FloatRange(min=0, min_open=True),
     default=256,
     show_default=True,
-    help='A file of this size is followed by the next.',
+    help='Start a new file when the current one reaches this size.',
 )
 @click.option(
     '--file-minutes',
     type=click.FloatRange(min=0, min_open=True),
     default=10,
     show_default=True,
-    help='And one of this age.',
+    help='Start a new file when the current one reaches this age.',
 )
 @click.option(
     '--keep',
     type=click.IntRange(min=1),
     metavar='FILES',
-    help='Remove the oldest files beyond so many. All are kept if not given.',
+    help='Keep only this many of the newest files. By default all are kept.',
 )
 @click.option(
     '--team',
     'team_file',
     default='',
     metavar='TEAM',
-    help='Team file, or the name of one in config/teams, for the map of a team that was not '
-    'started here.',
+    help='Team file, or the name of one in config/teams. It supplies the map if the team was '
+    'not started on this computer.',
 )
 @click.option(
-    '--mend', is_flag=True, help='Only complete the files that a killed recorder has left.'
+    '--mend',
+    is_flag=True,
+    help='Repair the files that a killed recorder left incomplete, and record nothing.',
 )
 @json_option
 def record(
@@ -62,12 +64,13 @@ def record(
     mend: bool,
     as_json: bool,
 ) -> None:
-    """Record what a running team says, until Ctrl-C.
+    """Record a running team's topics, until Ctrl-C.
 
-    FOLDER gets MCAP files, which `muster replay`, `muster report`, Foxglove and `ros2 bag` read; a
-    new one in recordings/ if not given. One that holds a recording gets more of it.
+    The recording is written to FOLDER as MCAP files, which `muster replay`, `muster report`,
+    Foxglove and `ros2 bag` can read. The default is a new folder in recordings/. If FOLDER already
+    holds a recording, the new files are added to it.
 
-    What was recorded more than a second ago is safe if this program is killed.
+    If the recorder is killed, at most the last second is lost.
 
     \b
     Examples:

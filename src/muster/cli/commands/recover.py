@@ -26,27 +26,32 @@ ACCEPT = '--i-accept-data-loss'
     '--survivors',
     required=True,
     metavar='NAME,NAME',
-    help='The robots that are left, all of them.',
+    help='All robots that remain.',
 )
-@click.option('--because', default='', metavar='TEXT', help='Why, for those who ask later.')
 @click.option(
-    ACCEPT, 'is_accepted', is_flag=True, help='Do it. Otherwise only tell what it means.'
+    '--because', default='', metavar='TEXT', help='The reason, which is recorded in the ledger.'
+)
+@click.option(
+    ACCEPT,
+    'is_accepted',
+    is_flag=True,
+    help='Carry out the recovery. Without this, only show its consequences.',
 )
 @json_option
 def recover(folder: Path, survivors: str, because: str, is_accepted: bool, as_json: bool) -> None:
-    """Let a team go on that has lost the majority of its robots for good.
+    """Force a team to continue after it has permanently lost its majority.
 
-    DIR is the data folder of the survivor that knows most (`muster storage verify`): the highest
-    last term, then the highest last index. All survivors must be stopped. The others take over
-    what it knows; what only the lost robots knew is gone.
+    Stop all survivors first. DIR is the data folder of the survivor with the newest log: the
+    highest last term, then the highest last index, as `muster storage verify` shows them. The
+    other survivors adopt that log. Entries that only the lost robots held are gone.
 
-    In a team of several squads, robots that keep the ledger above them have a log of it as well,
-    in groups/: where the majority of those is lost, DIR is that one, and the survivors are those
-    who have one.
+    With several squads, some robots also keep the parent group's log, in groups/. If that group
+    has lost its majority, DIR is that log's folder, and the survivors are the robots that have
+    one.
 
-    Without a majority a team does nothing, because the lost robots may have agreed on more than
-    the survivors know. That they are lost for good only a person can say. Who said so, when and
-    why stays in the ledger, and the next leader tells it (`team_recovered`).
+    A team never does this by itself, because the missing robots may hold committed entries that
+    the survivors lack, and only a person can know that they will not return. The ledger records
+    who decided, when and why, and the next leader reports it as `team_recovered`.
     """
     from muster.cli.terminal.recovery_report import done_text, loss_text
     from muster.runtime.storage import wal_recover
@@ -65,5 +70,5 @@ def recover(folder: Path, survivors: str, because: str, is_accepted: bool, as_js
         echo(done_text(survivor, names))
     if not is_accepted:
         raise RefusedError(
-            f'{loss_text(survivor, names)}\nNothing was changed. To go on so, add {ACCEPT}.'
+            f'{loss_text(survivor, names)}\nNothing was changed. To recover, add {ACCEPT}.'
         )

@@ -29,18 +29,18 @@ from muster.cli.terminal.output import json_option
     type=Duration(min=0),
     default=0.0,
     metavar='SECONDS',
-    help='Begin so long after the beginning.',
+    help='Start this long after the beginning of the recording.',
 )
 @dashboard_option
 @json_option
 def replay(
     recording: Path, speed: float, skipped_s: float, dashboard: bool, as_json: bool
 ) -> None:
-    """Publish again what `muster record` has recorded.
+    """Replay a recording that `muster record` made.
 
-    RECORDING is its folder, or one of the MCAP files in it. The topics have the names that they
-    had, in a ROS domain where nobody else is, and the other commands find them there: `muster
-    watch`, `muster dashboard`, `muster tasks`. What would steer robots is left out.
+    RECORDING is its folder, or one of the MCAP files in it. The topics are published under their
+    original names in an unused ROS domain, where `muster watch`, `muster dashboard` and `muster
+    tasks` find them. Commands to robots are not replayed.
 
     \b
     Examples:

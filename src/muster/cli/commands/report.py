@@ -18,7 +18,7 @@ from muster.cli.terminal.output import echo, json_option
     '--out',
     type=click.Path(dir_okay=False, path_type=Path),
     metavar='FILE',
-    help='The page; report.html beside the recording if not given.',
+    help='The file to write; by default report.html beside the recording.',
 )
 @click.option(
     '--team',
@@ -30,13 +30,13 @@ from muster.cli.terminal.output import echo, json_option
 )
 @json_option
 def report(run: Path, out: Path | None, team_file: str, as_json: bool) -> None:
-    """Make a page of what a team did: who did what, where they walked, leaders, batteries, tasks.
+    """Write an HTML report of a run: timeline, paths, leaders, batteries and tasks.
 
-    RUN is what `muster record` has made, or a folder in runs/. The page is one file
-    that needs nothing else.
+    RUN is a recording of `muster record`, or a folder in runs/. The report is one self-contained
+    file.
 
-    A demo is judged again too, and its pictures are drawn anew. The exit status is then that of
-    the demo: 0 only if it passed.
+    For a demo, the command also checks the invariants again and redraws the pictures. The exit
+    status is then 0 only if the demo passed.
     """
     from muster.cli.runs.reporting import read_story, write_page
     from muster.cli.terminal.output import print_json, print_rich

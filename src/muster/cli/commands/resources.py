@@ -16,9 +16,9 @@ LISTENS_S = 2.5
 @click.command()
 @json_option
 def resources(as_json: bool) -> None:
-    """Show who has which dock, zone and tool, and who waits for it.
+    """Show the holder of each dock, zone and tool, and the robots that wait for it.
 
-    One robot at a time has each. Those who wait are shown in the order of their turns.
+    One robot at a time holds each resource. Waiting robots are listed in queue order.
     """
     import msgspec
 

@@ -15,7 +15,7 @@ from muster.cli.client.order import order, order_options
 @click.command()
 @order_options
 def resume(**how: Any) -> None:
-    """Have the team go on after `muster pause`. Robots may move at once."""
+    """Resume work after `muster pause`. Robots may move at once."""
     from muster.core.types import Pause, SetPause
 
-    order(lambda request_id: SetPause(request_id, Pause.NONE), 'the team goes on', **how)
+    order(lambda request_id: SetPause(request_id, Pause.NONE), 'the team has resumed work', **how)

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 @click.group()
 def schedule() -> None:
-    """Have tasks recur, by interval or cron expression."""
+    """Manage recurring tasks, by interval or cron expression."""
 
 
 @schedule.command(context_settings={'ignore_unknown_options': True})
@@ -34,11 +34,23 @@ def schedule() -> None:
     '--mission',
     type=click.Path(dir_okay=False, path_type=Path),
     metavar='FILE',
-    help='A mission recurs, in place of KIND and STOPs.',
+    help='Schedule this mission file instead of KIND and STOPs.',
 )
-@click.option('--every', type=Duration(min=1), metavar='DURATION', help='Such as 90, 15m or 2h.')
-@click.option('--cron', default='', metavar='EXPRESSION', help='Such as "30 6 * * mon-fri".')
-@click.option('--time-zone', metavar='ZONE', help='Of --cron, such as Europe/Berlin or UTC.')
+@click.option(
+    '--every',
+    type=Duration(min=1),
+    metavar='DURATION',
+    help='The interval, such as 90, 15m or 2h.',
+)
+@click.option(
+    '--cron',
+    default='',
+    metavar='EXPRESSION',
+    help='A cron expression, such as "30 6 * * mon-fri".',
+)
+@click.option(
+    '--time-zone', metavar='ZONE', help='Time zone of --cron, such as Europe/Berlin or UTC.'
+)
 @click.option('--skip-missed', is_flag=True, help='Make no task for missed occurrences.')
 @task_options
 @order_options
@@ -92,7 +104,7 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
 @click.argument('name')
 @order_options
 def remove(name: str, **how: Any) -> None:
-    """Remove a schedule. The tasks that it has made stay."""
+    """Remove a schedule. Tasks that it has already created are kept."""
     from muster.core.types import RemoveSchedule
 
     order(lambda request_id: RemoveSchedule(request_id, name), 'the schedule is removed', **how)

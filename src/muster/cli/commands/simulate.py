@@ -50,8 +50,8 @@ RANDOM_SEEDS = 10**9
     type=click.Choice(['team', 'squads', 'consensus']),
     default='team',
     show_default=True,
-    help='Whole coordinators of a team of one squad, or of several, or bare members of a Raft '
-    'group with their clients.',
+    help='What to simulate: a team of one squad, a team of several squads, or a bare Raft '
+    'group with its clients.',
 )
 @click.option(
     '--seeds',
@@ -62,7 +62,7 @@ RANDOM_SEEDS = 10**9
 @click.option(
     '--forever',
     is_flag=True,
-    help='Go on from the first seed until Ctrl-C, or until a run fails.',
+    help='Continue from the first seed until Ctrl-C, or until a run fails.',
 )
 @click.option(
     '--robots',
@@ -81,11 +81,14 @@ RANDOM_SEEDS = 10**9
     '--seconds',
     type=Duration(10.0),
     default=None,
-    help='Virtual time of a run. Faults come in the first 60 % for a team, all the time for a '
-    'group, which then gets more time to come together.  [default: 60; for consensus 20]',
+    help='Virtual duration of a run. A team gets faults during the first 60 %. A Raft group '
+    'gets them throughout, and then has extra time to converge.',
 )
 @click.option(
-    '--jobs', type=click.IntRange(1), default=None, help='Processes.  [default: one per core]'
+    '--jobs',
+    type=click.IntRange(1),
+    default=None,
+    help='Worker processes.  [default: one per core]',
 )
 @scheduler_option
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
@@ -102,22 +105,21 @@ def simulate(
     as_json: bool,
     scheduler: str = '',
 ) -> None:
-    """Run real coordinators, or real Raft groups, in virtual time under random faults, and check
-    muster's invariants.
+    """Test coordinators or Raft groups under random faults, in virtual time.
 
-    A team's robots crash in the middle of writes, fall and stall; networks lose, double, delay and
-    reorder messages, and split; disks and clocks run slow. After every event the invariants I1 to
-    I6 are checked, and that no robot floods the network. In part of the runs robots share tools
-    and aisles with room for one. In a team of several squads whole squads get lost too.
+    In a team, robots crash in the middle of writes, fall and stall. The network loses, duplicates,
+    delays and reorders messages, and partitions. Disks and clocks run slow. The invariants are
+    checked after every event. In some runs, robots share tools and one-lane aisles. With several
+    squads, whole squads are lost too.
 
-    A Raft group is treated worse: beside all that, members and leaders are exchanged, disks hang,
-    break and forget, partitions are one-way or have bridges, and snapshots travel in small pieces.
-    After every step Raft's five properties are checked, and that nothing is said before it is
-    durable; at the end, that the group has come together, and that what its clients saw is
+    A Raft group gets further faults: membership and leadership change, disks hang, fail and lose
+    data, partitions are one-way or partial, and snapshots are sent in small chunks. After every
+    step, the run checks Raft's five safety properties, and that no message is sent before its data
+    is on disk. At the end, it checks that the group has converged and that the clients' history is
     linearizable.
 
-    A seed that fails is printed with as few faults as still break the same promise, and with what
-    happened: running that seed again repeats it exactly.
+    A seed that fails is printed with a minimal list of faults that violate the same invariant, and
+    with its trace. The same seed always repeats the same run.
     """
     if trace and (forever or len(seeds or DEFAULT_SEEDS) > 1):
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')

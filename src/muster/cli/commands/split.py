@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 WORDS = {
     'whole': 'do not split it',
-    'questions': 'each robot answers some questions',
+    'questions': 'each robot serves some requests',
     'pipeline': 'each robot has some layers',
     'columns': 'each robot has some columns of a layer',
 }
@@ -33,38 +33,38 @@ WORDS = {
     default=2,
     type=click.IntRange(2, 5),
     show_default=True,
-    help='That could answer together.',
+    help='Number of robots that could share the work.',
 )
 @click.option(
     '--questions',
     default=1,
     type=click.IntRange(1, 1000),
     show_default=True,
-    help='That come at once.',
+    help='Number of requests that arrive together.',
 )
 @click.option(
     '--way-ms',
     default=2.0,
     type=click.FloatRange(0),
     show_default=True,
-    help='[ms] A short message from robot to robot: half of what ping says.',
+    help='One-way delay between two robots, in ms: half of the time that ping reports.',
 )
 @click.option(
     '--mbit-s',
     default=100.0,
     type=click.FloatRange(0, min_open=True),
     show_default=True,
-    help='[Mbit/s] What the network carries between two robots, as iperf3 says.',
+    help='Bandwidth between two robots, in Mbit/s, as iperf3 reports it.',
 )
 @click.option(
     '--room-mb',
     type=click.FloatRange(0, min_open=True),
-    help='[MB] Room for weights on each robot; without it, any model fits.',
+    help='Memory for weights on each robot, in MB. Unlimited by default.',
 )
 @click.option(
     '--write',
     type=click.Choice(['pipeline', 'columns']),
-    help='Write the best parts of this kind beside the model, with ladder files.',
+    help='Write the best split of this kind beside the model, with a ladder file for each part.',
 )
 @click.option(
     '--samples',
@@ -84,10 +84,10 @@ def split(
     as_json: bool,
     samples: Path | None = None,
 ) -> None:
-    """Foresee whether splitting an ONNX MODEL over several robots pays, and how.
+    """Predict whether splitting an ONNX MODEL over several robots makes it faster.
 
-    Each of its layers is timed on this computer; the robots are taken to be as fast. Needs the
-    Python package onnx.
+    Each layer is timed on this computer, and the robots are assumed to be equally fast. The
+    command needs the Python package onnx.
     """
     from muster.core.types import ConfigurationError
     from muster.models.selection.splitting.plans import Host, plans
@@ -123,7 +123,7 @@ def split(
         return
     print_rich(_table(shown))
     if recipe:
-        echo(f'Written. Ask for: {recipe}')
+        echo(f'The parts are written. Request them as: {recipe}')
 
 
 def _example(model: Path, samples: Path) -> list[Values]:
@@ -138,7 +138,7 @@ def _example(model: Path, samples: Path) -> list[Values]:
 def _table(shown: list[Plan]) -> Table:
     from rich.table import Table
 
-    table = Table('way', 'robots', 'answers after', 'times as fast')
+    table = Table('strategy', 'robots', 'latency', 'speed-up')
     whole_s = next((plan.takes_s for plan in shown if plan.kind == 'whole'), None)
     for plan in shown:
         table.add_row(

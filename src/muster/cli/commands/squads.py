@@ -17,11 +17,12 @@ from muster.cli.terminal.output import json_option, print_json, print_rich
 @json_option
 @click.pass_context
 def squads(context: click.Context, as_json: bool) -> None:
-    """Show who belongs to which squad.
+    """Show which robots belong to which squad.
 
-    For each squad: who leads it, its robots, how many of them vote, which are pinned, and which
-    came from other squads. The team has robots change squads when a squad has lost its majority,
-    or has become too small or too large. `muster explain` says more of one.
+    For each squad, the table shows its leader, its robots, how many of them vote, which are
+    pinned, and which came from other squads. The team moves robots between squads when a squad has
+    lost its majority, or has become too small or too large. `muster explain` gives the details of
+    one squad.
     """
     if context.invoked_subcommand is None:
         _show(as_json)
@@ -29,14 +30,20 @@ def squads(context: click.Context, as_json: bool) -> None:
 
 @squads.command()
 @click.argument('name')
-@click.option('--to', 'squad', default='', metavar='SQUAD', help='Have a robot belong to SQUAD.')
+@click.option(
+    '--to',
+    'squad',
+    default='',
+    metavar='SQUAD',
+    help='Move the robot to SQUAD, and keep it there.',
+)
 @order_options
 def pin(name: str, squad: str, **how: Any) -> None:
-    """Have a robot, or all robots of a squad, stay where they are.
+    """Keep a robot in its squad, or keep a whole squad as it is.
 
-    NAME is that of a robot or of a squad. The team does not move pinned robots to other squads by
-    itself. A pinned squad is neither split nor joined with another, and takes in no robots of
-    others. When it has lost its majority, its robots wait for each other for as long as it takes.
+    NAME is a robot or a squad. The team does not move pinned robots to other squads. A pinned
+    squad is not split or merged, and adopts no robots. If it loses its majority, it is not
+    dissolved, and waits until enough of its robots return.
 
     \b
     Examples:
@@ -54,10 +61,10 @@ def pin(name: str, squad: str, **how: Any) -> None:
 @click.argument('name')
 @order_options
 def unpin(name: str, **how: Any) -> None:
-    """Let the team decide again to which squad a robot belongs, or who belongs to a squad."""
+    """Unpin a robot or squad, so that the team may reorganise it again."""
     from muster.core.types import Pin
 
-    order(lambda request_id: Pin(request_id, name, '', False), f'{name} is free to change', **how)
+    order(lambda request_id: Pin(request_id, name, '', False), f'{name} is unpinned', **how)
 
 
 def _show(as_json: bool) -> None:

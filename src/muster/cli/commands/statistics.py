@@ -15,19 +15,20 @@ FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 
 @click.command()
-@click.argument('questions', type=FILE)
+@click.argument('questions', metavar='INPUTS', type=FILE)
 @click.option(
     '--write',
     required=True,
     type=click.Path(dir_okay=False, path_type=Path),
-    help='The file for `trained_on` in a ladder file; .npz.',
+    help='The .npz file to write. Name it as `trained_on` in the ladder file.',
 )
 @json_option
 def statistics(questions: Path, write: Path, as_json: bool) -> None:
-    """Sum up the QUESTIONS that a model was trained on.
+    """Summarise a model's training inputs, to detect out-of-distribution inputs.
 
-    QUESTIONS is an .npy file with one row for each, as the model takes them; several inputs side
-    by side. With the statistics, its answers to questions unlike these are not used.
+    INPUTS is an .npy file with one training input per row, in the form that the model takes. If
+    the model has several inputs, put them side by side in the row. A ladder that has these
+    statistics stops using the model when its inputs differ too much from the training data.
     """
     import numpy as np
 
@@ -48,4 +49,4 @@ def statistics(questions: Path, write: Path, as_json: bool) -> None:
     if as_json:
         print_json({'file': write, 'questions': len(rows), 'values': training.mean.size})
     else:
-        echo(f'{write}: {len(rows)} questions of {training.mean.size} values')
+        echo(f'{write}: {len(rows)} inputs of {training.mean.size} values')

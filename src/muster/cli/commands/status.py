@@ -30,14 +30,14 @@ LATCHED_S = 0.3
     '--talk',
     'is_about_talk',
     is_flag=True,
-    help=f'Measure for {MEASURED_S:.0f} s how much the robots say to each other, and show that.',
+    help=f'Measure for {MEASURED_S:.0f} s and show the network traffic between the robots.',
 )
 @json_option
 def status(is_about_talk: bool, as_json: bool) -> None:
-    """Show the team at a glance.
+    """Show the state of the team.
 
-    Its leader and term, alerts that have not ended, and for each robot its battery, fitness, work
-    and share in consensus.
+    The output has the leader and term, the active alerts, and each robot's battery, fitness,
+    current task and role in consensus.
     """
     from muster.cli.terminal.listing import team_fields
     from muster.client.ros.team_link import TeamLink, team_environment

@@ -27,9 +27,9 @@ def _accept_option(help_text: str) -> Callable[[Any], Any]:
 
 @click.group()
 def storage() -> None:
-    """Look after the logs of stopped robots: verify and repair.
+    """Verify and repair the logs of stopped robots.
 
-    A robot's log holds what it must not forget, because the team relies on it.
+    A robot's write-ahead log holds its votes and its copy of the ledger, on which the team relies.
     """
 
 
@@ -37,12 +37,12 @@ def storage() -> None:
 @click.argument('folders', metavar='DIR...', type=_existing_folder, nargs=-1, required=True)
 @json_option
 def verify(folders: tuple[Path, ...], as_json: bool) -> None:
-    """Read logs from end to end, and tell whether they are whole and what they hold.
+    """Check logs for damage, and show what they contain.
 
-    DIR is the data folder of a robot, or of a team with a folder for each robot. Nothing is
-    changed; the log of a running robot is left alone.
+    DIR is the data folder of a robot, or a folder with one such folder for each robot. Nothing is
+    changed, and the log of a running robot is skipped.
 
-    The exit status is 1 if there is a log that no robot can be started with.
+    The exit status is 1 if any log is unusable.
     """
     from muster.cli.terminal.storage_report import logs_table, notes
     from muster.runtime.storage import wal_report
@@ -60,24 +60,27 @@ def verify(folders: tuple[Path, ...], as_json: bool) -> None:
 
 @storage.command()
 @_robot_folder
-@_accept_option('Do it. Otherwise only tell what would be lost.')
+@_accept_option('Carry out the repair. Without this, only show what would be lost.')
 @click.option(
-    '--owner', default='', metavar='TEAM/ROBOT', help='Whose log it is, if no file of it can say.'
+    '--owner',
+    default='',
+    metavar='TEAM/ROBOT',
+    help='The owner of the log, if no readable file names it.',
 )
 @click.option(
     '--only-robot',
     is_flag=True,
-    help='The robot is the whole team: nobody remembers more, so it goes on by itself.',
+    help='The team has only this robot, so it continues from the truncated log by itself.',
 )
 @json_option
 def repair(folder: Path, is_accepted: bool, owner: str, only_robot: bool, as_json: bool) -> None:
-    """Cut a damaged log off at the damage, and keep everything before it.
+    """Truncate a damaged log, and keep everything before the damage.
 
-    DIR is the data folder of one robot. All files of the log are first set aside, in a folder
-    damaged-N beside them.
+    DIR is the data folder of one robot. The log's original files are first moved to a folder named
+    damaged-N.
 
-    The robot can then be started: it follows the others and works, but has no vote until an
-    election that it took no part in is over and it has received again what it lost.
+    The robot can then start and work. It has no vote until the others have elected a leader
+    without it, and it has received the lost entries again.
     """
     from muster.cli.terminal.storage_report import loss_text, repaired_text
     from muster.runtime.storage import wal_repair, wal_report

@@ -28,13 +28,13 @@ if TYPE_CHECKING:
 @synchronised
 @submission_options
 def submit(stops: tuple[Stop, ...], **options: Any) -> None:
-    """Ask the team for a task.
+    """Submit a task to the team.
 
-    KIND is a skill (go_to, inspect, carry_parcel, ...). Each STOP is a place of the world by name,
-    or x,y or x,y,yaw in metres and radians.
+    KIND is a skill (go_to, inspect, carry_parcel, ...). Each STOP is the name of a place, or x,y
+    or x,y,yaw in metres and radians.
 
-    The request is sent again under the same id until the team's leader has answered; the answer
-    is given once a majority of the robots has stored it.
+    The request is repeated with the same id until the leader answers. The leader answers once a
+    majority of the robots has stored the request.
 
     \b
     Examples:

@@ -23,27 +23,30 @@ if TYPE_CHECKING:
 
 @click.command('submit-all')
 @click.argument('scenario', metavar='FILE')
-@click.option('--dry-run', is_flag=True, help='Of an order list: check it, and send nothing.')
+@click.option('--dry-run', is_flag=True, help='Check the order list, and send nothing.')
 @click.option(
     '--ignore-column',
     'ignored',
     multiple=True,
     metavar='HEADING',
-    help='Of a CSV file: leave it out; repeatable.',
+    help='Skip this column of a CSV file; repeatable.',
 )
 @click.option(
     '--url',
     'urls',
     multiple=True,
     metavar='URL',
-    help='Of an order list: send it over HTTP, with MUSTER_TOKEN; repeat it for each robot.',
+    help='Send the order list over HTTP, with the token in MUSTER_TOKEN. Repeat the option '
+    'for each robot.',
 )
-@click.option('--faults', is_flag=True, help="Have the team's simulator inject the faults, too.")
+@click.option(
+    '--faults', is_flag=True, help="Also inject the scenario's faults into the team's simulator."
+)
 @click.option(
     '--wait-for-robots',
     type=Duration(min=0.1),
     metavar='SECONDS',
-    help="Begin only when all robots of the scenario's team are fit; wait so long at most.",
+    help="Wait up to this long for all robots of the scenario's team to be fit.",
 )
 @click.option(
     '--request-id',
@@ -62,16 +65,17 @@ def submit_all(
     ignored: tuple[str, ...] = (),
     urls: tuple[str, ...] = (),
 ) -> None:
-    """Ask a running team for an order list, or for the tasks of a scenario.
+    """Submit an order list, or the tasks of a scenario, to a running team.
 
-    An order list is a CSV or JSON Lines file. All its rows are checked before any is sent, and
-    running it again doubles nothing. The command ends when the team has accepted the orders.
+    An order list is a CSV or JSON Lines file. All rows are checked before any is sent, and running
+    the command again creates no duplicates. The command ends when the team has accepted the
+    orders.
 
     A scenario is a YAML file, or the name of one in config/scenarios. Each task is sent at its
-    time; `muster demo` does the same with a simulated team of its own. Faults are left out without
-    --faults. With them its time limit counts, and a robot that is killed is started again by
-    whatever has started it. The exit status is 0 only if every task was done, and every fault has
-    bitten.
+    time, as `muster demo` does with its own simulated team. Faults are injected only with
+    --faults. The scenario's time limit then applies, and a killed robot is restarted by whatever
+    started it. The exit status is 0 only if every task was done and every injected fault took
+    effect.
 
     \b
     Examples:
@@ -134,7 +138,7 @@ def _play(
         now = link.now
     _tell(tasks, list(link.desk.answers.values()), now, as_json)
     if guest.harmless:
-        raise FailedError(f'did not bite: {", ".join(guest.harmless)}')
+        raise FailedError(f'had no effect: {", ".join(guest.harmless)}')
 
 
 def _tell(tasks: list[Task], answers: list[Response], now: float, as_json: bool) -> None:

@@ -16,10 +16,10 @@ from muster.cli.client.order import order, order_options
 @click.argument('task')
 @order_options
 def take_back(task: str, **how: Any) -> None:
-    """Take a task from the robots that have it, so that others do it.
+    """Take a task from its robots, so that other robots do it.
 
-    TASK is its id, such as task_0007. Robots that are at it stop and hold, and do not get it
-    again. A task that no robot has is refused.
+    TASK is the task's id, such as task_0007. Robots that are working on it stop, and do not get it
+    again. The request is refused if no robot has the task.
     """
     from muster.core.types import TakeBack
 

@@ -24,19 +24,25 @@ STATES = ('pending', 'awarded', 'executing', 'done', 'failed', 'cancelled')
 @click.command()
 @click.argument('task_ids', nargs=-1, metavar='[TASK]...')
 @click.option(
-    '--state', 'states', type=click.Choice(STATES), multiple=True, help='Only those; repeatable.'
+    '--state',
+    'states',
+    type=click.Choice(STATES),
+    multiple=True,
+    help='Only tasks in this state; repeatable.',
 )
 @label_option('Only tasks with this label, also from the archives')
 @click.option('--csv', 'as_csv', is_flag=True, help='Print CSV, for a spreadsheet.')
 @click.option('--archived', is_flag=True, help="Also older tasks, from the robots' archives.")
-@click.option('--actions', is_flag=True, help='List who asked for what and when, instead.')
+@click.option(
+    '--actions', is_flag=True, help='List the requests instead: who asked for what, and when.'
+)
 @click.option(
     '--limit',
     type=click.IntRange(1, 1_000_000),
     default=1000,
     show_default=True,
     metavar='NUMBER',
-    help='Read only the newest so many records of the archives.',
+    help="Read at most this many of the archives' newest records.",
 )
 @json_option
 def tasks(
@@ -49,10 +55,10 @@ def tasks(
     labels: dict[str, str] | None = None,
     as_csv: bool = False,
 ) -> None:
-    """List the tasks of the team.
+    """List the team's tasks.
 
-    For each: its state, robot and attempts, how long it waited and took, and why that robot. A
-    TASK that has left the ledger is looked up in the robots' archives.
+    The table shows each task's state, robot and attempts, how long it waited and took, and why
+    that robot got it. A TASK that is no longer in the ledger is looked up in the robots' archives.
     """
     if actions and (states or labels or as_csv):
         raise click.UsageError(

@@ -16,18 +16,20 @@ from muster.cli.terminal.output import json_option
 
 @click.command()
 @click.argument('team', default='warehouse')
-@click.option('--seed', type=int, default=0, show_default=True, help='Of the simulated world.')
+@click.option(
+    '--seed', type=int, default=0, show_default=True, help='Random seed of the simulated world.'
+)
 @rate_option
 @gui_option
 @dashboard_option
 @network_option
-@click.option('--quiet', is_flag=True, help='Show nothing but where the logs are.')
+@click.option('--quiet', is_flag=True, help='Print only the location of the logs.')
 @click.option(
     '--runs',
     type=click.Path(file_okay=False, path_type=Path),
     default=Path('runs'),
     show_default=True,
-    help='Folder that gets a folder for this run.',
+    help='Folder in which this run gets a subfolder.',
 )
 @json_option
 @site_options('team')
@@ -45,12 +47,13 @@ def up(
 ) -> None:
     """Run a simulated team until Ctrl-C.
 
-    TEAM is a file, or the name of one in config/teams. Ask it for work from another terminal with
-    `muster submit`: it is found by itself. A robot whose process dies is started again.
+    TEAM is a file, or the name of one in config/teams. Give it work from another terminal with
+    `muster submit`, which finds the team automatically. A robot whose process dies is restarted.
 
-    With --site the team is made for that map, and is given --tasks tasks to begin with.
+    With --site, muster generates a team for that map and submits --tasks tasks to it.
 
-    With --json, where it is to be found is printed once it is ready, and nothing else.
+    With --json, the command prints only one document, which says how to reach the team, as soon as
+    the team is ready.
     """
     from muster.runtime.processes.fork_server import TEAM_MODULES, ForkServer
 

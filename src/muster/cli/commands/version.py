@@ -21,7 +21,7 @@ PARTS = ('muster_msgs', 'ros-rclpy', 'pybullet', 'onnxruntime')
 @click.command()
 @json_option
 def version(as_json: bool) -> None:
-    """Show the versions of muster and of what it stands on."""
+    """Show the versions of muster and its dependencies."""
     parts = {part: _installed(part) for part in PARTS}
     found = {'muster': __version__, **parts, 'python': platform.python_version()}
     if as_json:

@@ -19,10 +19,11 @@ if TYPE_CHECKING:
 @click.command()
 @json_option
 def watch(as_json: bool) -> None:
-    """Show a running team on the whole terminal, until q or Ctrl-C.
+    """Show a live view of the team in the terminal, until q or Ctrl-C.
 
-    Who does what, the tasks, the last events; events as lines where there is no terminal. With
-    --json, events and alerts as they come, one document on each line.
+    The view has the robots, the tasks and the latest events. If the output is not a terminal, the
+    command prints one line per event instead. With --json, it prints each event and alert as one
+    JSON document per line.
     """
     from muster.cli.terminal.keyboard import Keyboard
     from muster.client.ros.team_link import TeamLink, team_environment

@@ -61,7 +61,7 @@ MODEL_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
     default=200,
     show_default=True,
     type=click.IntRange(min=1),
-    help='Use only the first so many samples.',
+    help='Use at most this many samples, from the start.',
 )
 @click.option('--name', help="Name of the ladder. Default: that of the model's file.")
 @click.option(

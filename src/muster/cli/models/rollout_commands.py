@@ -22,7 +22,10 @@ if TYPE_CHECKING:
 _COUNT, _AMOUNT = click.IntRange(min=0, max=10**9), click.FloatRange(min=0)
 GATE_OPTIONS = {
     'min_calls': (_COUNT, 'Requests that the new version must serve in a stage.'),
-    'max_slowdown': (_AMOUNT, 'Gate: its median latency over that of the old version.'),
+    'max_slowdown': (
+        _AMOUNT,
+        "Gate: largest ratio of the new version's median latency to the old one's.",
+    ),
     'max_missed': (_AMOUNT, "Gate: share of missed deadlines beyond the old version's."),
     'max_bad_outputs': (_COUNT, "Gate: rejected outputs beyond the old version's."),
     'max_disagreement': (_AMOUNT, "Gate: relative difference from the old version's outputs."),
@@ -49,16 +52,18 @@ def _gate_options(command: Callable[..., Any]) -> Callable[..., Any]:
     default=Gates().stage_s,
     show_default=True,
     metavar='DURATION',
-    help='How long the shadow stage, the canary and each wave last at least.',
+    help='Minimum duration of the shadow stage, the canary stage and each wave.',
 )
 @_gate_options
-@click.option('--canary', default='', metavar='ROBOT', help='The robot that acts on it first.')
+@click.option(
+    '--canary', default='', metavar='ROBOT', help='The robot that uses the new version first.'
+)
 @click.option(
     '--mbit-s',
     type=_AMOUNT,
     default=20.0,
     show_default=True,
-    help='The most that each robot sends and receives.',
+    help='Bandwidth limit for each robot, in Mbit/s.',
 )
 @click.option(
     '--trained',
@@ -78,13 +83,15 @@ def _gate_options(command: Callable[..., Any]) -> Callable[..., Any]:
     multiple=True,
     help='With --trained: the tensor that each array replaces, in order.',
 )
-@click.option('--wait', is_flag=True, help='Follow it to its end; a roll-back is an error.')
+@click.option(
+    '--wait', is_flag=True, help='Wait until the roll-out ends, and fail if it is rolled back.'
+)
 @order_options
 def rollout(ladder: str, canary: str, mbit_s: float, wait: bool, **options: Any) -> None:
-    """Give the team a new version of a ladder, in stages.
+    """Roll out a new version of a ladder to the team, in stages.
 
-    LADDER is the new ladder file. The command serves its files until the robots have them; the
-    team does the rest by itself. If it is interrupted before that, run it again.
+    LADDER is the new ladder file. The command serves its files until the robots have them, and the
+    team then continues by itself. If the command is interrupted before that, run it again.
     """
     from muster.cli.models.seeding import roll_out
 
@@ -152,9 +159,13 @@ COMMANDS = (
     _steering(
         'pause', 'paused', 'Keep a roll-out in its stage. A failed gate still rolls it back.'
     ),
-    _steering('resume', 'resumed', 'Let a paused roll-out go on.'),
+    _steering('resume', 'resumed', 'Resume a paused roll-out.'),
     _steering(
-        'promote', 'promoted', 'Go on to the next stage now, without waiting for the gates.'
+        'promote', 'promoted', 'Advance to the next stage now, without waiting for the gates.'
     ),
-    _steering('rollback', 'rolled back', 'Go back to the previous version, even after the end.'),
+    _steering(
+        'rollback',
+        'rolled back',
+        'Return to the previous version, even after the roll-out has finished.',
+    ),
 )

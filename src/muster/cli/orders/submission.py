@@ -21,7 +21,7 @@ from muster.client.orders.sending import Outcome, Sender
 BATCH = 'order'
 LINE_EVERY = 1000
 """Orders between two lines of progress, where there is no terminal."""
-AGAIN = 'Run the same command again: it doubles nothing'
+AGAIN = 'Run the same command again: it creates no duplicates'
 
 
 def submit_orders(

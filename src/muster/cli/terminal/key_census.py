@@ -45,7 +45,7 @@ def census(
             continue
         remark = '' if newest in has else f'needs {newest}'
         if not has and not one.is_alive:
-            remark = f'is silent: bring it {newest} before it starts'
+            remark = f'is silent: give it {newest} before it starts'
         holders.append(Holder(robot=one.robot, keys=has, is_ready=newest in has, remark=remark))
     return holders
 

@@ -20,16 +20,16 @@ def loss_text(survivor: Survivor, names: tuple[RobotId, ...]) -> str:
 
 def done_text(survivor: Survivor, names: tuple[RobotId, ...]) -> str:
     """After it was done."""
-    whole = 'Who keeps the ledger above the squads' if survivor.is_above_squads else 'The team'
+    whole = 'The parent group' if survivor.is_above_squads else 'The team'
     return '\n'.join(
         (
             (
-                f'{whole} is now {", ".join(names)}. It goes on from entry {survivor.last_index} '
-                f'of {survivor.owner}.'
+                f'{whole} is now {", ".join(names)}. It continues from entry '
+                f'{survivor.last_index} of {survivor.owner}.'
             ),
             (
-                f'Start all of them: {survivor.robot} will be elected, and the others take over '
-                'what it knows.'
+                f'Start all of them: {survivor.robot} will be elected, and the others will adopt '
+                'its log.'
             ),
             *_never_again(survivor),
         )
@@ -40,31 +40,30 @@ def recovery_text(recovery: RecoverTeam) -> str:
     """One that was done before."""
     date = datetime.fromtimestamp(recovery.at, timezone.utc).strftime('%Y-%m-%d %H:%M UTC')
     return (
-        f'{date}: {recovery.decided_by or "somebody"} had {", ".join(recovery.survivors)} go on '
-        f'from entry {recovery.last_index}: {recovery.reason or "no reason given"}'
+        f'{date}: {recovery.decided_by or "somebody"} made {", ".join(recovery.survivors)} '
+        f'continue from entry {recovery.last_index}: {recovery.reason or "no reason given"}'
     )
 
 
 def _loss(survivor: Survivor, names: tuple[RobotId, ...]) -> Iterator[str]:
     lost = ', '.join(survivor.lost) or 'nobody that the ledger knows'
-    yield f'{", ".join(names)} would go on and decide alone. Given up for good: {lost}.'
+    yield f'{", ".join(names)} would continue alone. Removed permanently: {lost}.'
     yield (
-        f'{survivor.owner} knows everything up to entry {survivor.last_index}, of term '
+        f'{survivor.owner} has the log up to entry {survivor.last_index}, of term '
         f'{survivor.last_term}. If another survivor has a higher term, or the same and a higher '
-        'entry, do it there.'
+        'entry, run this command there.'
     )
     yield (
-        'Lost is what only the robots given up knew: tasks, answers to requests and ends of tasks '
-        f'after that entry, even where they were acknowledged. Kept are {survivor.ended_tasks} '
-        f'tasks that are over, and {len(survivor.open_tasks)} that go on'
-        + (':' if survivor.open_tasks else '.')
+        'Tasks, answers and results after that entry are lost, even if they were acknowledged. '
+        f'The log keeps {survivor.ended_tasks} ended tasks and {len(survivor.open_tasks)} '
+        'open ones' + (':' if survivor.open_tasks else '.')
     )
     for task in survivor.open_tasks:
         state = f'{task.state.name}{", " if task.is_held else ""}{", ".join(task.crew)}'
         yield f'  {task.id} {task.spec.kind} (request {task.request_id}): {state}'
     yield from _never_again(survivor)
     for recovery in survivor.recoveries:
-        yield f'Done before, {recovery_text(recovery)}'
+        yield f'Earlier recovery, {recovery_text(recovery)}'
 
 
 def _never_again(survivor: Survivor) -> Iterator[str]:

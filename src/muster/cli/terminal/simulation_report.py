@@ -19,12 +19,12 @@ TRACE_LINES = 60
 def team_summary(result: CampaignResult) -> str:
     return (
         f'  {result.events} events, {result.elections} elections, {result.executions} executions, '
-        f'{result.handovers} of them of work taken over\n'
+        f'{result.handovers} of them after a takeover\n'
         f'  {result.charges} charges, {result.dock_waits} of them after a wait for the dock; '
-        f'{result.passages} ways through zones\n'
+        f'{result.passages} passages through zones\n'
         f'{_wrapped("tasks", result.tasks)}\n'
         f'{_wrapped("faults", result.bites)}\n'
-        f'  longest that work stood still while the team could move it: {result.worst_wait_s} s'
+        f'  longest stall of work that the team could have done: {result.worst_wait_s} s'
     )
 
 
@@ -32,9 +32,9 @@ def group_summary(result: GroupCampaignResult) -> str:
     return (
         f'  {result.events} events, {result.elections} elections, {result.commands} commands '
         'in the logs\n'
-        f'{_wrapped("requests of clients", result.requests)}\n'
-        f'{_wrapped("faults, and what was done about them", result.bites)}\n'
-        '  longest until a group had come together after its last fault: '
+        f'{_wrapped("client requests", result.requests)}\n'
+        f'{_wrapped("faults and operator actions", result.bites)}\n'
+        '  longest time for a group to converge after its last fault: '
         f'{result.worst_recovery_s} s'
     )
 
@@ -57,8 +57,8 @@ def failure_text(
     ending = '\n'.join(f'  {line}' for line in trace[-TRACE_LINES:])
     return (
         f'\nseed {seed}: {violation}\n'
-        f'faults that are enough for it:\n{shown}\n'
-        f'how it ended ({len(trace)} lines in all):\n{ending}\n'
+        f'faults that reproduce it:\n{shown}\n'
+        f'end of the trace ({len(trace)} lines in all):\n{ending}\n'
         f'repeat the whole run: {repeat}'
     )
 

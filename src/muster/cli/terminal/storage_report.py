@@ -83,7 +83,7 @@ def repaired_text(before: LogReport, aside: Path, is_only_robot: bool) -> str:
     """What was done, and what follows."""
     return (
         f'{before.detail}\n'
-        f'Repaired: kept {_kept(before)}, gave up {_lost(before)}. The files as they were are in '
+        f'Repaired: kept {_kept(before)}, gave up {_lost(before)}. The original files are in '
         f'{aside}.\n'
         f'{_meaning(before, is_only_robot)}'
     )
@@ -109,15 +109,14 @@ def _meaning(report: LogReport, is_only_robot: bool) -> str:
     robot = report.owner or 'the robot'
     if is_only_robot:
         return (
-            f'What it means: {robot} goes on with what is kept, as if the rest had never been '
-            'acknowledged. Were there other robots in its team, they could disagree with it for '
-            'ever.'
+            f'{robot} continues from the entries that are kept, as if the rest had never been '
+            'acknowledged. If the team has other robots after all, they could disagree with it '
+            'permanently.'
         )
     return (
-        f'What it means for the team: others may rely on something that {robot} no longer knows. '
-        'With a vote it could have them agree on something else. So it gets none until an '
-        'election that it took no part in is over (its return brings one about) and it has '
-        'received again what it lost. Meanwhile it follows and works, but elects nobody. If so '
-        'many have forgotten that the others are no majority, they elect nobody any more, and '
-        'what only they knew is lost for good: repair one robot at a time.'
+        f'Other robots may rely on entries that {robot} has lost, so its vote could overturn '
+        'their decisions. It therefore has no vote until the others have elected a leader without '
+        'it, which its return triggers, and it has received the lost entries again. It works '
+        'meanwhile. If so many robots are repaired that the rest are not a majority, no leader '
+        'can be elected, and entries that only they held are lost: repair one robot at a time.'
     )

@@ -176,7 +176,7 @@ class Follower:
         if not answers[0].accepted:
             raise RefusedError(answers[0].detail)
         if not answers[0].has_bitten:
-            raise FailedError(f'{name} did not bite: {answers[0].detail}')
+            raise FailedError(f'{name} had no effect: {answers[0].detail}')
         return answers[0].detail
 
     # The page's requests

@@ -23,9 +23,9 @@ from muster.core.types import RobotId
 class Lasts(enum.Enum):
     """For how long a failure is there."""
 
-    AN_INSTANT = 'over at once'
-    UNTIL_MENDED = 'as long as told, or until it is mended'
-    AS_TOLD = 'as long as told'
+    AN_INSTANT = 'instantaneous'
+    UNTIL_MENDED = 'for the given duration, or until `mend`'
+    AS_TOLD = 'for the given duration'
 
 
 @dataclass(frozen=True)
@@ -76,136 +76,136 @@ MEND = 'mend'
 SENSORS = ('odometry', 'imu', 'joints', 'battery')
 """Those that can fail; the first is the usual one."""
 SENSOR = frozenset({'sensor'})
-ERRORS = Severity('error, in multiples of what is usual for the sensor', '', usual=30.0, most=1e4)
-CLOCK_ERROR = Severity('error of its rate', '%', usual=1.0, most=50.0)
+ERRORS = Severity("error, as a multiple of the sensor's normal error", '', usual=30.0, most=1e4)
+CLOCK_ERROR = Severity("error of the clock's rate", '%', usual=1.0, most=50.0)
 
 KINDS = (
     FailureKind(
         'push',
-        'Somebody shoves its torso',
+        "The robot's torso is pushed",
         Lasts.AN_INSTANT,
         Severity('impulse', 'N s', usual=20.0, most=500.0),
         frozenset({'direction'}),
     ),
     FailureKind(
         'torque_loss',
-        'Its motors give only part of their torque',
+        'The motors deliver only part of their torque',
         severity=Severity('share that is lost', '', usual=0.7, most=1.0),
         takes=frozenset({'joints'}),
     ),
     FailureKind(
         'locked_joint',
-        'Joints do not move, whatever their motors do; the left knee, unless others are named',
+        'The named joints are locked; by default, the left knee',
         takes=frozenset({'joints'}),
     ),
     FailureKind(
         'payload_shift',
-        'A load on its back slips to the left',
+        "A load on the robot's back slips to the left",
         severity=Severity('load', 'kg', usual=4.0, most=30.0),
     ),
     FailureKind(
         'slippery_floor',
-        'Its soles lose their grip',
+        'The feet lose their grip',
         severity=Severity('share of the friction that is lost', '', usual=0.8, most=1.0),
     ),
     FailureKind(
         'battery_fault',
-        'Its battery loses charge at once',
+        'The battery loses charge at once',
         Lasts.AN_INSTANT,
         Severity('share of a full battery', '', usual=0.4, most=1.0),
     ),
     FailureKind(
         'brown_out',
-        'Its voltage sags under load, and the torque of its motors with it',
+        "The voltage sags under load, which reduces the motors' torque",
         severity=Severity('resistance between battery and motors', 'ohm', usual=5.0, most=20.0),
     ),
     FailureKind(
         'thermal_throttle',
-        'Its computer is too hot: its walking policy answers late',
+        "The computer is throttled, so the walking policy's outputs are late",
         severity=Severity('delay', 'ms', usual=60.0, most=500.0),
     ),
     FailureKind(
         'fan_failure',
-        'Its computer heats up and slows down: it walks by ever smaller networks, then stands',
+        'The computer overheats: the robot uses ever smaller models, and then stops',
         severity=Severity('temperature', 'C', usual=105.0, most=150.0),
     ),
     FailureKind(
         'poisoned_weights',
-        'Weights of the best network that it walks by are wrong: its answers are no numbers',
+        "The best walking model's weights are corrupted, so its outputs are NaN",
     ),
-    FailureKind('model_kill', 'The process of the best network that it walks by is killed'),
+    FailureKind('model_kill', 'The process of the best walking model is killed'),
     FailureKind(
         'memory_pressure',
-        'Its computer has memory for the smallest network that it walks by alone',
+        'The computer has only enough memory for the smallest walking model',
     ),
     FailureKind(
         'cpu_starvation',
-        'Busy processes take the core of its own walking process; needs `walks_by`',
-        severity=Severity('share of the time that they spin', '', usual=0.8, most=0.95),
+        "Busy processes compete for the walking policy's core; needs `walks_by`",
+        severity=Severity('share of the time that they are busy', '', usual=0.8, most=0.95),
     ),
-    FailureKind('sensor_dropout', 'A sensor falls silent', takes=SENSOR),
-    FailureKind('sensor_freeze', 'A sensor shows the same for ever', takes=SENSOR),
-    FailureKind(
-        'sensor_bias', 'A sensor is off by as much all the time', severity=ERRORS, takes=SENSOR
-    ),
-    FailureKind('sensor_noise', 'A sensor scatters', severity=ERRORS, takes=SENSOR),
-    FailureKind('sensor_nan', 'What a sensor tells is no number', takes=SENSOR),
-    FailureKind('camera_blackout', 'Its head camera is black: it recognises nothing'),
+    FailureKind('sensor_dropout', 'A sensor stops publishing', takes=SENSOR),
+    FailureKind('sensor_freeze', 'A sensor keeps repeating its last reading', takes=SENSOR),
+    FailureKind('sensor_bias', 'A sensor has a constant offset', severity=ERRORS, takes=SENSOR),
+    FailureKind('sensor_noise', "A sensor's readings are noisy", severity=ERRORS, takes=SENSOR),
+    FailureKind('sensor_nan', "A sensor's readings are NaN", takes=SENSOR),
+    FailureKind('camera_blackout', "The head camera's images are black, so nothing is detected"),
     FailureKind(
         'partition',
-        'It is cut off from the others, alone or with companions',
+        'The robot is cut off from the others, alone or with the named robots',
         Lasts.AS_TOLD,
         takes=frozenset({'companions'}),
     ),
     FailureKind(
         'radio_range',
-        'Its radio does not reach far: it and those beyond do not hear each other',
+        "The radio's range shrinks, which cuts off the robots beyond it",
         severity=Severity('range', 'm', usual=4.0, most=1000.0),
     ),
-    FailureKind('occlusion', 'Walls and shelves between it and others keep them from each other'),
+    FailureKind('occlusion', 'Walls and shelves block the radio between this robot and others'),
     FailureKind(
         'message_loss',
-        'Some of what it sends, and is sent, is lost',
+        'Some messages to and from the robot are lost',
         severity=Severity('share that is lost', '', usual=0.3, most=1.0),
     ),
     FailureKind(
         'message_delay',
-        'What it sends, and is sent, arrives late',
+        'Messages to and from the robot are delayed',
         severity=Severity('delay', 'ms', usual=100.0, most=5000.0),
     ),
     FailureKind(
         'low_bandwidth',
-        'Its radio carries little: what it sends, and is sent, waits its turn or is lost',
-        severity=Severity('what it carries each way', 'kB/s', usual=2.0, most=1e5),
+        'The radio has little bandwidth, so messages queue or are dropped',
+        severity=Severity('bandwidth in each direction', 'kB/s', usual=2.0, most=1e5),
     ),
     FailureKind(
         'blocked_aisle',
-        'Crates block the lane ahead of it, or the one that is named',
+        'Crates block the named lane, or else the lane ahead of the robot',
         takes=frozenset({'lane'}),
     ),
     FailureKind(
         'jammed_door',
-        'A door jams in the lane ahead of it, or in the one that is named',
+        'A door jams in the named lane, or else in the lane ahead of the robot',
         takes=frozenset({'lane'}),
     ),
     FailureKind(
         'slow_disk',
-        'Its disk is slow: what it must have written before it speaks or acts waits',
+        'The disk is slow, which delays everything that waits for a write',
         severity=Severity('delay of each write', 'ms', usual=200.0, most=5000.0),
     ),
     FailureKind(
         'fast_clock',
-        'The steady clock of its computer runs fast: its leases end early',
+        "The steady clock runs fast, so the robot's leases end early",
         severity=CLOCK_ERROR,
     ),
     FailureKind(
         'slow_clock',
-        'The steady clock of its computer runs slow: it believes in its leases for too long',
+        "The steady clock runs slow, so the robot's leases last too long",
         severity=CLOCK_ERROR,
     ),
-    FailureKind('process_kill', 'Its process is killed', Lasts.AN_INSTANT),
-    FailureKind('process_pause', 'Its process stands still, and then goes on', Lasts.AS_TOLD),
-    FailureKind(MEND, 'No failure: ends all that is wrong with it', Lasts.AN_INSTANT),
+    FailureKind('process_kill', "The robot's process is killed", Lasts.AN_INSTANT),
+    FailureKind(
+        'process_pause', "The robot's process is frozen, and then continues", Lasts.AS_TOLD
+    ),
+    FailureKind(MEND, "Clears all of the robot's failures", Lasts.AN_INSTANT),
 )
 FAILURES: Mapping[str, FailureKind] = {kind.name: kind for kind in KINDS}
 """By name, in the order in which they are shown."""

@@ -138,7 +138,7 @@ class Guest:
 
     def _hear_bite(self, action: Break, bite: Bite) -> None:
         failure = action.fault.failure
-        verb = 'bit' if bite.has_bitten else 'did not bite'
+        verb = 'took effect on' if bite.has_bitten else 'had no effect on'
         self._tell(f'{failure} {verb} {action.robot}: {bite.detail}')
         if not bite.has_bitten:
             self.harmless.append(f'{failure} of {action.robot}')

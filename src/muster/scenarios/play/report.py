@@ -70,7 +70,7 @@ def _tasks(summary: RunSummary) -> Table:
 
 def _faults(summary: RunSummary) -> Table:
     table = _table('Faults')
-    for heading in ('at', 'robot', 'what', 'bit', 'measured'):
+    for heading in ('at', 'robot', 'failure', 'took effect', 'measured'):
         table.add_column(heading, justify='right' if heading == 'at' else 'left')
     for fault in summary.faults:
         what = fault.failure.replace('_', ' ') + (' (the leader)' if fault.was_leader else '')
@@ -80,8 +80,8 @@ def _faults(summary: RunSummary) -> Table:
 
 
 def _apart(lines: Iterable[ApartLine]) -> Table:
-    table = _table('Done while nobody led')
-    for heading in ('robot', 'task', 'what became of it'):
+    table = _table('Done without a leader')
+    for heading in ('robot', 'task', 'outcome'):
         table.add_column(heading)
     for line in lines:
         style = '' if line.became == 'counts' else 'yellow'
@@ -91,7 +91,7 @@ def _apart(lines: Iterable[ApartLine]) -> Table:
 
 def _verdicts(verdicts: Iterable[Verdict]) -> Table:
     table = _table('Invariants, from the recorded events')
-    for heading in ('', 'promise', 'verdict', 'evidence'):
+    for heading in ('', 'invariant', 'verdict', 'evidence'):
         table.add_column(heading)
     for verdict in verdicts:
         told = _verdict_word(verdict)
@@ -128,7 +128,7 @@ def _failover_line(failover: Failover) -> Text:
 
 
 def _return_line(back: Return) -> Text:
-    ending = 'was not taken in again'
+    ending = 'did not rejoin'
     if back.joined:
         ending = f'joined again and was awarded {back.awards_since} tasks since'
     return Text(f'Return: {back.robot} was away for {back.away_s:.1f} s, {ending}')

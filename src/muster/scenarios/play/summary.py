@@ -224,13 +224,13 @@ def _shortcomings(
             yield f'request {answer.data.get("request_id")} was refused: {answer.detail}'
     for fault in faults:
         if not fault.has_bitten:
-            yield f'{fault.failure} of {fault.robot} did not bite: {fault.detail}'
+            yield f'{fault.failure} of {fault.robot} had no effect: {fault.detail}'
     for failover in failovers:
         if failover.took_s is None:
             yield f'nobody took over from {failover.died}'
     for back in returns:
         if not back.joined:
-            yield f'{back.robot} came back but was not taken in again'
+            yield f'{back.robot} restarted but did not rejoin'
     for record in history:
         if record.kind == PROCESS_GIVEN_UP and record.detail not in told:
             yield record.detail
