@@ -8,6 +8,7 @@ This folder is installed in share/muster, and `muster.runtime.preparation` calls
 
 from __future__ import annotations
 
+import hashlib
 import os
 import sys
 from collections.abc import Sequence
@@ -32,6 +33,15 @@ class Installation(Clone):
     @property
     def state(self) -> Path:
         return self.environment / 'var' / 'muster'
+
+
+class SharedInstallation(Installation):
+    """An installation that this user cannot prepare. numba then caches kernels for each user."""
+
+    @property
+    def state(self) -> Path:
+        cache = Path(os.environ.get('XDG_CACHE_HOME') or Path.home() / '.cache')
+        return cache / 'muster' / hashlib.sha256(os.fsencode(self.root)).hexdigest()[:16]
 
 
 def compile_kernels(clone: Clone, runner: Runner) -> None:
@@ -69,7 +79,7 @@ def main(share: str, parts: Sequence[str]) -> int:
     stages = [stage for part in parts for stage in PARTS[part]]
     if not stale(stages, installation, digests(stages, installation)):
         return 0
-    if sys.prefix == sys.base_prefix or not os.access(sys.prefix, os.W_OK):
+    if not is_own_environment():
         print(
             f'{sys.prefix} is not a virtual environment that you can write to: install muster '
             'into one, or run `muster prepare` as its owner.'
@@ -77,3 +87,22 @@ def main(share: str, parts: Sequence[str]) -> int:
         return 1
     print(f'Preparing muster in {sys.prefix}. This happens once and takes a few minutes.')
     return bring_up(installation, stages)
+
+
+def kernels_only(share: str) -> int:
+    """Compile the kernels unless that is done, in any kind of environment; the exit status."""
+    installation = (Installation if is_own_environment() else SharedInstallation)(Path(share))
+    stages = PARTS['kernels']
+    try:
+        if not stale(stages, installation, digests(stages, installation)):
+            return 0
+        installation.state.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        print(f'The kernels cannot be compiled ahead ({error}), so the runs will start slowly.')
+        return 1
+    print('Preparing muster. This happens once and can take a few minutes.')
+    return bring_up(installation, stages)
+
+
+def is_own_environment() -> bool:
+    return sys.prefix != sys.base_prefix and os.access(sys.prefix, os.W_OK)

@@ -13,8 +13,10 @@ import contextlib
 import importlib
 import os
 import sys
+from collections.abc import Callable
 from importlib.util import find_spec
 from pathlib import Path
+from types import ModuleType
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.share import share_folder
@@ -28,6 +30,17 @@ def prepare_at_first_use(*, simulates: bool = False) -> None:
         os.environ['AMENT_PREFIX_PATH'] = sys.prefix
     if _builds_interfaces():
         prepare(everything=simulates)
+
+
+def prepare_kernels() -> None:
+    """Compile the allocation kernels once, with progress, before worker processes need them.
+
+    Otherwise every worker would compile them for itself, in silence. That remains the fallback if
+    this fails. In a checkout, `make setup` has compiled them.
+    """
+    share = share_folder()
+    if share.parts[-2:] == ('share', 'muster') and find_spec('numba'):
+        _run(lambda installed: installed.kernels_only(str(share)))
 
 
 def prepare(*, everything: bool = True) -> None:
@@ -45,19 +58,23 @@ def prepare(*, everything: bool = True) -> None:
     parts = ['interfaces'] if _builds_interfaces() else []
     if everything:
         parts += ['models', 'kernels'] if find_spec('pybullet') else ['kernels']
-    share = share_folder()
-    sys.path.insert(0, str(share / 'tools'))
+    if _run(lambda installed: installed.main(str(share_folder()), parts)):
+        raise ConfigurationError('the installation is not prepared: see the messages above')
+    importlib.invalidate_caches()
+
+
+def _run(stages: Callable[[ModuleType], int]) -> int:
+    """Run stages of `bootstrap.installed` with their output on standard error; the exit status."""
+    sys.path.insert(0, str(share_folder() / 'tools'))
     try:
         installed = importlib.import_module('bootstrap.installed')
     finally:
         del sys.path[0]
     with contextlib.redirect_stdout(sys.stderr):
-        status = installed.main(str(share), parts)
+        status = stages(installed)
     if status > 128:
         raise KeyboardInterrupt
-    if status:
-        raise ConfigurationError('the installation is not prepared: see the messages above')
-    importlib.invalidate_caches()
+    return status
 
 
 def _has_ros_wheels() -> bool:

@@ -19,6 +19,7 @@ from muster.cli.arguments.workers import scheduler_option
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.cli.terminal.run_progress import RunProgress
 from muster.client.exits import ExitCode
+from muster.runtime.preparation import prepare_kernels
 
 if TYPE_CHECKING:
     from muster.scenarios.campaigns.running import Job
@@ -95,6 +96,7 @@ def campaign(
     path = find_config(file, 'campaigns')
     plan = read_campaign(path)
     if seed is not None:
+        prepare_kernels()
         sys.exit(_one_run(Job(plan, chosen(plan, only), seed), as_json))
     stage = check_plan(plan)
     is_virtual = plan.campaign.engine == 'virtual'
@@ -107,6 +109,8 @@ def campaign(
             store.forget_unfinished()
         before = sum(store.counts().values())
         if before < plan.size and not report_only:
+            if not scheduler:
+                prepare_kernels()
             echo(f'{plan.size - before} of {plan.size} runs to make, into {folder}', err=True)
             processes = jobs or (len(os.sched_getaffinity(0)) if is_virtual else 1)
             shown = RunProgress(plan.size - before)

@@ -20,6 +20,7 @@ from muster.cli.terminal.output import echo, json_option
 from muster.cli.terminal.run_progress import RunProgress
 from muster.cli.terminal.simulation_report import failure_text, team_summary
 from muster.client.exits import ExitCode
+from muster.runtime.preparation import prepare_kernels
 from muster.scenarios.runs.preflight import check_before_run
 
 
@@ -69,6 +70,8 @@ def rehearse(
     ignored = ignored_in(stage)
     if ignored and not as_json:
         echo('\n  '.join(('This rehearsal ignores or approximates:', *ignored)), err=True)
+    if trace or not scheduler:
+        prepare_kernels()
     if trace:
         run = rehearse_stage((stage, seeds[0]))
         echo('\n'.join(run.trace))

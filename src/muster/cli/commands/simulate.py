@@ -29,6 +29,7 @@ from muster.cli.terminal.simulation_report import (
     team_summary,
 )
 from muster.client.exits import ExitCode
+from muster.runtime.preparation import prepare_kernels
 from muster.runtime.processes.stop_signals import StopSignals
 
 if TYPE_CHECKING:
@@ -132,6 +133,8 @@ def simulate(
         if robots < squads:
             raise click.UsageError(f'{robots} robots do not make {squads} squads')
     seconds = seconds or (TEAM_SECONDS if is_team else GROUP_SECONDS)
+    if is_team and (trace or not scheduler):
+        prepare_kernels()
     if trace:
         assert seeds is not None
         sys.exit(_trace(is_team, seeds[0], robots, squads, seconds))
