@@ -81,6 +81,8 @@ nav:
   - Reference:
       - reference/cli.md
       - reference/files.md
+      - reference/client.md
+      - reference/skills.md
       - reference/limits.md
       - reference/topics.md
       - reference/services.md

@@ -1,5 +1,5 @@
 # What the robot has begun it ends. What it has not begun others do, before it has to stand.
-title: A computer heats up, its robot walks by ever smaller networks and then stands, and others do its heavy work
+title: A computer heats up, its robot falls back to smaller models and then stops, and others do its heavy work
 team: trio
 time_limit_s: 300
 tasks:

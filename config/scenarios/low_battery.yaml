@@ -1,5 +1,5 @@
 # What is left would not bring the robot through its work: it gives back what it has not begun, and charges.
-title: A battery fails at work, its robot goes to a dock, and others do what it had before it
+title: A battery fails at work, its robot goes to a dock, and others take over its tasks
 team: trio
 time_limit_s: 240
 tasks:

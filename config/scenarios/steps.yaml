@@ -1,5 +1,5 @@
 # The conveyor has steps over it at two places: when one is blocked, the others go over by the other.
-title: Robots carry and inspect over steps, one is blocked, and they take the others
+title: Robots carry and inspect across steps, and take another flight when one is blocked
 team: platform
 time_limit_s: 240
 tasks:

@@ -1,5 +1,5 @@
 # A leader that is heard badly keeps leading; a robot out of range is given nothing new until it is back.
-title: The radio gets bad, slow and short, and the team works on
+title: The radio loses and delays messages and its range shrinks, and the team keeps working
 team: trio
 time_limit_s: 240
 tasks:

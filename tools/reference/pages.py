@@ -12,6 +12,7 @@ from pathlib import Path
 from reference.commands import describe_commands
 from reference.failures import describe_failures
 from reference.interfaces import describe_actions, describe_messages, describe_services
+from reference.python_api import describe_client, describe_skill_interface
 from reference.scenarios import describe_scenarios
 from reference.skills import describe_skills, describe_troubles
 from reference.task_life import describe_task_life
@@ -23,6 +24,8 @@ PARTS: dict[str, Callable[[], str]] = {
     'services': describe_services,
     'actions': describe_actions,
     'commands': describe_commands,
+    'client': describe_client,
+    'skill-interface': describe_skill_interface,
     'task-life': describe_task_life,
     'failures': describe_failures,
     'scenarios': describe_scenarios,

@@ -225,7 +225,7 @@ class AsyncClient:
         return await self.request(types.Amend(_id(request_id), task_id, spec))
 
     async def cancel(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
-        """End a task, wherever it is in its life."""
+        """Cancel a task, whether it is waiting or running."""
         return await self.request(types.Cancel(_id(request_id), task_id))
 
     async def take_back(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
@@ -233,7 +233,7 @@ class AsyncClient:
         return await self.request(types.TakeBack(_id(request_id), task_id))
 
     async def confirm(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
-        """Let a mission go on that waits at a `confirm` step."""
+        """Continue a mission that is waiting at a `confirm` step."""
         return await self.request(types.Confirm(_id(request_id), task_id))
 
     async def interrupt(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
@@ -241,7 +241,7 @@ class AsyncClient:
         return await self.request(types.Interrupt(_id(request_id), task_id))
 
     async def resume_task(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
-        """Let an interrupted task go on."""
+        """Resume an interrupted task."""
         return await self.request(types.Interrupt(_id(request_id), task_id, False))
 
     async def set_schedule(
@@ -284,7 +284,7 @@ class AsyncClient:
         return await self.request(types.SteerLearning(_id(request_id), action))
 
     async def close_lane(self, a: str, b: str, *, request_id: str | None = None) -> Response:
-        """Plan no route between two neighbouring places."""
+        """Close the lane between two neighbouring places."""
         return await self.request(types.SetLane(_id(request_id), a, b, True))
 
     async def open_lane(self, a: str, b: str, *, request_id: str | None = None) -> Response:
@@ -292,7 +292,7 @@ class AsyncClient:
         return await self.request(types.SetLane(_id(request_id), a, b, False))
 
     async def pause(self, *, hold: bool = False, request_id: str | None = None) -> Response:
-        """Have the team begin nothing new; with `hold`, also stop what it is doing."""
+        """Start no new tasks. With `hold`, also stop the running ones."""
         pause = Pause.HOLDING if hold else Pause.FINISHING
         return await self.request(types.SetPause(_id(request_id), pause))
 
@@ -328,7 +328,7 @@ class AsyncClient:
         return _checked(await self._transport.estop(robots, True, account()))
 
     async def release_estop(self, *robots: RobotId) -> StopReport:
-        """Let stopped robots go on, or all if none is named."""
+        """Release stopped robots, or all if none is named."""
         return _checked(await self._transport.estop(robots, False, account()))
 
     # Reading
@@ -358,7 +358,7 @@ class AsyncClient:
         return await self._transport.tasks(wanted, 2**31 if limit is None else limit, archived)
 
     async def task(self, task_id: TaskId) -> Task:
-        """One task, from the ledger or an archive; NotFoundError if there is none."""
+        """Return one task from the ledger or an archive. Raises NotFoundError if there is none."""
         return await self._transport.task(task_id, 0.0)
 
     async def wait(self, task_id: TaskId, timeout: float | None = None) -> Task:
@@ -399,7 +399,7 @@ class AsyncClient:
         return await self._transport.status()
 
     async def explain(self, task_id: TaskId) -> Explanation:
-        """Why a task has its robot, or none."""
+        """Explain why a task was awarded to its robot, or why it is still pending."""
         return await self._transport.explain(task_id)
 
     async def now(self) -> float:

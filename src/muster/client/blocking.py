@@ -39,13 +39,15 @@ class TaskHandle:
     _client: Client = field(repr=False, compare=False)
 
     def wait(self, timeout: float | None = None) -> Task:
-        """The task when it has ended, in whichever state; see `Client.wait`."""
+        """Wait until the task has ended, in any state, and return it; see `Client.wait`."""
         return self._client.wait(self.id, timeout)
 
     def cancel(self) -> Response:
+        """Cancel the task."""
         return self._client.cancel(self.id)
 
     def confirm(self) -> Response:
+        """Continue the mission from its `confirm` step."""
         return self._client.confirm(self.id)
 
 

@@ -19,11 +19,13 @@ class Getting(enum.Enum):
     """How far a journey has got."""
 
     UNDER_WAY = enum.auto()
+    """The robot is still walking."""
     THERE = enum.auto()
+    """The robot has arrived."""
     NOWHERE = enum.auto()
     """The pilot found no way."""
     ADRIFT = enum.auto()
-    """There is no pilot, or it does not do its work: another robot may get there."""
+    """The pilot is absent or does not work, so another robot may still get there."""
 
 
 @dataclass(frozen=True)
@@ -31,10 +33,13 @@ class Leg:
     """What a pilot wants for the next period."""
 
     getting: Getting = Getting.UNDER_WAY
+    """The state of the journey."""
     command: Twist2D = STANDING
+    """The velocity until the next step."""
     remaining_m: float = 0.0
-    """0 while it is not known."""
+    """[m] distance to the goal; 0 while it is not known."""
     path: tuple[Pose2D, ...] = ()
+    """The route still ahead."""
     detail: str = ''
     """Why it ended."""
 

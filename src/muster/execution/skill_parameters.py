@@ -29,14 +29,18 @@ class Parameter:
     """One entry of a skill's attribute `PARAMETERS`."""
 
     name: str
+    """The key in the task's parameters."""
     help: str = ''
+    """Shown beside the dashboard's field."""
     type: Type = 'text'
     """`place`, `parcel` and `robot` are chosen from the team's names. `any` is read as JSON where
     it is JSON, and else as text."""
     default: Any = None
     """Shown as a hint: a field that is left empty is not sent."""
     is_required: bool = False
+    """The field may not be left empty."""
     choices: tuple[str, ...] = ()
+    """The values to choose from; empty allows any."""
     limits: tuple[float, float] = (-math.inf, math.inf)
     """The least and the greatest number."""
 

@@ -39,9 +39,9 @@ class Sight:
     """What the detector of a robot's camera saw in one picture."""
 
     taken_s: float
-    """[s] when; another picture has another time."""
+    """[s] when the image was taken. A new value means a new image."""
     things: tuple[tuple[str, Pose2D], ...] = ()
-    """What it is, such as `parcel`, and where, in the map frame."""
+    """The kind of each detection, such as `parcel`, and its pose in the map frame."""
 
 
 class PilotAccess(Protocol):
@@ -67,27 +67,28 @@ class BodyView:
     battery: float
     """[0..1] state of charge."""
     is_fallen: bool
+    """The robot lies on the floor."""
     neighbours: tuple[Pose2D, ...] = ()
     """Other robots and people within sensing range, in the map frame."""
     objects: Mapping[str, Pose2D] = field(default_factory=dict)
-    """Things that perception recognises, by name (parcels), in the map frame, wherever they are or
-    whoever holds them; `FALLEN` robots and `SHUT` doors."""
+    """Recognised objects by name, with their poses in the map frame, including parcels that a
+    robot holds. Names of fallen robots begin with `FALLEN`, and of shut doors with `SHUT`."""
     sight: Sight | None = None
-    """The newest picture; None until there is one, and for skills that do not ask for it with
-    `SkillStep.looks`."""
+    """The detections in the newest camera image. It is None until there is one, and unless the
+    skill sets `SkillStep.looks`."""
     is_holding: bool = False
     """The gripper holds something."""
     is_sitting: bool = False
-    """On a seat; a body that sits gets up when it is told to walk."""
+    """The robot is on a seat. It gets up when it is commanded to walk."""
     sensed_age_s: float = 0.0
     """[s] since the newest odometry; skills stop when it grows."""
     lost_capabilities: frozenset[str] = frozenset()
-    """What the robot could do, and cannot at present: see `BodyLimits`."""
+    """Capabilities that the robot lacks at present: see `BodyLimits`."""
     wait_at: Pose2D | None = None
-    """The way leads into a part of the roadmap with room for one robot, and it is another one's
-    turn: wait here until this is None, and go on showing the same `SkillStep.path` meanwhile."""
+    """Set while the path leads into a zone or aisle that the robot may not enter yet. Wait at this
+    pose until it is None, and keep reporting the same `SkillStep.path`."""
     conditions: RouteConditions = field(default_factory=RouteConditions)
-    """Closed and blocked lanes, as bids reckon with them: see `Roadmap.set_conditions`."""
+    """The closed and blocked lanes, as bids see them: see `Roadmap.set_conditions`."""
     is_held: bool = False
     """The body waits for a door or a lift on its path, and ignores commands until then."""
     piloting: PilotAccess | None = None
@@ -101,25 +102,27 @@ class SkillStep:
     """What a skill wants for the next period, and whether it has ended."""
 
     command: Twist2D = STANDING
+    """The velocity until the next step; zero by default."""
     grip: bool | None = None
     """Close (True) or open (False) the gripper; None leaves it as it is."""
     sit: bool | None = None
     """Sit down (True) or get up (False), where the body can; None leaves it as it is."""
     looks: bool = False
-    """Have the pictures of the camera looked at: see `BodyView.sight`."""
+    """Run the detector on the camera's images, to get `BodyView.sight`."""
     progress: float = 0.0
-    """[0..1]"""
+    """[0..1] share of the task that is done."""
     activity: str = ''
+    """What the robot is doing, in words for operators."""
     outcome: Outcome | None = None
-    """None while under way."""
+    """How the attempt has ended; None while it is under way."""
     detail: str = ''
-    """Why it ended."""
+    """Why the attempt has ended, in words for operators."""
     trouble: Trouble = Trouble.NONE
-    """The same for programs, when it failed."""
+    """Why the attempt has failed, as a number for programs."""
     path: tuple[Pose2D, ...] = field(default=())
-    """The way still ahead. Zones, doors, lifts and speed limits are found along it."""
+    """The route still ahead. Zones, doors, lifts and speed limits are found along it."""
     obstacle: Pose2D | None = None
-    """A point on a lane at which it has just found no way past; the team routes around it."""
+    """A point on a lane that the robot cannot get past; the team routes around it."""
     carries: str = ''
     """The name in `BodyView.objects` of the task's parcel, while the body holds it. The team
     records it, and where it is left if the attempt ends early."""

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""go_to: walk through all stops of a task, in order, and stand on the last one as it says."""
+"""go_to: walk through all stops of a task, in order, and face the heading of the last one."""
 
 from __future__ import annotations
 

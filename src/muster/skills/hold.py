@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""hold: walk to a place and stand there: to keep a way free, to be at hand, to wait."""
+"""hold: walk to a place and stand there for the duration of the task."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""inspect: walk to a place, face what is to be seen there, look at it for a while, and say what
-was there."""
+"""inspect: walk to a place, face its heading, look for a while, and report what the camera
+detected."""
 
 from __future__ import annotations
 

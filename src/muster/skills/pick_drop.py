@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""pick and drop: the two halves of `carry_parcel`, as steps of a mission."""
+"""pick and drop: pick up a parcel, or set it down, as a step of a mission."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def _there_and_back(spec: TaskSpec, stop: Stop) -> TaskSpec:
 
 
 class Pick(CarryParcel):
-    """Fetch the parcel at the one stop, and keep hold of it. Parameters as for `carry_parcel`."""
+    """Fetch the parcel at the one stop, and keep hold of it. Parameters: as for `carry_parcel`."""
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1:

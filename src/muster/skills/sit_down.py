@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""sit_down: walk to a seat, sit down there, and rest until there is something to walk for."""
+"""sit_down: walk to a seat, sit down there, and stay seated until the robot has to walk again."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
-# What keeps a robot's body below its best at present: told by whatever notices, such as a controller that
-# runs on a smaller model, or a monitor of temperatures. Published when it changes and once a second; of
-# several sources the strictest counts, and one that has been silent for three seconds does not.
+# Current restrictions of a robot's body. Any node may publish them, such as a controller that has fallen back
+# to a smaller model, or a temperature monitor. Publish on each change and once a second. The strictest source
+# counts, and a source that has been silent for three seconds is ignored.
 
-string source                 # who says so
+string source                 # name of the publisher
 float32 speed_factor          # [0..1] of its usual speed; 0: it must stand, and takes no work
-string[] lost_capabilities    # of those that the team file gives it
-string reason                 # for people; empty: nothing is in its way
+string[] lost_capabilities    # capabilities from the team file that the robot lacks at present
+string reason                 # text for operators; empty: no restriction

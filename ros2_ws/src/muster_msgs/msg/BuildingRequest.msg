@@ -3,5 +3,5 @@
 builtin_interfaces/Time stamp
 string robot
 string[] doors                # automatic doors to hold open; all others may close
-string lift                   # the lift that the team has leased to it; empty: none
+string lift                   # the lift that the robot has reserved; empty: none
 string level                  # where that lift is to go, and to hold its doors open

@@ -1,9 +1,9 @@
-# Why a task is with the robots that have it, or why none has it.
+# Why a task was awarded to its robots, or why it has not been awarded.
 
 string task_id
 uint8 state                   # as in Task
 uint32 attempt
-string[] crew                 # who has it, or had it last; empty = nobody yet
+string[] crew                 # the robots that have the task, or had it last; empty = none yet
 string summary                # in words: who, when and why, or what it waits for
 string how                    # "auction", "trade" or "backup"; empty = nothing is on record
 uint32 number                 # of that auction or trade, in its leader's term
@@ -13,4 +13,4 @@ float64 gain                  # [weighted s] what a trade saved the team, all it
 Offer[] offers                # the winners' first, then the cheapest others
 Refusal[] refusals            # robots that made no offer
 string[] silent               # robots that were asked and did not answer in time
-string[] waits_for            # of a task that waits: for what, in words
+string[] waits_for            # for a waiting task: what it waits for, in words

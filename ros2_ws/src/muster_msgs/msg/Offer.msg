@@ -1,4 +1,4 @@
-# What a robot offered to do a task for.
+# A robot's bid for a task.
 
 string robot
 bool won

@@ -1,4 +1,4 @@
-# How much there is, or must be, of something that can be measured or counted.
+# A named amount that a robot has, or that a task requires.
 
-string name                   # of what, with its unit: "payload_kg", "hands"
+string name                   # with its unit, e.g. "payload_kg" or "hands"
 float64 value

@@ -1,4 +1,4 @@
-# A robot's own word about itself, 2 Hz, latched.
+# A robot's report of its own state, 2 Hz, latched.
 
 uint8 FOLLOWER=0
 uint8 CANDIDATE=1
@@ -16,10 +16,10 @@ float64 x                     # [m] map frame
 float64 y                     # [m] map frame
 float64 yaw                   # [rad] map frame
 float64 battery               # [0..1] state of charge
-string[] capabilities         # when nothing is wrong with it
-Quantity[] quantities         # when nothing is wrong with it
+string[] capabilities         # those of the healthy robot
+Quantity[] quantities         # those of the healthy robot
 string[] lost_capabilities    # in its present mode
-Quantity[] limits             # amounts of which it has less in its present mode, and how much
+Quantity[] limits             # quantities that its present mode reduces, with their reduced values
 float64 speed_factor          # [0..1] of its usual speed in its present mode
 string task_id                # executing; empty when idle
 uint32 attempt
@@ -35,7 +35,7 @@ float64 lease_remaining_s     # [s] left of the authority to do exclusive work; 
 uint64 envelopes_sent
 uint64 envelopes_received
 uint64 envelopes_dropped      # malformed, foreign or replayed
-GroupStatus[] groups          # its share in each consensus group that it is a member of
+GroupStatus[] groups          # its state in each consensus group that it is a member of
 uint64 bytes_sent             # [bytes] of those envelopes, without what the transport adds
 uint64 bytes_received         # [bytes]
-TalkStatus[] talk             # what was in them, by kind
+TalkStatus[] talk             # its network traffic by kind of message

@@ -1,5 +1,5 @@
-# Messages of one kind between a robot and the others, since its process began. Those for one robot at one moment
-# share an envelope; what envelopes add is not counted here, but in bytes_sent and bytes_received of RobotStatus.
+# A robot's network traffic of one message kind, since its process started. Several messages can share an
+# envelope; the envelopes' overhead is counted only in bytes_sent and bytes_received of RobotStatus.
 
 string kind                   # e.g. "team.heartbeat"; see docs/reference/topics.md
 uint64 sent                   # a message to the whole squad counts once

@@ -3,32 +3,32 @@
 
 uint8 SUBMIT=0                # make a task of spec
 uint8 CANCEL=1                # cancel task_id
-uint8 AMEND=2                 # make task_id what spec says; robots that have it stop, and it is awarded anew
+uint8 AMEND=2                 # replace the spec of task_id; its robots stop, and it is awarded again
 uint8 TAKE_BACK=3             # robots that have task_id stop, and others do it
-uint8 CLOSE_LANE=4            # nobody can walk between lane_from and lane_to, two neighbouring places
-uint8 OPEN_LANE=5             # everybody can again
-uint8 LEAVE=6                 # robot takes no more work, ends or gives back what it has, and leaves the team
-uint8 PAUSE=7                 # robots end what they are at, and begin nothing new
-uint8 HOLD=8                  # robots stop what they are at, and stand still
-uint8 RESUME=9                # after PAUSE or HOLD: they go on
-uint8 SEND_HOME=10            # robot ends what it is at, goes home, and takes no work
+uint8 CLOSE_LANE=4            # close the lane between lane_from and lane_to
+uint8 OPEN_LANE=5             # open that lane again
+uint8 LEAVE=6                 # robot finishes its task, returns the others and leaves the team
+uint8 PAUSE=7                 # robots finish their current tasks and start no new ones
+uint8 HOLD=8                  # robots stop their current tasks and stand still
+uint8 RESUME=9                # end a PAUSE or HOLD
+uint8 SEND_HOME=10            # robot finishes its task, goes home and takes no work
 uint8 CALL_BACK=11            # after SEND_HOME: robot works again
-uint8 PIN=12                  # robot, or all robots of a squad of that name, stay where they are; see squad
-uint8 UNPIN=13                # the team may have them change squads again
-uint8 CONFIRM=14              # the mission task_id, which waits for a confirmation, goes on
+uint8 PIN=12                  # robot, or all robots of the squad of that name, stay in their squad; see squad
+uint8 UNPIN=13                # the team may move them between squads again
+uint8 CONFIRM=14              # continue the mission task_id, which waits for a confirmation
 uint8 INTERRUPT=15            # robots that have task_id stop, and it waits for RESUME_TASK
-uint8 RESUME_TASK=16          # after INTERRUPT: it is awarded again; a mission goes on from its step
+uint8 RESUME_TASK=16          # after INTERRUPT: award task_id again; a mission continues from its step
 uint8 SET_SCHEDULE=17         # spec recurs; task_id names the schedule. See docs/missions.md
 uint8 REMOVE_SCHEDULE=18      # the schedule that task_id names makes no more tasks
-uint8 CHECK=19                # answer as to a SUBMIT of spec with the request id task_id, and change nothing
+uint8 CHECK=19                # check spec as a SUBMIT with the request id task_id would, and change nothing
 uint8 ROLLOUT=20              # start or steer the roll-out of the ladder task_id. See docs/rollouts.md
 uint8 LEARNING=21             # freeze, thaw or reset what the team has learned, as task_id says
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
-uint8 operation               # one of the above
+uint8 operation               # one of the constants
 TaskSpec spec                 # with SUBMIT and AMEND
 string task_id                # with CANCEL, AMEND and TAKE_BACK
 string lane_from              # with CLOSE_LANE and OPEN_LANE: a place of the roadmap
 string lane_to                # with CLOSE_LANE and OPEN_LANE: its neighbour
 string robot                  # with LEAVE, SEND_HOME, CALL_BACK, PIN and UNPIN
-string squad                  # with PIN: to which robot is to belong; empty: to that in which it is
+string squad                  # with PIN: the squad that robot moves to; empty: its present squad
