@@ -6,8 +6,9 @@
     muster up three_squads --dashboard
     python tools/reference/page.py $(muster operators link) dashboard
 
-`dashboard_why` and `dashboard_robot` show what is chosen instead of the whole page; `warehouse`
-has more to say there.
+`dashboard_consensus` and `dashboard_events` show one tab instead of the whole page.
+`dashboard_why` and `dashboard_robot` show the selected task or robot; `warehouse` has more to say
+there.
 """
 
 from __future__ import annotations
@@ -42,6 +43,7 @@ CHOSEN = {
     'dashboard_robot': ('Robots', '.robot-row:has-text("carr")', '#details :text("Send home")'),
 }
 """The tab, what is chosen there, and what then appears."""
+TABS = {'dashboard_consensus': 'Consensus', 'dashboard_events': 'Events'}
 
 
 def main(address: str, *names: str) -> None:
@@ -63,6 +65,10 @@ def main(address: str, *names: str) -> None:
                 page.locator(row).last.click()
                 page.locator(has_come).wait_for()
                 save(page.locator('#details').screenshot(), name)
+            elif name in TABS:
+                page.get_by_role('tab', name=TABS[name]).click()
+                page.get_by_role('tab', name=TABS[name], selected=True).wait_for()
+                save(page.locator('.panel').screenshot(), name)
             else:
                 save(page.screenshot(), name)
 
