@@ -19,6 +19,7 @@ from muster.cli.arguments.workers import scheduler_option
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.cli.terminal.run_progress import RunProgress
 from muster.client.exits import ExitCode
+from muster.runtime.preparation import prepare_kernels
 
 if TYPE_CHECKING:
     from muster.scenarios.campaigns.running import Job
@@ -38,11 +39,11 @@ SHOWN = 10
     '--jobs',
     type=click.IntRange(1),
     default=None,
-    help='Processes.  [default: one per core; 1 for PyBullet]',
+    help='Worker processes.  [default: one per core; 1 for PyBullet]',
 )
 @scheduler_option
-@click.option('--retry', is_flag=True, help='Make the runs that crashed or hung again.')
-@click.option('--report-only', is_flag=True, help='Report the results so far; make no run.')
+@click.option('--retry', is_flag=True, help='Repeat the runs that crashed or hung.')
+@click.option('--report-only', is_flag=True, help='Report the results so far, and start no runs.')
 @click.option(
     '--seed', type=click.IntRange(0), help='Make one run with this seed, and print its trace.'
 )
@@ -50,7 +51,7 @@ SHOWN = 10
     '--only',
     multiple=True,
     metavar='AXIS=VALUE',
-    help='The configuration of that run.  [default: the first value of each axis]',
+    help='With --seed: the value of an axis for that run.',
 )
 @json_option
 def campaign(
@@ -95,6 +96,7 @@ def campaign(
     path = find_config(file, 'campaigns')
     plan = read_campaign(path)
     if seed is not None:
+        prepare_kernels()
         sys.exit(_one_run(Job(plan, chosen(plan, only), seed), as_json))
     stage = check_plan(plan)
     is_virtual = plan.campaign.engine == 'virtual'
@@ -107,6 +109,8 @@ def campaign(
             store.forget_unfinished()
         before = sum(store.counts().values())
         if before < plan.size and not report_only:
+            if not scheduler:
+                prepare_kernels()
             echo(f'{plan.size - before} of {plan.size} runs to make, into {folder}', err=True)
             processes = jobs or (len(os.sched_getaffinity(0)) if is_virtual else 1)
             shown = RunProgress(plan.size - before)
