@@ -6,7 +6,7 @@ what befalls it, is for the caller to say."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from muster.core.allocation.config import MotionProfile
@@ -23,9 +23,11 @@ from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.executor_body import Setting
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.legs import Legs
+from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import draw_clock
+from muster.simulation.faults import Fault
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.run import TeamRun
@@ -53,6 +55,8 @@ class GivenTeam:
     """Parcels of the world that appear where a task needs one."""
     has_neighbours: bool = True
     """Bodies in a world sense each other."""
+    pose_error_m: float = 0.0
+    pose_lag_s: float = 0.0
     legs: Mapping[RobotId, Legs] = field(default_factory=dict)
     """What moves bodies in a world, in place of `KinematicLegs`."""
 
@@ -63,7 +67,9 @@ class GivenTeamRun(TeamRun):
     It ends at `seconds`, which the caller may move, or as soon as `is_over` says so.
     """
 
-    def __init__(self, team: GivenTeam, seed: int, seconds: float) -> None:
+    def __init__(
+        self, team: GivenTeam, seed: int, seconds: float, faults: Sequence[Fault] = ()
+    ) -> None:
         self._team = team
         self.on_ended: Callable[[StartTask, SkillStep], None] = lambda start, last: None
         """Called with the last step of every attempt."""
@@ -73,7 +79,7 @@ class GivenTeamRun(TeamRun):
             seed,
             len(team.configs),
             seconds,
-            faults=(),
+            faults=faults,
             squads=len({one.squad for one in first.founders.values()}),
             has_operators=False,
             has_zones=bool(first.zones),
@@ -137,7 +143,9 @@ class GivenTeamRun(TeamRun):
             if team.world is None:
                 body = TimedBody(*parts)
             else:
-                body = KinematicBody(*parts, team.skills, truth, team.legs.get(name))
+                flaws = team.pose_error_m, team.pose_lag_s
+                odometry = Odometry(self._stream(f'pose {name}'), *flaws) if any(flaws) else None
+                body = KinematicBody(*parts, team.skills, truth, team.legs.get(name), odometry)
             # Wall clocks are set, as on one computer: a jump of the team's time after a restart
             # would count as missed deadlines.
             clock = replace(draw_clock(rng, config.membership.clock_drift), skew_s=0.0)

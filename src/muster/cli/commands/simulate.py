@@ -13,6 +13,7 @@ import sys
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import nullcontext
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 import click
@@ -45,14 +46,25 @@ GROUP_SECONDS = 20.0
 RANDOM_SEEDS = 10**9
 
 
+@dataclass(frozen=True)
+class _Runs:
+    """The options that decide what a seed stands for."""
+
+    group: str
+    robots: int | None
+    squads: int
+    seconds: float
+    has_neighbours: bool
+
+
 @click.command()
 @click.option(
     '--group',
-    type=click.Choice(['team', 'squads', 'consensus']),
+    type=click.Choice(['team', 'squads', 'consensus', 'floors']),
     default='team',
     show_default=True,
-    help='What to simulate: a team of one squad, a team of several squads, or a bare Raft '
-    'group with its clients.',
+    help='What to simulate: a team of one squad, a team of several squads, a bare Raft '
+    'group with its clients, or a team that walks a generated site.',
 )
 @click.option(
     '--seeds',
@@ -70,7 +82,7 @@ RANDOM_SEEDS = 10**9
     type=click.IntRange(1, 50),
     default=None,
     help='Size of the team or group.  [default: 5; for squads 3 each; for consensus 1, 3, 5 and 7 '
-    'in turn]',
+    'in turn; for floors 2 to 16]',
 )
 @click.option(
     '--squads',
@@ -91,6 +103,11 @@ RANDOM_SEEDS = 10**9
     default=None,
     help='Worker processes.  [default: one per core]',
 )
+@click.option(
+    '--neighbours',
+    is_flag=True,
+    help='For --group floors: robots sense each other, instead of having only odometry.',
+)
 @scheduler_option
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
 @json_option
@@ -105,6 +122,7 @@ def simulate(
     trace: bool,
     as_json: bool,
     scheduler: str = '',
+    neighbours: bool = False,
 ) -> None:
     """Test coordinators or Raft groups under random faults, in virtual time.
 
@@ -119,6 +137,9 @@ def simulate(
     is on disk. At the end, it checks that the group has converged and that the clients' history is
     linearizable.
 
+    On floors, each seed generates a site with crossings, dead ends, one-way loops and lifts.
+    Robots walk it with the real skills. A run also fails if a task is not done.
+
     A seed that fails is printed with a minimal list of faults that violate the same invariant, and
     with its trace. The same seed always repeats the same run.
     """
@@ -127,22 +148,25 @@ def simulate(
     is_team = group != 'consensus'
     if squads and group != 'squads':
         raise click.UsageError('--squads is for --group squads')
+    if neighbours and group != 'floors':
+        raise click.UsageError('--neighbours is for --group floors')
     squads = (squads or SQUADS) if group == 'squads' else 1
-    if is_team:
+    if is_team and group != 'floors':
         robots = robots or (TEAM_ROBOTS if squads == 1 else SQUAD_ROBOTS * squads)
         if robots < squads:
             raise click.UsageError(f'{robots} robots do not make {squads} squads')
     seconds = seconds or (TEAM_SECONDS if is_team else GROUP_SECONDS)
     if is_team and (trace or not scheduler):
         prepare_kernels()
+    runs = _Runs(group, robots, squads, seconds, neighbours)
     if trace:
         assert seeds is not None
-        sys.exit(_trace(is_team, seeds[0], robots, squads, seconds))
+        sys.exit(_trace(runs, seeds[0]))
     began = time.monotonic()
     shown = RunProgress(None if forever else len(seeds or DEFAULT_SEEDS))
     with StopSignals() if forever else nullcontext() as stop:
         wanted = seeds or DEFAULT_SEEDS if stop is None else _endless(seeds, stop)
-        result = _search(is_team, wanted, robots, squads, seconds, jobs, shown, scheduler)
+        result = _search(runs, wanted, jobs, shown, scheduler)
     shown.close()
     took_s = time.monotonic() - began
     failure = result.failure
@@ -152,7 +176,7 @@ def simulate(
         echo(headline(result.runs, seconds, took_s, failure is not None))
         echo(_summary(result))
         if failure is not None:
-            echo(_failure(failure, seconds), err=True)
+            echo(_failure(failure, runs), err=True)
     sys.exit(ExitCode.OK if failure is None else ExitCode.FAILED)
 
 
@@ -162,35 +186,37 @@ def _endless(seeds: range | None, stop: StopSignals) -> Iterator[int]:
     return itertools.takewhile(lambda seed: not stop.is_set, itertools.count(first))
 
 
-def _trace(is_team: bool, seed: int, robots: int | None, squads: int, seconds: float) -> ExitCode:
+def _trace(runs: _Runs, seed: int) -> ExitCode:
     from muster.simulation.campaign import run_of
     from muster.simulation.consensus.run import GroupRun
+    from muster.simulation.floors.run import draw_case, run_case
 
     run: RunResult | GroupResult
-    if is_team and robots is not None:
-        run = run_of(seed, robots, seconds, squads=squads).run()
+    if runs.group == 'floors':
+        run = run_case(draw_case(seed, runs.robots, runs.seconds, runs.has_neighbours))
+    elif runs.group != 'consensus' and runs.robots is not None:
+        run = run_of(seed, runs.robots, runs.seconds, squads=runs.squads).run()
     else:
-        run = GroupRun(seed, robots, seconds).run()
+        run = GroupRun(seed, runs.robots, runs.seconds).run()
     echo('\n'.join(run.trace))
     return ExitCode.FAILED if run.violation else ExitCode.OK
 
 
 def _search(
-    is_team: bool,
-    seeds: Iterable[int],
-    robots: int | None,
-    squads: int,
-    seconds: float,
-    jobs: int | None,
-    shown: RunProgress,
-    scheduler: str,
+    runs: _Runs, seeds: Iterable[int], jobs: int | None, shown: RunProgress, scheduler: str
 ) -> CampaignResult | GroupCampaignResult:
     from muster.simulation.campaign import run_campaign
     from muster.simulation.consensus.campaign import run_group_campaign
+    from muster.simulation.floors.run import run_floors
 
+    robots, seconds = runs.robots, runs.seconds
     jobs = jobs or len(os.sched_getaffinity(0))
-    if is_team and robots is not None:
-        return run_campaign(seeds, robots, seconds, jobs, shown.after, squads, scheduler)
+    if runs.group == 'floors':
+        return run_floors(
+            seeds, robots, seconds, runs.has_neighbours, jobs, shown.after, scheduler
+        )
+    if runs.group != 'consensus' and robots is not None:
+        return run_campaign(seeds, robots, seconds, jobs, shown.after, runs.squads, scheduler)
     return run_group_campaign(seeds, robots, seconds, jobs, shown.after, scheduler)
 
 
@@ -202,16 +228,19 @@ def _summary(result: CampaignResult | GroupCampaignResult) -> str:
     return group_summary(result)
 
 
-def _failure(failure: RunResult | GroupResult, seconds: float) -> str:
+def _failure(failure: RunResult | GroupResult, runs: _Runs) -> str:
     from muster.simulation.run import RunResult
 
-    if isinstance(failure, RunResult):
+    if runs.group == 'floors':
+        which = '--group floors' + f' --robots {runs.robots}' * bool(runs.robots)
+        which += ' --neighbours' * runs.has_neighbours
+    elif isinstance(failure, RunResult):
         which = f'--robots {failure.robots}'
         if failure.squads > 1:
             which = f'--group squads --squads {failure.squads} {which}'
     else:
         which = f'--group consensus --robots {failure.members}'
-    repeat = f'muster simulate {which} --seeds {failure.seed} --seconds {seconds:g} --trace'
+    repeat = f'muster simulate {which} --seeds {failure.seed} --seconds {runs.seconds:g} --trace'
     return failure_text(failure.seed, failure.violation, failure.faults, failure.trace, repeat)
 
 

@@ -137,10 +137,13 @@ class SimulatedBody(abc.ABC):
     def _report(self) -> None:
         """Tell the process the state of the body."""
 
+    def _sensed_pose(self) -> Pose2D:
+        return self.pose
+
     def _state(self, obstacles: tuple[Pose2D, ...] = ()) -> RobotReport:
         reason = self.unfit_reason
         return RobotReport(
-            pose=self.pose,
+            pose=self._sensed_pose(),
             battery=self.battery.level,
             is_fit=not reason,
             unfit_reason=reason,

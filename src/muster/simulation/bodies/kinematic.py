@@ -3,7 +3,7 @@
 
 """A body that runs the real skills: it integrates their commands, and has hands and a battery.
 
-Its sensors are those of the PyBullet simulator, without noise: odometry, the bodies and obstacles
+Its sensors are those of the PyBullet simulator: odometry, the bodies and obstacles
 within range, and all parcels, shut doors and fallen robots.
 """
 
@@ -25,6 +25,7 @@ from muster.runtime.files.world_file import DOCK, SEAT, World
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.executor_body import PERIOD_S, ExecutorBody, Setting
 from muster.simulation.bodies.legs import KinematicLegs, Legs
+from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.stand_in import VisitStops
 from muster.skills.navigation import Navigator
 from muster.skills.routing import Router
@@ -48,6 +49,7 @@ class KinematicBody(ExecutorBody):
     ----------
     skills : by task kind.
     truth : the body's true speed and power; by default those of its configuration.
+    odometry : how it senses its pose; by default exactly.
     legs : what moves it; by default `KinematicLegs`.
     """
 
@@ -61,11 +63,13 @@ class KinematicBody(ExecutorBody):
         skills: Mapping[str, SkillFactory],
         truth: MotionProfile | None = None,
         legs: Legs | None = None,
+        odometry: Odometry | None = None,
     ) -> None:
         super().__init__(config, pose, battery, setting)
         self._truth = truth or config.own_motion
         self._top_speed = self._truth.speed * TOP_OVER_MEAN
         self.legs = legs or KinematicLegs(setting.terrain, self._top_speed)
+        self._odometry = odometry
         self._rng = rng
         self._installed = skills
         self._moved_at = setting.agenda.now
@@ -125,8 +129,12 @@ class KinematicBody(ExecutorBody):
             self.pose = pose
             self._terrain.parcels.follow(self.robot, pose)
 
+    def _sensed_pose(self) -> Pose2D:
+        odometry = self._odometry
+        return self.pose if odometry is None else odometry.read(self.pose, self._agenda.now)
+
     def _view(self) -> BodyView:
-        terrain, here = self._terrain, self.pose
+        terrain, here = self._terrain, self._sensed_pose()
         is_holding = bool(terrain.parcels.held_by(self.robot))
         if self._work is None and not is_holding:  # an idle executor reads no more than this
             return BodyView(self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen)

@@ -46,9 +46,9 @@ class VisitStops:
         if self._walker is not None:
             leg = self._walker.step(body)
             self._longest_m = max(self._longest_m, leg.remaining_m)
-            progress = self._progress(0.5 - 0.5 * leg.remaining_m / self._longest_m)
+            progress = self._progress((self._longest_m - leg.remaining_m) / body.top_speed, body)
             if leg.getting is Getting.NOWHERE:
-                return failed(leg.detail, leg.trouble, self._progress(0.0))
+                return failed(leg.detail, leg.trouble, progress)
             if leg.getting is Getting.UNDER_WAY:
                 return SkillStep(
                     leg.command,
@@ -60,7 +60,7 @@ class VisitStops:
             self._walker = None
         self._since_s = body.now_s if self._since_s is None else self._since_s
         if (worked_s := body.now_s - self._since_s) < self._stay_s - 1e-6:
-            progress = self._progress(0.5 + 0.5 * worked_s / self._stay_s)
+            progress = self._progress(self._longest_m / body.top_speed + worked_s, body)
             return SkillStep(progress=progress, activity='working')
         self._done += 1
         if self._done == self._count:
@@ -69,5 +69,7 @@ class VisitStops:
         self._since_s, self._longest_m = None, 1e-9
         return self.step(body)
 
-    def _progress(self, share: float) -> float:
+    def _progress(self, spent_s: float, body: BodyView) -> float:
+        """[0..1] after so much of the time that the present stop takes, with the walk to it."""
+        share = spent_s / (self._longest_m / body.top_speed + self._stay_s)
         return (self._done + share) / self._count
