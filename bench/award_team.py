@@ -15,6 +15,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from importlib.util import find_spec
 from pathlib import Path
 from types import TracebackType
 
@@ -41,6 +42,11 @@ BUSY = 0.5
 """Share of a processor that no robot wants at rest."""
 STEP_M = 0.4
 """Between places: so near that nobody sets out yet to be there in time."""
+NO_INSTALLED_SKILLS = """
+import muster.runtime.skills
+muster.runtime.skills.entry_points = lambda group: ()
+"""
+"""Release 0.1 has its skills built in, and cannot load those that the installed version lists."""
 
 
 def grid_world(side: int) -> str:
@@ -72,6 +78,7 @@ class AwardTeam:
     keys : by which the robots know each other, if they do.
     prelude : Python that runs in each robot's process before the robot, with its name in `robot`.
     side : places along each side of the world. Robots are as much faster as it is larger.
+    source : the checkout whose robots run, if not the installed one.
     """
 
     def __init__(
@@ -82,6 +89,7 @@ class AwardTeam:
         keys: TeamKeys | None = None,
         prelude: str = '',
         side: int = 5,
+        source: Path | None = None,
     ) -> None:
         self.awarded_at: dict[str, float] = {}
         """[s] monotonic, by request: when the operator heard of its award."""
@@ -99,6 +107,10 @@ class AwardTeam:
             ROS_DOMAIN_ID=str(domain),
             ROS_AUTOMATIC_DISCOVERY_RANGE='LOCALHOST',
         )
+        if source is not None:
+            self._environment['PYTHONPATH'] = str(source / 'src')
+            if not (source / 'src' / 'muster' / 'skills').is_dir():
+                self._prelude += NO_INSTALLED_SKILLS
         os.environ.update(ROS_DOMAIN_ID=str(domain), ROS_AUTOMATIC_DISCOVERY_RANGE='LOCALHOST')
         self._processes: dict[str, subprocess.Popen[bytes]] = {}
         self._requests: dict[str, str] = {}
@@ -238,8 +250,19 @@ class AwardTeam:
             self._executor.spin_once(timeout_sec=0.01)
 
     def settle(self) -> None:
-        """Let time pass until no robot wants much of a processor, within reason: they start by
-        loading their compiled kernels."""
+        """Let time pass until all robots have loaded their compiled kernels, which those that do
+        not lead put off for some seconds."""
+        if find_spec('numba'):
+            self.until(self._all_have_numba, 'robots that load their kernels')
+        self.calm_down()
+
+    def _all_have_numba(self) -> bool:
+        self.spin(0.2)
+        maps = (Path('/proc', str(one.pid), 'maps') for one in self._processes.values())
+        return all('llvmlite' in one.read_text() for one in maps)
+
+    def calm_down(self) -> None:
+        """Let time pass until no robot wants much of a processor, within reason."""
         before = self._wanted()
         deadline = time.monotonic() + PATIENCE_S
         while time.monotonic() < deadline:

@@ -8,17 +8,23 @@ Figures and aims: docs/benchmarks.md. How each is measured: `README.md` in this 
 
 from __future__ import annotations
 
+import os
+import re
 import shutil
+import statistics
+import subprocess
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
 from aims import Aim, Bound
 from award_team import AwardTeam, TeamError
-from harness import Report, parser, percentile, publish
+from campaign_speed import ROOT, median_ratio, source_of
+from harness import Peer, Report, parser, percentile, publish
 
 LATENCIES = 200
 """Tasks asked for one after the other."""
@@ -26,11 +32,15 @@ BURST = 500
 BATCH = 50
 BATCHES = 6
 IDLE_S = 3.0
-FOLDER = Path(__file__).resolve().parents[1] / 'build' / 'bench' / 'awards'
+RELEASE = '866afaf9'
+FOLDER = ROOT / 'build' / 'bench' / 'awards'
+EXPORTS = ROOT / 'build' / 'bench' / 'versions'
+COMPILE = 'from muster.core.allocation.search import warm; warm()'
 AIMS = {
     'award_latency_ms_p50': Aim(Bound.AT_MOST, 20.0),
     'award_latency_ms_p99': Aim(Bound.AT_MOST, 60.0),
     'tasks_per_second_ros': Aim(Bound.AT_LEAST, 200.0),
+    'tasks_per_second_after_start': Aim(Bound.AT_LEAST, 200.0),
     'bytes_per_task': Aim(Bound.AT_MOST, 600.0),
 }
 Measured = TypeVar('Measured')
@@ -46,30 +56,81 @@ class Awards:
     """That each of these takes of all robots' processors, beside what they take when idle."""
     tasks_per_second: float
     """Awards of a burst, from its first request to its last award."""
+    tasks_per_second_after_start: float
+    """Likewise for a team that has just started, whose robots may not have all their kernels."""
     bytes_per_task: float
     """All that robots said to each other about batches, beside what they say when idle."""
 
-
-def measure(folder: Path, domain: int, tell: Callable[[str], None], share: float = 1.0) -> Awards:
-    """Measure everything with one team after the other; `share` of the tasks."""
-    latencies, processor_ms = _measured(
-        folder, domain, lambda team: _latencies(team, round(LATENCIES * share))
-    )
-    tell(f'  award latency: {sorted(latencies)[len(latencies) // 2]:.1f} ms at the median')
-    rate = _measured(folder, domain, lambda team: _rate(team, round(BURST * share)))
-    tell(f'  burst: {rate:.0f} tasks a second')
-    size = _measured(folder, domain, _bytes)
-    tell(f'  {size:.0f} bytes a task')
-    return Awards(tuple(latencies), processor_ms, rate, size)
+    @property
+    def figures(self) -> dict[str, float]:
+        return {
+            'award_latency_ms_p50': percentile(self.latencies_ms, 50),
+            'award_latency_ms_p99': percentile(self.latencies_ms, 99),
+            'tasks_per_second_ros': self.tasks_per_second,
+            'tasks_per_second_after_start': self.tasks_per_second_after_start,
+            'bytes_per_task': self.bytes_per_task,
+            'processor_ms_per_award': self.processor_ms,
+        }
 
 
-def _measured(folder: Path, domain: int, work: Callable[[AwardTeam], Measured]) -> Measured:
-    """Something, with a team of its own."""
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(parents=True)
-    with AwardTeam(folder, domain) as team:
-        team.settle()
-        return work(team)
+def measure(
+    folder: Path,
+    domain: int,
+    sources: Sequence[Path],
+    tell: Callable[[str], None],
+    share: float = 1.0,
+) -> list[Awards]:
+    """Measure each source with `share` of the tasks.
+
+    Every measurement has a new team. The sources take turns, so that a change of the machine's
+    speed affects all of them.
+    """
+
+    def in_turns(work: Callable[[AwardTeam], Measured], is_settled: bool = True) -> list[Measured]:
+        found = []
+        for source in sources:
+            shutil.rmtree(folder, ignore_errors=True)
+            folder.mkdir(parents=True)
+            with AwardTeam(folder, domain, source=source) as team:
+                if is_settled:
+                    team.settle()
+                else:
+                    team.calm_down()
+                found.append(work(team))
+        return found
+
+    def listed(values: Iterable[float]) -> str:
+        return ' against '.join(f'{value:.1f}' for value in values)
+
+    singles = in_turns(partial(_latencies, count=round(LATENCIES * share)))
+    tell(f'  processor time: {listed(used for _, used in singles)} ms an award')
+    burst = partial(_rate, count=round(BURST * share))
+    rates = in_turns(burst)
+    tell(f'  burst: {listed(rates)} tasks a second')
+    early_rates = in_turns(burst, is_settled=False)
+    tell(f'  burst after the start: {listed(early_rates)} tasks a second')
+    sizes = in_turns(_bytes)
+    tell(f'  {listed(sizes)} bytes a task')
+    return [
+        Awards(tuple(latencies), used, *others)
+        for (latencies, used), *others in zip(singles, rates, early_rates, sizes, strict=True)
+    ]
+
+
+def _prepared(version: str) -> Path:
+    """The source of a version, with its kernels compiled. That takes a minute, so an exported
+    commit is kept for the next run."""
+    folder = EXPORTS / version.replace('/', '_')
+    is_commit = re.fullmatch('[0-9a-f]{7,40}', version)
+    if is_commit and (folder / 'src').is_dir():
+        source = folder
+    else:
+        shutil.rmtree(folder, ignore_errors=True)
+        EXPORTS.mkdir(parents=True, exist_ok=True)
+        source = source_of(version, folder)
+    environment = {**os.environ, 'PYTHONPATH': str(source / 'src')}
+    subprocess.run([sys.executable, '-c', COMPILE], env=environment, check=True)
+    return source
 
 
 def _latencies(team: AwardTeam, count: int) -> tuple[list[float], float]:
@@ -112,35 +173,40 @@ def _bytes(team: AwardTeam) -> float:
     return (team.bytes_heard - before - idle_rate * seconds) / (BATCH * BATCHES)
 
 
-def report(awards: Awards) -> Report:
-    """The table, with the aims."""
-    latencies = sorted(awards.latencies_ms)
-    figures = {
-        'award_latency_ms_p50': percentile(latencies, 50),
-        'award_latency_ms_p99': percentile(latencies, 99),
-        'tasks_per_second_ros': awards.tasks_per_second,
-        'bytes_per_task': awards.bytes_per_task,
-    }
+def report(runs: Sequence[Awards], peer_runs: Sequence[Awards], against: str) -> Report:
+    """The table, with the aims. Figures are medians over the runs."""
     made = Report(
         'awards',
         'Awards by five robots on real DDS, every write synced',
-        ('figure', 'value', 'aim', 'met'),
+        ('figure', 'value', against or 'peer', 'ratio', 'aim', 'met'),
+        Peer('muster', against) if against else None,
     )
-    for name, value in figures.items():
-        aim = AIMS[name]
-        made.row(name, f'{value:.3g}', str(aim), 'yes' if aim.is_met_by(value) else 'NO')
-    made.row('processor_ms_per_award', f'{awards.processor_ms:.3g}', '', '')
-    made.figures.update(figures, processor_ms_per_award=awards.processor_ms)
+    for name in runs[0].figures:
+        own, peers = ([one.figures[name] for one in some] for some in (runs, peer_runs))
+        value = made.figures[name] = statistics.median(own)
+        compared = ('', '')
+        if peers:
+            ratio = made.figures[f'{name}_vs_release'] = median_ratio(own, peers)
+            compared = (_span(peers), f'{ratio:.2f}')
+        aim = AIMS.get(name)
+        judged = (str(aim), 'yes' if aim.is_met_by(value) else 'NO') if aim else ('', '')
+        made.row(name, _span(own), *compared, *judged)
     made.notes += [
         'Latency: from publishing a request to hearing of its award, one task at a time.',
         'Processor: of all robots, for each of these, beside what they take when idle.',
         f'Tasks a second: a burst of {BURST}, from its first request to its last award.',
+        'After start: the burst comes as soon as no robot is busy starting.',
         'Schedules hold them all, and nothing is begun.',
         f'Bytes: envelopes between robots for batches of {BATCH}, beside what is said when idle.',
         'All robots and the operator share this machine: its processors are the limit.',
     ]
-    made.more['award_latency_ms'] = [round(one, 2) for one in latencies]
+    made.more['award_latency_ms'] = [round(ms, 2) for ms in sorted(runs[-1].latencies_ms)]
     return made
+
+
+def _span(values: Sequence[float]) -> str:
+    ends = (f'{one:.0f}' if one >= 100 else f'{one:.1f}' for one in (min(values), max(values)))
+    return ' to '.join(dict.fromkeys(ends))
 
 
 def main() -> int:
@@ -149,17 +215,30 @@ def main() -> int:
     options.add_argument(
         '--folder', type=Path, default=FOLDER, help='for the logs, by default build/bench/awards'
     )
+    options.add_argument(
+        '--against',
+        default=RELEASE,
+        help=f'the commit or checkout to compare with, by default {RELEASE}; empty for none',
+    )
+    options.add_argument('--runs', type=int, default=1, help='of each version, by default 1')
     chosen = options.parse_args()
+    if chosen.runs < 1:
+        options.error(f'--runs is {chosen.runs}, but must be at least 1')
 
     def tell(line: str) -> None:
         print(line, file=sys.stderr, flush=True)
 
+    sources = [_prepared(version) for version in (str(ROOT), chosen.against) if version]
+    share = 0.2 if chosen.quick else 1.0
     try:
-        awards = measure(chosen.folder, chosen.domain, tell, 0.2 if chosen.quick else 1.0)
+        runs = [
+            measure(chosen.folder, chosen.domain, sources, tell, share) for _ in range(chosen.runs)
+        ]
     except TeamError as error:
         tell(str(error))
         return 1
-    publish(report(awards), chosen.json)
+    own, peers = [run[0] for run in runs], [one for run in runs for one in run[1:]]
+    publish(report(own, peers, chosen.against), chosen.json)
     return 0
 
 
