@@ -17,7 +17,8 @@ import numpy as np
 
 from muster.core.allocation.kernel import inlined, kernel
 from muster.core.allocation.problem import Floats, Ints
-from muster.core.allocation.search.pricing import fits, holds_partner, price
+from muster.core.allocation.search.long_paths import best_insertion
+from muster.core.allocation.search.pricing import fits, holds_partner
 from muster.core.allocation.search.recreate import drop_partners, insert, wait_for_others
 from muster.core.allocation.search.state import (
     COUPLED,
@@ -111,7 +112,7 @@ def quote(tab: Tables, st: State, t: int, rise: Floats, place: Ints) -> None:
     for r in range(st.path.shape[0]):
         rise[t, r] = np.inf
         if may_be and fits(tab, st, t, r) and not holds_partner(tab, st, t, r):
-            rise[t, r], place[t, r] = price(tab, st, t, r, np.inf, 0.0)
+            rise[t, r], place[t, r] = best_insertion(tab, st, t, r)
     choose(st, t, rise)
 
 
@@ -135,7 +136,7 @@ def requote(tab: Tables, st: State, t: int, r: int, grown: int, rise: Floats, pl
                     rise[t, r] = cost
                     place[t, r] = at
         else:
-            rise[t, r], place[t, r] = price(tab, st, t, r, np.inf, 0.0)
+            rise[t, r], place[t, r] = best_insertion(tab, st, t, r)
     if st.work[NOWHERE, t] == r or rise[t, r] < st.trait[t, ORDER]:
         choose(st, t, rise)
 

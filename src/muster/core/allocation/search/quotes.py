@@ -20,7 +20,8 @@ from muster.core.allocation.costs import TERMS, Reason
 from muster.core.allocation.evaluation import Timeline, evaluate_path
 from muster.core.allocation.kernel import kernel
 from muster.core.allocation.problem import Floats, Ints, Problem
-from muster.core.allocation.search.pricing import fits, price
+from muster.core.allocation.search.long_paths import best_insertion
+from muster.core.allocation.search.pricing import fits
 from muster.core.allocation.search.reasons import reasons_for
 from muster.core.allocation.search.setup import state_for
 from muster.core.allocation.search.state import State, retime_apart
@@ -116,7 +117,7 @@ def quote_each(
         t = lots[k]
         if not fits(tab, st, t, r):
             continue
-        before = price(tab, st, t, r, np.inf, 0.0)[1]
+        before = best_insertion(tab, st, t, r)[1]
         if before < 0:
             continue
         after = st.nxt[before]
