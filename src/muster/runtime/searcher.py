@@ -4,8 +4,8 @@
 """Searches for better plans on a thread of its own, so that none keeps a heartbeat waiting.
 
 The search is `muster.core.allocation.search.improve`; here are only the thread and the clock that
-it may not have. Where numba is installed the kernels are loaded after a delay, or when the first
-search is asked for. Until then, and without numba, they run as plain Python.
+it may not have. Where numba is installed the kernels are loaded after a delay, or as soon as
+the robot is about to plan. Until then, and without numba, they run as plain Python.
 """
 
 from __future__ import annotations
@@ -42,10 +42,15 @@ class Searcher:
         self._thread = threading.Thread(target=self._run, name='searcher', daemon=True)
         self._thread.start()
 
+    def prepare(self) -> None:
+        """Load the kernels without further delay. Returns at once."""
+        if not self._is_needed.is_set():
+            self._is_needed.set()
+
     def submit(self, effect: Search) -> None:
         """Queue a search. Returns at once."""
         self._queue.put(effect)
-        self._is_needed.set()
+        self.prepare()
 
     def stop(self, patience_s: float = 0.5) -> None:
         """Call off the search under way; there are no more outcomes. Kernels that are still being

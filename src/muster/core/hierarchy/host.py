@@ -237,6 +237,16 @@ class Host:
             due += (msgspec.structs.replace(one, group=name) for one in averagings)
         return due
 
+    @property
+    def is_about_to_plan(self) -> bool:
+        """The robot leads a group that has work to award, or whose members have all joined."""
+        for replica in self.replicas.values():
+            if replica.is_leader:
+                ledger = replica.ledger
+                if ledger.tasks or all(map(ledger.is_present, ledger.members or ('',))):
+                    return True
+        return False
+
     # What people see
 
     @property

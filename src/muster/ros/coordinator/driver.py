@@ -59,7 +59,8 @@ from muster.runtime.storage.wal import WriteAheadLog
 PEERS_PERIOD_S = 1.0
 """Between looks at who belongs to the team."""
 WARM_AFTER_S = (5.0, 12.0)
-"""[s] range of the delay before the search is loaded: robots on one computer take turns."""
+"""[s] range of the delay before a follower loads the search: robots on one computer take turns.
+A leader needs it for its auctions, and loads it as soon as its team has gathered."""
 
 
 class Driver:
@@ -256,6 +257,8 @@ class Driver:
             if machine.peers != self._peers:
                 self._peers = machine.peers
                 self._mail.serve(self._peers)
+        if machine.is_about_to_plan:
+            self._searcher.prepare()
         self._skills.tick()
         self._computer.tick()
         self._bulletin.publish(machine, self._mail, now)
