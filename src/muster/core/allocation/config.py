@@ -109,7 +109,7 @@ class AuctionConfig:
     schedule."""
     tasks_per_call: int = 64
     """Tasks announced at once; bounds the size of a message."""
-    foreseen_bids: int = 256
+    foreseen_bids: int = 512
     """Most bids that a leader works out itself, where robots would tell it nothing new. More:
     longer steps of the leader; 0: it always asks."""
     energy_weight: float = 0.002

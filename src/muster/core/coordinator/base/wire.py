@@ -146,6 +146,8 @@ KINDS: dict[str, type[PeerMessage]] = {
 }
 COMPRESSED_FROM = 400
 """[B] shorter payloads gain nothing by it."""
+THOROUGH_UP_TO = 16_000
+"""[B] longer payloads come in bulk, where the time to compress counts more than a few bytes."""
 MAX_UNPACKED_BYTES = 8 * 1024 * 1024
 """Many times the longest that a peer sends."""
 _ZLIB = b'\x78'
@@ -181,7 +183,7 @@ def encode_message(message: PeerMessage) -> tuple[str, bytes]:
     """Kind and payload of a message."""
     payload = _ENCODER.encode(message)
     if len(payload) >= COMPRESSED_FROM:
-        payload = zlib.compress(payload, 1)
+        payload = zlib.compress(payload, 6 if len(payload) <= THOROUGH_UP_TO else 1)
     return _NAMES[type(message)], payload
 
 
