@@ -93,6 +93,11 @@ class Work:
         return max(1, self.spec.robots_needed)
 
     @cached_property
+    def slots(self) -> tuple[tuple[TaskId, int], ...]:
+        """The task with each of its roles."""
+        return tuple((self.task_id, role) for role in range(self.size))
+
+    @cached_property
     def asks(self) -> tuple[object, ...]:
         """By role; equal for parts of tasks that the same robots can do."""
         return tuple(_what_it_asks(self.spec, role) for role in range(self.size))
@@ -178,7 +183,7 @@ class Formulation:
 
     def names(self, route: Sequence[int]) -> tuple[TaskId, ...]:
         """The tasks of a route."""
-        return tuple(self.slots[index][0] for index in route)
+        return tuple([self.slots[index][0] for index in route])
 
     def crews(self, plan: Plan) -> dict[TaskId, tuple[RobotId, ...]]:
         """Who does what in a plan, in the order of roles; only tasks that are in it."""
@@ -228,7 +233,7 @@ def formulate(
     works : all tasks that the problem is about, those of the paths included.
     """
     names = tuple(model.robot for model in robots)
-    slots = tuple((work.task_id, role) for work in works.values() for role in range(work.size))
+    slots = tuple([slot for work in works.values() for slot in work.slots])
     number = {slot: index for index, slot in enumerate(slots)}
     places = _Places(team.roadmap, team.learned())
     fields: dict[str, object] = {}
@@ -252,9 +257,11 @@ def formulate(
     )
     routes = tuple(
         tuple(
-            number[task_id, works[task_id].crew.index(robot)]
-            for task_id in held.get(robot, ())
-            if task_id in works and robot in works[task_id].crew
+            [
+                number[task_id, works[task_id].crew.index(robot)]
+                for task_id in held.get(robot, ())
+                if task_id in works and robot in works[task_id].crew
+            ]
         )
         for robot in names
     )
@@ -349,10 +356,14 @@ def _of_tasks(
     torn = {works[task_id].group for task_id in absent}
     """Held in part by robots that the problem does not have: the rest is bound to nothing here."""
     anywhere = robots[0].outlook.pose if robots else Pose2D(0.0, 0.0)
-    outlines = team.outlines
-    for task_id, role in slots:
+    outlines = team.outlines.of_all([works[task_id].spec for task_id, _ in slots])
+    ends: dict[int, tuple[int, int]] = {}
+    """Places of entry and exit, by the identity of the outline: tasks that are alike share it."""
+    for (task_id, role), outline in zip(slots, outlines, strict=True):
         work = works[task_id]
-        outline = outlines.of(work.spec)
+        if id(outline) not in ends:
+            entry = places.number(outline.entry or anywhere)
+            ends[id(outline)] = entry, places.number(outline.exit or anywhere)
         holder = row_of.get(work.crew[role], -1) if role < len(work.crew) else -1
         company, outside = -1, 0.0
         before: list[int] = []
@@ -370,8 +381,7 @@ def _of_tasks(
         after.append(before)
         rows.append(
             (
-                places.number(outline.entry or anywhere),
-                places.number(outline.exit or anywhere),
+                *ends[id(outline)],
                 outline.inner_m,
                 outline.work_s,
                 outline.work_j,

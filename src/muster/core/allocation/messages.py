@@ -129,4 +129,7 @@ class Prices(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
 
 def in_cents(terms: Iterable[float]) -> tuple[int, ...]:
     """Terms in cost units as they are told."""
-    return tuple(round(min(max(float(term) / CENT, -MOST_CENTS), MOST_CENTS)) for term in terms)
+    cents = [float(term) / CENT for term in terms]
+    if not sum(map(abs, cents)) <= MOST_CENTS:
+        cents = [min(max(one, -MOST_CENTS), MOST_CENTS) for one in cents]
+    return tuple(map(round, cents))

@@ -9,7 +9,7 @@ change from one moment to the next is worked out once, for all tasks that are al
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
 import scipy
@@ -70,16 +70,14 @@ class Outlines:
         self._skills = skills
         self._spread = float(scipy.special.ndtri(quantile))
         self._known: dict[object, Outline] = {}
+        self._newest: dict[int, tuple[TaskSpec, Outline]] = {}
+        """Of the last `of_all`, by the identity of the spec, which is kept so that it stays."""
         self._version = roadmap.version
 
     def of(self, spec: TaskSpec) -> Outline:
         """What a task takes, by the lanes that are open now."""
-        if self._version != self._roadmap.version or len(self._known) >= REMEMBERED:
-            self._version = self._roadmap.version
-            self._known.clear()
-        if (learned := self._learned()) is not self._corrections:
-            self._corrections = learned
-            self._known.clear()
+        self._forget_the_outdated()
+        learned = self._corrections
         work = (spec.steps, spec.first_step, kinds_of(spec)) if spec.steps else spec.kind
         load = 0.0 if learned is STATED else load_of(spec)
         key = (work, spec.stops, spec.duration_s, spec.duration_spread_s, spec.energy_j, load)
@@ -87,6 +85,21 @@ class Outlines:
         if known is None:
             known = self._known[key] = self._work_out(spec)
         return known
+
+    def of_all(self, specs: Sequence[TaskSpec]) -> list[Outline]:
+        """`of` each task. One plan has nearly the same tasks as the one before."""
+        self._forget_the_outdated()
+        before = self._newest
+        found = [before.get(id(spec)) or (spec, self.of(spec)) for spec in specs]
+        self._newest = dict(zip(map(id, specs), found, strict=True))
+        return [outline for _, outline in found]
+
+    def _forget_the_outdated(self) -> None:
+        learned, version = self._learned(), self._roadmap.version
+        is_outdated = version != self._version or learned is not self._corrections
+        if is_outdated or len(self._known) >= REMEMBERED:
+            self._version, self._corrections = version, learned
+            self._known, self._newest = {}, {}
 
     def _work_out(self, spec: TaskSpec) -> Outline:
         poses = [pose for pose in map(self._roadmap.pose_of, spec.stops) if pose is not None]

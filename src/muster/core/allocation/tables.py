@@ -102,7 +102,7 @@ def tables(problem: Problem) -> Tables:
     tasks = p.tasks
     rows = np.concatenate((p.exit, p.start, p.dock))
     columns = np.concatenate((p.entry, p.dock))
-    leg = np.ascontiguousarray(p.distance[rows[:, None], columns[None, :]])
+    leg = p.distance.take(columns, axis=1).take(rows, axis=0)
     robot = np.empty((p.robots, ROBOT_COLUMNS))
     is_limited = np.isfinite(p.charge)
     for column, values in {

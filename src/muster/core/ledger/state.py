@@ -13,6 +13,7 @@ import enum
 import math
 from collections import Counter
 from collections.abc import Collection, Iterator
+from operator import attrgetter
 from typing import Any
 
 import msgspec
@@ -433,9 +434,12 @@ class LedgerState:
         before = self._schedules.get(robot)
         if before is not None and before[0] is path:
             return before[1]
-        order = {task_id: place for place, task_id in enumerate(path)}
-        tasks = [self.tasks[task_id] for task_id in self._held.get(robot, ())]
-        tasks.sort(key=lambda task: (order.get(task.id, len(order)), task.rank))
+        held = self._held.get(robot, {})
+        tasks = [self.tasks[task_id] for task_id in dict.fromkeys(path) if task_id in held]
+        if len(tasks) < len(held):
+            planned = set(path)
+            others = [self.tasks[task_id] for task_id in held if task_id not in planned]
+            tasks += sorted(others, key=attrgetter('rank'))
         self._schedules[robot] = path, tuple(tasks)
         return self._schedules[robot][1]
 

@@ -78,12 +78,13 @@ def _auctioned(
     has_choice = 1 < len(open_tasks) <= REGRET_SIZE / max(problem.robots, 1)
     if problem.w_max:
         st.numbers[LATEST_FINISH] = _expected_makespan(problem, tab)
-    before = [array.copy() for array in st] if has_choice else []
+    changing = [array for array in st if array is not st.back] if has_choice else []
+    before = [array.copy() for array in changing]
     rise = np.empty((problem.tasks, problem.robots))
     place = np.empty(rise.shape, dtype=np.int64)
     for by_regret in (False, True) if has_choice else (False,):
         if by_regret:
-            for array, start in zip(st, before, strict=True):
+            for array, start in zip(changing, before, strict=True):
                 array[...] = start
         st.counts[TAKEN] = len(open_tasks)
         st.work[OUT, : len(open_tasks)] = open_tasks

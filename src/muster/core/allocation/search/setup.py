@@ -218,7 +218,7 @@ def state_for(
         path=table,
         sums=sums,
         fixed=np.ascontiguousarray(fixed),
-        back=np.ascontiguousarray(tab.leg[:nodes, :tasks].T),
+        back=p.distance.T.take(np.concatenate((p.exit, p.start)), axis=1).take(p.entry, axis=0),
         near=np.ascontiguousarray(np.concatenate((close, starts), axis=1)),
         trait=trait,
         log=np.zeros((nodes + 1, 3), dtype=np.int64),

@@ -56,6 +56,8 @@ class Backlog:
         self._batch = BatchWindow(planning_s(bool(config.levels)))
         self._standby_until: float | None = None
         self._stood_by_for: set[TaskId] = set()
+        self._sound: dict[TaskId, Task] = {}
+        """Tasks of the schedule that stay in order while they and the robot do not change."""
 
     def choose(
         self, able: Sequence[Task], together: Task | None, has_promised: bool
@@ -163,7 +165,18 @@ class Backlog:
     def give_back_the_hopeless(self, now: Instant) -> None:
         """Let others have what this robot has not begun and will not do."""
         retires, rests = self._state.reason_to_retire(), self._state.reason_to_rest()
-        for task in self._state.schedule:
+        report, schedule = self._state.report, self._state.schedule
+        is_nominal = not (
+            retires
+            or rests
+            or report.lost_capabilities
+            or report.limits
+            or self._state.charging.has_tasks_beyond_battery
+            or self._alone.has_tried_any
+        )
+        if not is_nominal or len(self._sound) > 2 * len(schedule):
+            self._sound.clear()
+        for task in [one for one in schedule if self._sound.get(one.id) is not one]:
             reason = task.trouble or self._reason_to_drop(task, retires, now.node)
             if reason:
                 self.give_back(task, Outcome.STOPPED, reason, now)
@@ -175,6 +188,8 @@ class Backlog:
             )
             if unable:
                 self.give_back(task, Outcome.ROBOT_FAILED, unable, now)
+            elif is_nominal and not (task.spec.deadline_s or task.spec.predecessors):
+                self._sound[task.id] = task
 
     def _reason_to_drop(self, task: Task, retires: str, at: float) -> str:
         """Why a task is of no use here, whatever the robot is able to do; empty when it is."""

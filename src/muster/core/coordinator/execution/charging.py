@@ -215,6 +215,11 @@ class Charging:
         """The robot could do a task of its schedule next if it charged."""
         return task.id in self._look.before
 
+    @property
+    def has_tasks_beyond_battery(self) -> bool:
+        """Whether `reason_to_give_back` may have one for any task."""
+        return bool(self._look.never)
+
     def reason_to_give_back(self, task: Task) -> str:
         """Why a task of the schedule is beyond this robot's battery; empty when it is not."""
         if task.id not in self._look.never or task.state is TaskState.EXECUTING:

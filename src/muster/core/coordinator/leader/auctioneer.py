@@ -315,8 +315,9 @@ class Auctioneer:
         """
         priorities = self._planner.priorities(stated)
         stated = urgent_first(stated, priorities)
-        plan = stated.present
         held = {slot for route in stated.routes for slot in route}
+        absent = (slot for slot in range(len(stated.slots)) if slot not in held)
+        plan = Plan(stated.routes, dict.fromkeys(absent, Reason.NOT_PLACED))
         for urgency, alike in groupby(tasks, key=self._lots.urgency):
             slots = [slot for task in alike for slot in stated.slots_of(task.id)]
             slots += held & plan.unassigned.keys()
@@ -421,9 +422,11 @@ def _paths(
     won = {(robot, one.task_id) for one in awards for robot in one.crew or (one.robot,)}
     paths = {}
     for robot, route, before in zip(stated.robots, plan.routes, stated.routes, strict=True):
+        if route == before:
+            continue
         held = set(before)
         path = [slot for slot in route if slot in held or (robot, stated.slots[slot][0]) in won]
-        path += [slot for slot in before if slot not in path]
+        path += sorted(held.difference(path), key=before.index)
         if tuple(path) != before:
             paths[robot] = stated.names(path)
     return paths

@@ -81,6 +81,8 @@ def displacements(
 ) -> Iterator[RecallTask]:
     """What robots must give back whose new paths are too long: the lowest priority first, then the
     last in the path. Tasks that others in a path wait for go only if nothing else can."""
+    if all(len(path) <= capacity for path in paths.values()):
+        return
     awaited = {
         one
         for path in paths.values()

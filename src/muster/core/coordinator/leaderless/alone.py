@@ -107,6 +107,11 @@ class Alone:
         """Somebody is known to have done the task, though the ledger may not show it yet."""
         return task_id in self._done
 
+    @property
+    def has_tried_any(self) -> bool:
+        """Whether `has_tried` may hold for any task."""
+        return bool(self._attempts)
+
     def has_tried(self, task_id: TaskId, attempt: int) -> bool:
         """The robot has used this number for an attempt of its own: its body would refuse it."""
         return self._attempts.get(task_id, 0) >= attempt

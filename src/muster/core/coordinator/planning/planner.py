@@ -217,7 +217,7 @@ class Planner:
                     ends[task.id] = outlook.free_in_s
         for task in lots:
             works[task.id] = self.work_of(task)
-        top = max((work.spec.priority for work in works.values()), default=0)
+        top = max([work.spec.priority for work in works.values()], default=0)
         robots = [interrupted(one) if self.would_interrupt(one, top) else one for one in robots]
         now = Circumstances(at, ends, private, refused, ledger.queues())
         return formulate(self.team, robots, held, works, now)
