@@ -1,0 +1,78 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What awards and idle time cost a team of five, in counts that need no clock.
+
+Each budget lies about a tenth above the count, which leaves room for other versions of Python and
+zlib. Before you raise one, run bench/awards.py to see what the change costs.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+
+import pytest
+
+from core.coordinator.metered_team import ROBOTS, MeteredTeam
+from muster.core.allocation import kernel
+from muster.core.allocation.search import warm
+
+
+@pytest.fixture
+def team() -> MeteredTeam:
+    """With compiled kernels, as on robots."""
+    pytest.importorskip('numba')
+    assert warm()
+    return MeteredTeam()
+
+
+def _excess(counts: Counter[str], per: int, **budget: float) -> dict[str, str]:
+    """The counts that are over their budget."""
+    assert all(counts[name] for name in budget), 'something is not counted'
+    return {
+        name: f'{counts[name] / per:.5g}, but the budget is {most:g}'
+        for name, most in budget.items()
+        if counts[name] / per > most
+    }
+
+
+def test_an_idle_second(team):
+    counts = team.meter(lambda: team.run(4.0))
+    assert not counts['writes']
+    assert not _excess(counts, 4, envelopes=115, bytes=15_000, calls=16_600)
+
+
+def test_a_single_award(team):
+    def one_after_the_other() -> None:
+        for _ in range(40):
+            team.submit(1)
+            team.run(0.035)
+
+    counts = team.meter(one_after_the_other)
+    assert counts['task_awarded'] == 40
+    assert not _excess(
+        counts, 40, envelopes=22, bytes=4_300, writes=11, calls=5_200, searches=0.42
+    )
+
+
+def test_an_award_in_a_burst(team):
+    def burst() -> None:
+        for _ in range(6):
+            team.submit(50)
+            team.run(0.02)
+        team.run(0.2)
+
+    counts = team.meter(burst)
+    assert counts['task_awarded'] == 300
+    assert not _excess(
+        counts, 300, envelopes=1.25, bytes=560, writes=0.68, calls=1_130, auction_closed=0.1
+    )
+
+
+def test_the_leader_alone_asks_for_kernels_before_the_first_task():
+    """Otherwise it auctions a first burst in plain Python, eight tasks at a time."""
+    with kernel.running(compiled=False):
+        hosts = MeteredTeam().hosts
+    leaders = [name for name in ROBOTS if hosts[name].leads_team]
+    assert len(leaders) == 1
+    assert [name for name in ROBOTS if hosts[name].is_about_to_plan] == leaders
