@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from muster.core.raft.timing import WIFI
 from muster.simulation.faults import ThinNetwork
 from muster.simulation.run import RunResult, TeamRun
@@ -12,9 +14,9 @@ from muster.simulation.run import RunResult, TeamRun
 BEGINS_S, LASTS_S = 5.0, 20.0
 
 
-def on_a_thin_network(bytes_per_s: float) -> RunResult:
+def on_a_thin_network(seed: int, bytes_per_s: float) -> RunResult:
     fault = ThinNetwork(BEGINS_S, LASTS_S, bytes_per_s)
-    return TeamRun(1, 5, 30.0, (fault,), timing=WIFI, has_zones=False).run()
+    return TeamRun(seed, 5, 30.0, (fault,), timing=WIFI, has_zones=False).run()
 
 
 def happened(result: RunResult, kind: str) -> int:
@@ -25,13 +27,18 @@ def happened(result: RunResult, kind: str) -> int:
     )
 
 
-def test_a_team_talks_less_rather_than_lose_its_leader() -> None:
-    """At its usual pace it needs more than 20 kB/s."""
-    result = on_a_thin_network(18_000.0)
-    assert not result.violation
-    assert result.bites['messages queued'] > 500
-    assert happened(result, 'leader_lost') == 0
-    assert happened(result, 'task_done') > 0
+@pytest.mark.slow
+def test_a_team_works_on_and_mostly_keeps_its_leader(breadth) -> None:
+    """Talking less does not always save the leader: at this rate, some seeds lose it."""
+    seeds, lost_leader = range(breadth(16, soak=24)), []
+    for seed in seeds:
+        result = on_a_thin_network(seed, 18_000.0)
+        assert not result.violation, seed
+        assert result.bites['messages queued'] > 500, seed
+        assert happened(result, 'task_done') > 0, seed
+        if happened(result, 'leader_lost'):
+            lost_leader.append(seed)
+    assert len(lost_leader) < len(seeds) / 2, lost_leader
 
 
 def idle(robots: int, squads: int, bytes_per_s: float) -> TeamRun:

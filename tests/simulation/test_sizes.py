@@ -23,6 +23,11 @@ def limits(monkeypatch: pytest.MonkeyPatch, request: pytest.FixtureRequest) -> S
     return request.param  # type: ignore[no-any-return]
 
 
+def seeds(usual: int, *, soak: int) -> list[object]:
+    """The first seeds run in CI, and the others in the soak."""
+    return [*range(usual), *(pytest.param(n, marks=pytest.mark.soak) for n in range(usual, soak))]
+
+
 def team(seed: int, robots: int, squads: int, *faults: Fault, seconds: float = 40.0) -> TeamRun:
     return TeamRun(seed, robots, seconds, faults, squads=squads, has_zones=True)
 
@@ -37,8 +42,11 @@ def squads(run: TeamRun) -> dict[GroupId, set[RobotId]]:
 
 
 @pytest.mark.parametrize('limits', [SizeLimits(3, 14, 4.0)], indirect=True)
-def test_who_is_left_of_a_squad_joins_another_while_all_work(limits: SizeLimits) -> None:
-    run = team(3, 9, 3, Crash(5.0, FOR_GOOD, ('robot_1',)))
+@pytest.mark.parametrize('seed', seeds(4, soak=10))
+def test_who_is_left_of_a_squad_joins_another_while_all_work(
+    limits: SizeLimits, seed: int
+) -> None:
+    run = team(seed, 9, 3, Crash(5.0, FOR_GOOD, ('robot_1',)))
     result = run.run()
     assert result.violation == ''
     assert result.bites['squads merged'] == 1
@@ -49,8 +57,9 @@ def test_who_is_left_of_a_squad_joins_another_while_all_work(limits: SizeLimits)
 
 @pytest.mark.slow
 @pytest.mark.parametrize('limits', [SizeLimits(2, 5, 4.0)], indirect=True)
-def test_a_squad_that_is_too_large_is_split_while_all_work(limits: SizeLimits) -> None:
-    run = team(1, 12, 2)
+@pytest.mark.parametrize('seed', seeds(3, soak=6))
+def test_a_squad_that_is_too_large_is_split_while_all_work(limits: SizeLimits, seed: int) -> None:
+    run = team(seed, 12, 2)
     result = run.run()
     assert result.violation == ''
     # A split waits for work that needs the whole squad, which may be the run's last task.
@@ -65,9 +74,10 @@ def test_a_squad_that_is_too_large_is_split_while_all_work(limits: SizeLimits) -
 
 
 @pytest.mark.parametrize('limits', [SizeLimits(3, 14, 4.0)], indirect=True)
-def test_a_pinned_squad_stays_small(limits: SizeLimits) -> None:
+@pytest.mark.parametrize('seed', seeds(2, soak=4))
+def test_a_pinned_squad_stays_small(limits: SizeLimits, seed: int) -> None:
     faults = (Pinning(2.0, FOR_GOOD, 'squad_1'), Crash(5.0, FOR_GOOD, ('robot_1',)))
-    run = team(1, 9, 3, *faults)
+    run = team(seed, 9, 3, *faults)
     result = run.run()
     assert result.violation == ''
     assert result.bites['pins'] == result.bites['crashes'] == 1
@@ -75,8 +85,9 @@ def test_a_pinned_squad_stays_small(limits: SizeLimits) -> None:
 
 
 @pytest.mark.parametrize('limits', [SizeLimits()], indirect=True)
-def test_a_robot_goes_to_the_squad_to_which_it_is_pinned(limits: SizeLimits) -> None:
-    run = team(1, 9, 3, Pinning(5.0, FOR_GOOD, 'robot_1', 'squad_2'))
+@pytest.mark.parametrize('seed', seeds(2, soak=4))
+def test_a_robot_goes_to_the_squad_to_which_it_is_pinned(limits: SizeLimits, seed: int) -> None:
+    run = team(seed, 9, 3, Pinning(5.0, FOR_GOOD, 'robot_1', 'squad_2'))
     result = run.run()
     assert result.violation == ''
     assert result.bites['robots that changed squads'] == 1
