@@ -30,12 +30,15 @@ class SetUps:
         self._started: list[subprocess.Popen[str]] = []
         os.mkfifo(self.release)
 
-    def start(self, hang_in: str = '') -> subprocess.Popen[str]:
+    def start(self, hang_in: str = '', nohup: bool = False) -> subprocess.Popen[str]:
+        """SIGHUP is set either way, because a test run under `nohup` would pass on its own."""
+        on_hangup = signal.SIG_IGN if nohup else signal.SIG_DFL
         process = subprocess.Popen(
             [sys.executable, DRIVER, self.clone.root, hang_in],
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
+            preexec_fn=lambda: signal.signal(signal.SIGHUP, on_hangup),
         )
         self._started.append(process)
         return process
@@ -120,6 +123,16 @@ def test_a_kill_takes_the_program_along_and_the_next_set_up_goes_on(
     assert again.returncode == 0
     index = STAGES.index(stage)
     assert set_ups.begun() == STAGES[: index + 1] + STAGES[index:]
+
+
+def test_a_set_up_under_nohup_outlasts_a_hangup(set_ups: SetUps) -> None:
+    process = set_ups.start(hang_in='first', nohup=True)
+    set_ups.wait_until_hanging_in('first')
+    process.send_signal(signal.SIGHUP)
+    set_ups.release.write_text('go on\n')
+    process.communicate(timeout=DEADLINE_S)
+    assert process.returncode == 0
+    assert set_ups.begun() == STAGES
 
 
 def test_two_set_ups_at_once_do_the_work_once(set_ups: SetUps) -> None:

@@ -113,7 +113,7 @@ def test_ci_ends_with_the_closing_line_that_counts(
     shutil.copytree(repository / '.ci', tmp_path / '.ci')
     make = f'echo "{CLOSING}" | sed "s/ 4.56s/ 4.56s $1/"; echo "more"; test "$1" != "{failing}"'
     executable(tmp_path / 'bin/make', f'#!/bin/sh\n{make}\n')
-    for tool in ('ip', 'tc', 'nft', 'chromium'):  # else they are installed
+    for tool in ('ip', 'tc', 'nft', 'chromium', 'prometheus'):  # else they are installed
         executable(tmp_path / 'bin' / tool, '#!/bin/sh\n')
     finished = subprocess.run(
         [tmp_path / '.ci/run'],
