@@ -4,6 +4,7 @@
 """Shared by all tests: seeds of property tests, the breadth of a run, and DDS domains."""
 
 import gc
+import os
 import signal
 import socket
 
@@ -11,6 +12,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from muster.core.allocation import kernel
+from muster.runtime.processes.isolation import simulation_environment
 
 # `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
 TEST_DOMAINS = range(30, 80)
@@ -106,9 +108,14 @@ def domain_id():
 
 @pytest.fixture
 def domain(domain_id, monkeypatch):
-    """Puts this process and its children into the reserved domain, on this host only."""
+    """Puts this process and its children into the reserved domain, isolated as a simulation is.
+
+    That includes doing without shared memory: tests kill and freeze processes, and one that holds
+    a lock of Fast DDS at that moment stalls the others for longer than their leases last.
+    """
     monkeypatch.setenv('ROS_DOMAIN_ID', str(domain_id))
-    monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
+    for name, value in simulation_environment(os.environ).items():
+        monkeypatch.setenv(name, value)
 
 
 @pytest.fixture(autouse=True)

@@ -24,6 +24,7 @@ from typing import Any
 from muster import Client
 from muster.client import NoTeamError
 from muster.runtime.access.operators import OperatorsFile, Right
+from muster.runtime.processes.isolation import simulation_environment
 
 PATIENCE_S = 90.0
 MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
@@ -75,8 +76,8 @@ class ServedTeam:
         self.names = [f'r{number + 1}' for number in range(len(squads))]
         self.environment = {
             **os.environ,
+            **simulation_environment(os.environ),
             'ROS_DOMAIN_ID': str(domain),
-            'ROS_AUTOMATIC_DISCOVERY_RANGE': 'LOCALHOST',
             'XDG_CONFIG_HOME': str(folder),
         }
         self.ports = {name: _free_port() for name in self.names[:served]}
