@@ -221,7 +221,6 @@ def test_a_robot_that_dies_under_up_is_started_again(muster, standing):
     pytest.fail(f'g1_3 did not come back: {team}')
 
 
-@pytest.mark.soak
 def test_the_tutorial_goes_as_it_says(muster, standing):
     """Its part with a team, word for word: `...` stands for what differs from run to run."""
     page = (DOCS / 'tutorial.md').read_text(encoding='utf-8')

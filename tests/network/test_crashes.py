@@ -24,7 +24,6 @@ pytestmark = [
 LONG_NAME = 'x' * 12_000
 
 
-@pytest.mark.soak
 def test_a_robot_dies_before_it_has_begun(team: HostedTeam) -> None:
     request = team.submit('c', earliest_start_s=time.time() + 5.0)
     robot = team.performer(request, TaskState.AWARDED)
@@ -34,11 +33,10 @@ def test_a_robot_dies_before_it_has_begun(team: HostedTeam) -> None:
     team.judge()
 
 
-@pytest.mark.soak
 def test_a_leader_dies_between_accepting_work_and_giving_it_out(team: HostedTeam) -> None:
     """All schedules are full of work that cannot begin yet, so what comes on top waits."""
     capacity = read_team(team.team_file)[0].coordination.schedule_capacity
-    leader, begins = team.leader(team.names), time.time() + 60.0
+    leader, begins = team.leader(team.names), time.time() + 25.0
     full = [team.submit(place, earliest_start_s=begins) for place in 'abcde' * capacity]
     for request in full:
         team.performer(request, TaskState.AWARDED)

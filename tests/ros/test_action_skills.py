@@ -166,7 +166,6 @@ def test_a_server_that_does_not_obey_keeps_its_task_from_others(site: Site) -> N
     assert not site.robots.has_ended('r1')
 
 
-@pytest.mark.soak
 def test_a_restarted_robot_is_unfit_until_its_old_goal_has_ended(site: Site) -> None:
     wire = site.wire
     site.begin('a', 'stubborn')
@@ -179,14 +178,12 @@ def test_a_restarted_robot_is_unfit_until_its_old_goal_has_ended(site: Site) -> 
     wire.until(lambda: wire.status['r1'].is_fit, 'a fit robot')
 
 
-@pytest.mark.soak
 def test_the_goal_of_a_frozen_robot_is_cancelled(site: Site) -> None:
     site.begin('a')
     site.robots.signal('r1', signal.SIGSTOP)
     site.until('cancelled', 1)
 
 
-@pytest.mark.soak
 def test_the_goal_is_cancelled_when_the_lease_runs_out(site: Site) -> None:
     site.robots.stop('r1')
     lapse = f"""
@@ -204,7 +201,6 @@ Authority.renew = lambda self, now, left: renew(self, now, 0.0 if flag.exists() 
     site.wire.until(lambda: any('lease' in one.detail for one in site.wire.events), 'the reason')
 
 
-@pytest.mark.soak
 def test_the_robot_walks_to_each_stop_and_outlives_a_restart_of_the_server(site: Site) -> None:
     site.begin('a')
     site.kill_server()
