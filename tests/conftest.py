@@ -1,12 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Shared by all tests: seeds of property tests, the breadth of a run, and DDS domains."""
+"""Shared by all tests: seeds, the breadth of a run, reruns, priorities and DDS domains."""
 
 import gc
 import os
 import signal
 import socket
+from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
@@ -18,6 +19,22 @@ from muster.runtime.processes.isolation import simulation_environment
 TEST_DOMAINS = range(30, 80)
 DDS_PORT_BASE = 7400
 DDS_PORTS_PER_DOMAIN = 250
+MOST_RERUN_TESTS = 10
+BACKGROUND_FOLDERS = (
+    'architecture',
+    'core',
+    'execution',
+    'formats',
+    'invariants',
+    'open_rmf',
+    'sim',
+    'simulation',
+    'sites',
+    'traffic',
+)
+"""Their tests get the mark `background`, unless they are marked `ros`, `team` or `real_time`."""
+IDLE_TIMEOUT_S = 1800
+"""[s] for a test at idle priority, which may get no processor for minutes."""
 
 settings.register_profile(
     'seeded',
@@ -46,7 +63,10 @@ def pytest_configure(config):
         signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
+@pytest.hookimpl(tryfirst=True)  # before `-m` and `-k` select
 def pytest_collection_modifyitems(config, items):
+    _allow_reruns(items)
+    _mark_background(items)
     if config.getoption('soak'):
         config.hook.pytest_deselected(items=[item for item in items if not _is_for_soak(item)])
         items[:] = filter(_is_for_soak, items)
@@ -56,6 +76,35 @@ def pytest_collection_finish():
     # Otherwise every full garbage collection scans thousands of collected tests.
     gc.collect()
     gc.freeze()
+
+
+def _allow_reruns(items):
+    """Give one rerun to each test marked `rerun_once`, and refuse every other kind of rerun."""
+    marked = []
+    for item in items:
+        if item.get_closest_marker('flaky'):
+            raise pytest.UsageError(f'{item.nodeid}: use rerun_once(cause=...) instead of flaky')
+        if mark := item.get_closest_marker('rerun_once'):
+            if not mark.kwargs.get('cause'):
+                raise pytest.UsageError(f'{item.nodeid}: rerun_once must name a cause=...')
+            item.add_marker(pytest.mark.flaky(reruns=1))
+            marked.append(item.nodeid)
+    if len(marked) > MOST_RERUN_TESTS:
+        raise pytest.UsageError(
+            f'{len(marked)} tests are marked rerun_once, but at most {MOST_RERUN_TESTS} may be; '
+            f'fix the race in one of them: {", ".join(marked)}'
+        )
+
+
+def _mark_background(items):
+    folders = tuple(f'{Path(__file__).parent / name}/' for name in BACKGROUND_FOLDERS)
+    is_idle = os.sched_getscheduler(0) == os.SCHED_IDLE
+    for item in items:
+        waits = any(mark.name in ('ros', 'team', 'real_time') for mark in item.iter_markers())
+        if str(item.path).startswith(folders) and not waits:
+            item.add_marker(pytest.mark.background)
+            if is_idle:
+                item.add_marker(pytest.mark.timeout(IDLE_TIMEOUT_S), append=False)
 
 
 def _is_for_soak(item):

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.real_time
 PROGRAM = str(Path(sys.executable).with_name('muster_sim'))
 
 

@@ -19,6 +19,7 @@ from muster.cli.main import cli
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 
+pytestmark = pytest.mark.real_time
 GZ = HOME / 'bin' / 'gz'
 
 

@@ -22,7 +22,7 @@ from muster_sim.world import World
 
 from .stage import warehouse
 
-pytestmark = pytest.mark.physics
+pytestmark = [pytest.mark.physics, pytest.mark.real_time]
 
 LANE = ('shelf_a_north', 'north_mid')
 

@@ -24,6 +24,7 @@ from muster_sim.simulation_setup import RobotStart, Setup
 
 from .stage import open_floor
 
+pytestmark = pytest.mark.real_time
 SETUP = Setup(open_floor(), (RobotStart('g1', (0.0, 0.0, 0.0)),))
 DEADLINE_S = 90.0
 

@@ -29,7 +29,7 @@ from muster_sim.world import World
 
 from .stage import open_floor
 
-pytestmark = pytest.mark.physics
+pytestmark = [pytest.mark.physics, pytest.mark.real_time]
 
 START = RobotStart('g1_2', (0.0, 0.0, 0.0), policy_address='\0unused')
 

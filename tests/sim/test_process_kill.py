@@ -13,6 +13,7 @@ import pytest
 
 from muster_sim.ros.process_kill import is_running, kill_process
 
+pytestmark = pytest.mark.real_time
 HERE = socket.gethostname()
 IDLE = 'import signal; print("up", flush=True); signal.pause()'
 

@@ -7,9 +7,12 @@ import socket
 import subprocess
 import sys
 
+import pytest
+
 from muster_sim.ros.process_kill import process_state
 from muster_sim.ros.process_pause import Pauses
 
+pytestmark = pytest.mark.real_time
 IDLE = 'import signal; print("up", flush=True); signal.pause()'
 
 

@@ -307,6 +307,7 @@ def test_different_seeds_differ_and_the_same_seed_does_not() -> None:
     assert first != other
 
 
+@pytest.mark.real_time
 def test_a_seed_gives_the_same_bits_in_another_process() -> None:
     program = 'from sim.test_simulated_world import _digest; print(_digest(3))'
     printed = subprocess.run(

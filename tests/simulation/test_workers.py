@@ -17,6 +17,8 @@ from muster.simulation.crew import results_of
 from muster.simulation.workers.executors import AHEAD, open_workers
 from muster.simulation.workers.process import CrashError, HangError
 
+pytestmark = pytest.mark.real_time
+
 
 def behave(how):
     if how == 'crash':
