@@ -156,15 +156,18 @@ def domain_id():
 
 
 @pytest.fixture
-def domain(domain_id, monkeypatch):
-    """Puts this process and its children into the reserved domain, isolated as a simulation is.
+def domain(domain_id, monkeypatch, request):
+    """Puts this process and its children into the reserved domain, on this host only.
 
-    That includes doing without shared memory: tests kill and freeze processes, and one that holds
-    a lock of Fast DDS at that moment stalls the others for longer than their leases last.
+    A team uses no shared memory, as in a simulation: a robot that is killed or frozen while it
+    holds a lock of Fast DDS would stall the others for longer than their leases last. Other tests
+    keep it, because some count every message of a burst that could overflow a UDP buffer.
     """
     monkeypatch.setenv('ROS_DOMAIN_ID', str(domain_id))
-    for name, value in simulation_environment(os.environ).items():
-        monkeypatch.setenv(name, value)
+    monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
+    if request.node.get_closest_marker('team'):
+        for name, value in simulation_environment(os.environ).items():
+            monkeypatch.setenv(name, value)
 
 
 @pytest.fixture(autouse=True)

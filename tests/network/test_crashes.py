@@ -112,6 +112,11 @@ def test_a_power_cut_of_all_loses_nothing(team: HostedTeam) -> None:
     team.performer(under_way)
     team.performer(later, TaskState.AWARDED)
     ended = team.task(done)
+    assert ended is not None
+    # An event that is still on its way dies with its robot, and the checkers would miss it.
+    team.until(
+        lambda: any(one.task_id == ended.id for one in team.heard('task_done')), 'its event'
+    )
     team.cut_power(*team.names)
     team.restore_power(*team.names)
     team.finish(under_way, later)

@@ -96,8 +96,7 @@ class Site:
 
     def estop(self, is_pulled: bool) -> None:
         client = self.wire.node.create_client(SetBool, '/r1/estop')
-        self.wire.until(client.service_is_ready, 'the emergency stop')
-        self.wire.until(client.call_async(SetBool.Request(data=is_pulled)).done, 'its answer')
+        self.wire.call(client, SetBool.Request(data=is_pulled))
 
 
 @pytest.fixture

@@ -56,6 +56,7 @@ def leader_beyond(wire: Wire, index: int) -> str:
 
 def submit(wire: Wire, request_id: str) -> None:
     spec = TaskSpec(kind='go_to', stops=[Stop(place='east')], robots_needed=1)
+    wire.until(wire.requests.get_subscription_count, 'a robot that hears requests')
     wire.requests.publish(
         TaskRequest(request_id=request_id, operation=TaskRequest.SUBMIT, spec=spec)
     )
@@ -73,12 +74,12 @@ def test_numbers_of_a_team_are_alive(
     for robot in ('r2', 'r3'):
         robots.start(robot)
     wire.until(lambda: all(told(wire, robot)[0] == OK for robot in ALL), 'a team that is well')
+    wire.until(lambda: set(ALL) <= set(wire.status), 'the status of each')
     wire.until(lambda: leader_beyond(wire, 0), 'a leader')
     wire.until(lambda: wire.requests.get_subscription_count() == 3, 'all robots hear requests')
     before = max(group(wire, robot).commit_index for robot in ALL)
 
-    submit(wire, 'first')
-    wire.until(lambda: wire.responses, 'an answer')
+    wire.repeat(lambda: submit(wire, 'first'), lambda: wire.responses, 'an answer')
     wire.until(lambda: leader_beyond(wire, before), 'the commit of a leader')
     leader = leader_beyond(wire, before)
     shown, values = group(wire, leader), numbers(wire, leader)
@@ -112,6 +113,7 @@ def test_a_disk_that_is_slow_and_then_fails_is_told(
     broken = tmp_path / 'broken'
     robots.start('r1', prelude=AILING_DISK.format(broken=str(broken), delay_s=0.2))
     wire.until(lambda: 'the disk is slow' in told(wire, 'r1')[1], 'a warning')
+    wire.until(lambda: 'r1' in wire.status, 'its status')
     wire.until(lambda: group(wire, 'r1').sync_p50_s > 0.2, 'the delay was felt')
     assert told(wire, 'r1')[0] == WARN
 

@@ -15,6 +15,7 @@ from rosgraph_msgs.msg import Clock
 from wire import Body, RobotProcesses, Wire
 
 from muster.core.coordinator.base.wire import VERSION
+from muster.ros.base import names
 
 pytestmark = [pytest.mark.ros]
 ALL = ('r1', 'r2', 'r3')
@@ -92,13 +93,16 @@ def test_nothing_is_acknowledged_once_the_disk_is_full(
     )
     wire.until(lambda: wire.status['r1'].incarnation == 2, 'the robot on its small disk')
     spec = TaskSpec(kind='go_to', stops=[Stop(place='east')], robots_needed=1)
-    for number in range(10):
-        wire.requests.publish(
-            TaskRequest(request_id=f'{number}', operation=TaskRequest.SUBMIT, spec=spec)
-        )
-    wire.until(lambda: 'storage_failed' in wire.warnings(), 'an alert')
+
+    def submit_ten() -> None:
+        for number in range(10):
+            wire.requests.publish(
+                TaskRequest(request_id=f'{number}', operation=TaskRequest.SUBMIT, spec=spec)
+            )
+
+    wire.repeat(submit_ten, lambda: 'storage_failed' in wire.warnings(), 'an alert')
     assert 'File too large' in wire.warnings()['storage_failed']
-    assert wire.stays(lambda: len(wire.responses) < 10, seconds=1.0)
+    assert wire.stays(lambda: len({one.request_id for one in wire.responses}) < 10, seconds=1.0)
     assert not robots.has_ended('r1')
     acknowledged = {one.request_id for one in wire.responses}
     robots.kill('r1')
@@ -120,6 +124,8 @@ def test_an_error_that_nobody_foresaw_ends_the_process_in_order(
     )
     robots.start('r1', prelude=prelude)
     wire.until(lambda: 'r1' in wire.status and bodies['r1'].commands, 'the robot')
+    wire.until(wire.requests.get_subscription_count, 'it hears requests')
+    wire.until(lambda: wire.node.count_publishers(names.TEAM_ALERTS), 'its alerts can be heard')
     wire.requests.publish(TaskRequest(request_id='the culprit'))
     wire.until(lambda: 'internal_error' in wire.warnings(), 'an alert')
     assert wire.warnings()['internal_error'].startswith("KeyError: 'the culprit'")
@@ -170,6 +176,7 @@ def test_envelopes_of_strangers_and_liars_are_counted_and_dropped(
     for number, flaw in enumerate(bad):
         put(Envelope(**{**good, 'sequence': number, **flaw}))
     wire.until(lambda: dropped() == before + len(bad), 'all dropped')
+    wire.until(lambda: wire.kinds().count('envelope_dropped') >= 3, 'the events')
     told = [event.subject for event in wire.events if event.kind == 'envelope_dropped']
     assert sorted(told) == ['', 'r2', 'r3'], 'once per peer'
     wire.until(lambda: 'other_release' in wire.warnings(), 'an alert for the version')

@@ -64,6 +64,7 @@ def test_bytes_that_are_no_message_are_dropped(robots: RobotProcesses, wire: Wir
     for kind, topic in ((TaskRequest, names.TASK_REQUESTS), (Envelope, names.inbox_of('r1'))):
         wire.node.create_subscription(kind, topic, carried.append, qos.INBOX, raw=True)
     wire.until(lambda: inbox.get_subscription_count() > 1, 'its inbox')
+    wire.until(lambda: wire.requests.get_subscription_count() > 1, 'it hears requests')
     whole = {
         wire.requests: serialize_message(TaskRequest(request_id='torn', task_id='t' * 40)),
         inbox: serialize_message(Envelope(team='trio', sender='r2', kind='k' * 40)),
@@ -72,8 +73,7 @@ def test_bytes_that_are_no_message_are_dropped(robots: RobotProcesses, wire: Wir
         for length in range(4, len(message), 8):
             publisher.publish(message[:length])
         publisher.publish(message[:8] + b'\xff' * 40)
-    wire.requests.publish(TaskRequest(request_id='whole', operation=TaskRequest.CANCEL))
-    wire.until(lambda: wire.responses, 'an answer to what came after them')
-    assert len(carried) > 20, 'they were under way'
+    wire.ask(TaskRequest(request_id='whole', operation=TaskRequest.CANCEL))
+    wire.until(lambda: sum(b'whole' not in one for one in carried) >= 20, 'they were under way')
     assert wire.responses[-1].request_id == 'whole'
     assert not robots.has_ended('r1')

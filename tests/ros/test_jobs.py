@@ -53,7 +53,10 @@ def test_jobs_from_the_command_line(muster, wire, tmp_path):
     muster('mission', 'mission.yaml', '--robot', 'r1')
     wire.until(lambda: told('confirmation_needed'), 'the wait for a confirmation')
     muster('confirm', 'task_0001')
-    wire.until(lambda: wire.tasks.tasks[0].state == Task.DONE, 'the end of the mission')
+    wire.until(
+        lambda: wire.tasks and wire.tasks.tasks[0].state == Task.DONE, 'the end of the mission'
+    )
+    wire.until(lambda: told('task_done'), 'its events')
     assert told('execution_started').count('task_0001') == 2
 
     (tmp_path / 'orders.csv').write_text(ORDERS + '3;go_to;moon;;\n')
@@ -63,6 +66,7 @@ def test_jobs_from_the_command_line(muster, wire, tmp_path):
     first, again = (json.loads(muster('submit-all', 'orders.csv', '--json')) for _ in range(2))
     assert [row['task_id'] for row in first] == ['task_0002', 'task_0003']
     assert again == [row | {'was_known': True} for row in first]
+    wire.until(lambda: len(wire.tasks.tasks) >= 3, 'the orders in the list')
     assert list(wire.tasks.tasks[2].spec.predecessors) == ['task_0002']
 
     muster('schedule', 'add', 'often', 'go_to', 'west', '--every', '1s')

@@ -56,6 +56,10 @@ def write_ladder(folder: Path) -> Path:
     return folder / 'ladder.yaml'
 
 
+def learned_speeds(learning: dict) -> dict[str, float]:
+    return {x['robot']: x['learned'] for x in learning['values'] if x['quantity'] == 'speed'}
+
+
 def test_a_team_learns_trains_is_frozen_and_rolls_out(
     robots: RobotProcesses,
     wire: Wire,
@@ -98,6 +102,7 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
     assert damaged.with_name('records.damaged-1.json').read_text() == '{"kind"'
     assert 'records.damaged-1.json' in robots.log_file('r3').read_text()
     assert walk('first', 'east') == 1
+    wire.until(lambda: 'r3' in wire.status, 'its status')
     life = wire.status['r3'].incarnation
     robots.kill('r3')
     robots.start('r3', prelude=SHORT_ROUNDS)
@@ -107,10 +112,17 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
     wire.until(lambda: 'model_learned' in wire.kinds(), 'a version of the durations')
     saved = [tmp_path / robot / 'learning' / 'grip.npz' for robot in ALL]
     wire.until(lambda: all(map(Path.exists, saved)), 'trained weights on every robot', 120.0)
+
+    def has_learned_speeds() -> bool:
+        """The first version may be older than the walks, or be that of the other model."""
+        speeds = learned_speeds(muster('learning', 'status')['learning'])
+        return len(speeds) == len(ALL) and max(speeds.values()) < STATED / 1.2
+
+    wire.until(has_learned_speeds, 'a version that knows of the walks')
     muster('learning', 'freeze')
     wire.until(lambda: 'learning_steered' in wire.kinds(), 'the freeze')
     learning = muster('learning', 'status')['learning']
-    speeds = {x['robot']: x['learned'] for x in learning['values'] if x['quantity'] == 'speed'}
+    speeds = learned_speeds(learning)
     assert (learning['is_frozen'], sorted(speeds)) == (True, list(ALL))
     assert max(speeds.values()) < STATED / 1.2
 

@@ -23,10 +23,7 @@ pytestmark = [pytest.mark.ros, pytest.mark.team]
 def ask(wire: Wire, robot: str, task_id: str) -> ExplainTask.Response:
     """What a robot answers when it is asked to explain a task."""
     client = wire.node.create_client(ExplainTask, f'/{robot}/{names.EXPLAIN_TASK}')
-    wire.until(client.service_is_ready, f'{robot} can be asked')
-    future = client.call_async(ExplainTask.Request(task_id=task_id))
-    wire.until(future.done, f'{robot} answers')
-    return future.result()
+    return wire.call(client, ExplainTask.Request(task_id=task_id))
 
 
 def refusals(explanation: Explanation) -> dict[str, str]:
@@ -36,9 +33,7 @@ def refusals(explanation: Explanation) -> dict[str, str]:
 def asked(wire: Wire, operation: int, **fields: Any) -> None:
     """Put a request that is accepted."""
     name = f'request {len(wire.responses)}'
-    submit(wire, TaskRequest(request_id=name, operation=operation, **fields))
-    wire.until(lambda: any(one.request_id == name for one in wire.responses), 'an answer')
-    (answer, *_) = (one for one in wire.responses if one.request_id == name)
+    answer = wire.ask(TaskRequest(request_id=name, operation=operation, **fields))
     assert answer.accepted, answer.reason
 
 
@@ -114,6 +109,11 @@ def test_a_task_is_changed_and_taken_back_while_it_is_done(
     assert third.robot != task.robot
     assert abs(bodies[third.robot].pose.x) < 0.5
     assert agreed_leader(wire)
-    kinds = [one.kind for one in wire.events if one.task_id == task.id]  # others may make room
-    assert kinds.count('execution_started') == kinds.count('execution_ended') == 3
-    assert {'task_taken_back', 'task_amended'} <= set(wire.kinds())
+
+    def count(kind: str) -> int:
+        """Of this task only: other robots may make room."""
+        return sum((one.kind, one.task_id) == (kind, task.id) for one in wire.events)
+
+    wire.until(lambda: count('execution_ended') >= 3, 'the end of each attempt')
+    assert count('execution_started') == count('execution_ended') == 3
+    wire.until_told('task_taken_back', 'task_amended')

@@ -58,10 +58,7 @@ def recorded(wire: Wire) -> list[tuple[str, str, bool]]:
 
 def call(wire: Wire, *, is_stopped: bool) -> SetBool.Response:
     client = wire.node.create_client(SetBool, '/r1/estop')
-    wire.until(client.service_is_ready, 'the service')
-    answer = client.call_async(SetBool.Request(data=is_stopped))
-    wire.until(answer.done, 'the answer of the service')
-    return answer.result()
+    return wire.call(client, SetBool.Request(data=is_stopped))
 
 
 PLAN = RolloutPlan(ladder='walk', version=Version('v', ()))

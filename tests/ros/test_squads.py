@@ -53,7 +53,7 @@ def test_a_killed_squads_work_goes_to_another(
         robots.start(robot)
     wire.until(lambda: squads_alive(wire) == set(SQUADS.values()), 'all squads in the team')
     wire.until(lambda: wire.requests.get_subscription_count() == 3, 'all robots hear requests')
-    wire.requests.publish(request('east'))
+    wire.ask(request('east'))
     wire.until(lambda: the_task(wire).state == Task.EXECUTING, 'a squad at work')
     first = the_task(wire).robot
     doomed = next(robot for robot, squad in SQUADS.items() if squad == first)
@@ -63,4 +63,4 @@ def test_a_killed_squads_work_goes_to_another(
     wire.until(lambda: the_task(wire).state == Task.DONE, 'the task done')
     assert the_task(wire).robot in set(SQUADS.values()) - {first}
     assert the_task(wire).attempt > 1
-    assert {'squad_lost', 'task_given', 'task_ordered', 'task_done'} <= set(wire.kinds())
+    wire.until_told('squad_lost', 'task_given', 'task_ordered', 'task_done')

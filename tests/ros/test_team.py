@@ -125,16 +125,18 @@ def test_a_request_sent_three_times_to_all_makes_one_task_and_is_carried_out(
     submit(wire, request('once', 'middle'), times=3)
     wire.until(lambda: tasks(wire).get('once') is not None, 'the task in the ledger')
     wire.until(lambda: tasks(wire)['once'].state == Task.DONE, 'the task done')
+    wire.ask(request('once', 'middle'))
     answers = [one for one in wire.responses if one.request_id == 'once']
     assert answers
     assert all(one.accepted and one.answered_by == leader for one in answers)
     assert {one.task_id for one in answers} == {tasks(wire)['once'].id}
     assert list(tasks(wire)) == ['once']
+    wire.until_told('execution_ended')
     assert wire.kinds().count('execution_started') == 1
     assert wire.kinds().count('execution_ended') == 1
     performer = tasks(wire)['once'].robot
     assert abs(bodies[performer].pose.x - 2.0) < 0.5
-    assert bodies[performer].commands[-1].linear.x == 0.0
+    wire.until(lambda: bodies[performer].commands[-1].linear.x == 0.0, 'a body that stands')
 
 
 def test_what_cannot_be_done_is_refused_with_a_reason(
@@ -151,8 +153,8 @@ def test_what_cannot_be_done_is_refused_with_a_reason(
     unknown = request('unknown operation', 'east')
     unknown.operation = 99
     for message in (nonsense, malformed, not_a_number, oversize, unknown):
-        submit(wire, message)
-    wire.until(lambda: len({one.request_id for one in wire.responses}) == 5, 'five answers')
+        wire.ask(message)
+    assert len({one.request_id for one in wire.responses}) == 5
     assert not any(one.accepted for one in wire.responses)
     assert all(one.reason for one in wire.responses)
     assert not any(robots.has_ended(robot) for robot in ALL)

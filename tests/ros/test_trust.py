@@ -92,6 +92,7 @@ def test_only_what_the_team_has_signed_is_heard_and_only_once(
     assert refused(wire)['unsigned'] == 1 and refused(wire)['unknown key'] == 1
     assert refused(wire)['forged'] == 103
     assert wire.diagnostics['r1: trust'].level == DiagnosticStatus.WARN
+    wire.until(lambda: wire.kinds().count('envelope_refused') >= 5, 'the events')
     told = [event for event in wire.events if event.kind == 'envelope_refused']
     assert sorted(event.subject for event in told) == ['r2'] * 4 + ['r3'], 'no flood'
     assert 'envelope_dropped' not in wire.kinds()
@@ -122,10 +123,11 @@ def test_a_revoked_robot_is_lost_to_the_others_until_it_has_new_keys(
     write_keys(path, changed)
     wire.until(lambda: present() == {'r1', 'r2'}, 'the others do without it')
     wire.until(lambda: 'robot_lost' in wire.kinds(), 'its work may be given away')
+    wire.until_told('envelope_refused')
     refusals = [event for event in wire.events if event.kind == 'envelope_refused']
     assert {event.subject for event in refusals} == {'r3'}
     assert not robots.has_ended('r3')
-    assert {'r1', 'r2'} <= {event.robot for event in wire.events if event.kind == 'keys_changed'}
+    wire.until(lambda: all('keys_changed' in wire.kinds(one) for one in ('r1', 'r2')), 'new keys')
 
     write_keys(tmp_path / 'stolen.keys', changed)
     wire.until(lambda: present() == ALL, 'it is believed again')
@@ -133,7 +135,7 @@ def test_a_revoked_robot_is_lost_to_the_others_until_it_has_new_keys(
     write_keys(tmp_path / 'stolen.keys', changed.retire())
     newest = changed.keys[-1].name
     wire.until(
-        lambda: all(trust(wire, robot)['keys'] == newest for robot in ALL),
+        lambda: all(trust(wire, robot).get('keys') == newest for robot in ALL),
         'all have the newest key alone',
     )
     assert present() == ALL

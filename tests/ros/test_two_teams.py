@@ -60,7 +60,7 @@ def test_what_one_team_is_told_the_other_does_not_hear(
     assert processes == (robots.pid('r1'), robots_away.pid('r1'))
 
     spec = TaskSpec(kind='go_to', stops=[Stop(place='east')], robots_needed=1, exclusive=True)
-    away.requests.publish(TaskRequest(request_id='there', operation=TaskRequest.SUBMIT, spec=spec))
+    away.ask(TaskRequest(request_id='there', operation=TaskRequest.SUBMIT, spec=spec))
     until(lambda: body_away.pose.x > 0.5, 'the robot that was asked goes')
     assert not body.is_moving and body.pose.x == 0.0
     assert not wire.responses and 'task_submitted' not in wire.kinds()

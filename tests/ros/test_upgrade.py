@@ -105,6 +105,7 @@ def test_a_team_is_upgraded_one_robot_at_a_time_and_then_survives_a_wiped_disk(
     shutil.rmtree(robots.data / first)
     robots.start(first, prelude=NO_NUMBA)
     await_robot(robots, wire, first)
+    wire.until(lambda: sum(one.code == 'log_replaced' for one in wire.alerts) >= 2, 'the alerts')
     assert [one.is_active for one in wire.alerts if one.code == 'log_replaced'] == [True, False]
     work(wire, 'wiped')
     assert done(wire) == {'before', 'wiped', *(f'after {robot}' for robot in ALL)}
@@ -126,9 +127,7 @@ def test_robots_of_both_releases_forward_inference_to_each_other(
 
     def ask(robot: str, ladder: str, *values: float) -> Infer.Response:
         request = Infer.Request(ladder=ladder, inputs=[Tensor(values=values)], within_s=5.0)
-        future = clients[robot].call_async(request)
-        wire.until(future.done, 'an answer')
-        return future.result()
+        return wire.call(clients[robot], request)
 
     clients = {
         robot: wire.node.create_client(Infer, f'/{robot}/infer', qos_profile=qos.REQUESTS)

@@ -41,6 +41,10 @@ from muster.ros.base import names, qos
 from muster.ros.base.nodes import BaseNode
 
 PATIENCE_S = 60.0
+REPEAT_S = 0.5
+"""[s] after which a request without an answer is published again."""
+REPEAT_CALL_S = 10.0
+"""[s] after which the answer of a service counts as lost."""
 BODY_PERIOD_S = 0.05
 COMMAND_TIMEOUT_S = 0.5
 """[s] after which a body stops that is told nothing more."""
@@ -112,6 +116,49 @@ class Wire:
                 return False
             self._executor.spin_once(timeout_sec=0.02)
         return True
+
+    def ask(self, request: TaskRequest) -> TaskResponse:
+        """Publish a request until it is answered, as clients do.
+
+        Each end of a topic discovers the other by itself, so a request or its answer can be lost
+        although this node already counts the robots as subscribers.
+        """
+
+        def answers() -> list[TaskResponse]:
+            return [one for one in self.responses if one.request_id == request.request_id]
+
+        self.repeat(lambda: self.requests.publish(request), answers, request.request_id)
+        return answers()[0]
+
+    def call(self, client: Any, request: Any) -> Any:
+        """The answer of a service. A server drops it if it has not discovered the client yet."""
+        self.until(client.service_is_ready, client.srv_name)
+        calls: list[Any] = []
+        self.repeat(
+            lambda: calls.append(client.call_async(request)),
+            lambda: any(one.done() for one in calls),
+            f'an answer of {client.srv_name}',
+            REPEAT_CALL_S,
+        )
+        return next(one for one in calls if one.done()).result()
+
+    def repeat(
+        self,
+        act: Callable[[], object],
+        condition: Callable[[], object],
+        what: str,
+        period_s: float = REPEAT_S,
+    ) -> None:
+        """Act at once, and again after each period, until the condition holds."""
+        deadline = time.monotonic() + PATIENCE_S
+        act()
+        while self.stays(lambda: not condition(), period_s):
+            assert time.monotonic() < deadline, f'not within {PATIENCE_S:.0f} s: {what}'
+            act()
+
+    def until_told(self, *kinds: str) -> None:
+        """Wait for events: they have a topic of their own, and may arrive after a status."""
+        self.until(lambda: set(kinds) <= set(self.kinds()), f'the events {kinds}')
 
     def kinds(self, robot: str = '') -> list[str]:
         """Kinds of the events heard, of one robot or of all."""
