@@ -36,6 +36,8 @@ PERIOD_S = 0.2
 """[s] between two words of each robot."""
 EVENT_S = 0.37
 """[s] between events: no multiple of the period, so that they come at any time of it."""
+FIRST_EVENT_S = 60.0
+"""[s] by which a short run is extended on a busy computer, until the page has shown an event."""
 MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
 WATCH = """() => {
   globalThis.ways = {};
@@ -78,7 +80,11 @@ def event_figures(open_page: Callable[[str], Any], seconds: float) -> dict[str, 
                     page.wait_for_timeout(2000)
                     page.evaluate(WATCH)
                     page.wait_for_timeout(1000 * seconds)
-                    ways = page.evaluate('Object.values(ways).filter(Boolean)')
+                    deadline = time.monotonic() + FIRST_EVENT_S
+                    while not (ways := page.evaluate('Object.values(ways).filter(Boolean)')):
+                        if time.monotonic() > deadline:
+                            raise TimeoutError('the page showed no new event')
+                        page.wait_for_timeout(100)
                 finally:
                     server.terminate()
                     team.kill()

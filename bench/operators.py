@@ -101,7 +101,8 @@ def measured(seconds: float, robots: int, tasks: int) -> dict[str, float]:
         meter.send('Performance.enable', {'timeDomain': 'threadTicks'})
         ends_at = time.monotonic() + seconds
         # On a busy computer, a short run may be over before the page has shown anything.
-        while time.monotonic() < ends_at or not page.evaluate('probe.ways.length'):
+        has_shown = 'probe.ways.length && probe.frames.length'
+        while time.monotonic() < ends_at or not page.evaluate(has_shown):
             if time.monotonic() > ends_at + FIRST_FRAME_S:
                 raise RuntimeError(f'the page showed nothing of {robots} robots')
             team.step(PERIOD_S)
