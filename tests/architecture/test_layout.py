@@ -43,6 +43,9 @@ def test_every_old_path_gives_the_moved_module_itself():
         'from muster.runtime import world_file; world_file.read_world',
         'import muster.core.allocation.roadmap; muster.core.allocation.roadmap.Roadmap',
         'from muster.skills.go_to import GoTo',
+        'from muster.ros.workplace import Workplace',
+        'from muster.runtime.inference.respondent import Respondent',
+        'from muster.runtime.piloted import Leg, Pilot, Trouble',
         (
             'import sys, muster.skills.inspect, muster.skills.carry_parcel\n'
             'assert "muster_sim" not in sys.modules'

@@ -107,6 +107,22 @@ def test_a_robot_walks_by_its_own_process_through_real_faults(muster):
     assert [task['state'] for task in summary['tasks']] == ['DONE', 'DONE']
 
 
+def test_a_demo_answers_the_confirmation_of_a_mission(muster, tmp_path):
+    steps = [{'kind': 'confirm', 'answer_after_s': 3}, {'kind': 'go_to', 'stops': ['west']}]
+    job = {'name': 'job', 'at': 0, 'kind': 'mission', 'steps': steps}
+    robot = {'name': 'a', 'start': [-6.0, 0.0, 3.14], 'tier': 'kinematic'}
+    team = {'team': 'one', 'world': 'halls.yaml', 'robots': [robot], 'skills': {'go_to': {}}}
+    scenario = {'title': 'wait', 'team': 'one.yaml', 'time_limit_s': 60, 'tasks': [job]}
+    (tmp_path / 'halls.yaml').write_text(HALLS)
+    (tmp_path / 'one.yaml').write_text(json.dumps(team))
+    (tmp_path / 'wait.yaml').write_text(json.dumps(scenario))
+    result = muster('demo', 'wait.yaml', '--json')
+    assert result.returncode == 0, result.stdout + result.stderr
+    events = (tmp_path / json.loads(result.stdout)['folder'] / 'events.jsonl').read_text()
+    at = {one['kind']: one['at'] for one in map(json.loads, events.splitlines())}
+    assert at['confirmation_needed'] + 2.5 < at['task_confirmed'] < at['task_done']
+
+
 def test_a_demo_passes_and_leaves_its_record(muster, tmp_path):
     (tmp_path / 'short.yaml').write_text(SHORT)
     result = muster('demo', 'short.yaml', '--json')

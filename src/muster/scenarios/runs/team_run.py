@@ -20,6 +20,7 @@ from muster.client.ros.live_runs import LiveRun, LiveRuns, run_folder
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.ros_session import RosSession
 from muster.core.allocation.capabilities import shortfall, slots
+from muster.core.allocation.mission_profile import skill_of
 from muster.core.types import RobotId, TaskSpec
 from muster.dashboard.recorder import Recorder
 from muster.dashboard.resources import ResourceObserver
@@ -269,11 +270,12 @@ class TeamRun:
     def capable(self, spec: TaskSpec) -> tuple[RobotId, ...]:
         """Robots of the team that have everything a task asks for in one of its roles."""
         team = self.plan.team
-        skill = skill_profile(team.skills[spec.kind])
+        skill = skill_of(spec, {kind: skill_profile(one) for kind, one in team.skills.items()})
         return tuple(
             robot.name
             for robot in team.robots
-            if any(
+            if skill is not None
+            and any(
                 not shortfall(spec, skill, role, self._capabilities[robot.name], robot.quantities)
                 for role in slots(spec)
             )
