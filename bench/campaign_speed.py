@@ -82,7 +82,7 @@ def _stop() -> None:
 
 def _play(scenario: Path, seconds: float) -> None:
     """Once for each line of the input; prints the processor time."""
-    from muster.scenarios.play.rehearsal import Rehearsal
+    from muster.cli.play.rehearsal import Rehearsal  # the path that every release has
 
     try:
         from muster.runtime.files.scenario_file import read_scenario
