@@ -51,7 +51,7 @@ def test_a_single_award(team):
     counts = team.meter(one_after_the_other)
     assert counts['task_awarded'] == 40
     assert not _excess(
-        counts, 40, envelopes=22, bytes=4_300, writes=11, calls=5_200, searches=0.42
+        counts, 40, envelopes=22, bytes=4_300, writes=11, calls=5_200, searches=0.06
     )
 
 

@@ -354,3 +354,17 @@ def test_the_plan_is_looked_at_again_when_a_robot_falls_behind(is_late: bool) ->
         scene.bodies.run(0.5)
         searches.append(len(leader.asked_for(Search)))
     assert (searches[-1] > searches[15]) == is_late
+
+
+@pytest.mark.parametrize(('later_s', 'is_hurried'), [(5.0, True), (40.0, False)])
+def test_a_batch_is_planned_in_a_hurry_only_if_it_may_begin_soon(
+    later_s: float, is_hurried: bool
+) -> None:
+    team = team_at_work()
+    for number in range(20):
+        team.submit(f'q{number}', earliest_start_s=WALL_S + team.now + later_s)
+        team.run(0.01)
+    team.run(1.0)
+    searches = team[team.leader].asked_for(Search)
+    assert len(searches) > 2 if is_hurried else len(searches) == 2
+    assert searches[-1].problem.stability == 0.0

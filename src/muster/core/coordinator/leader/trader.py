@@ -13,8 +13,9 @@ With a backlog, a trade also awards pending tasks, and recalls those that they r
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import chain
 
 import numpy as np
 
@@ -47,6 +48,9 @@ SEARCH_PATIENCE_S = 5.0
 """A search that has not come back by then never will."""
 LOOK_S = 0.25
 """Between looks at whether a robot has fallen behind the plan."""
+LEISURE_S = 10.0
+"""A batch that may not begin for twice this long keeps nobody waiting. It is planned for this long
+at the usual pace, instead of by one search after the other."""
 MIN_GAIN = 0.5
 """[cost units] below which a better plan is not worth the messages."""
 
@@ -103,6 +107,7 @@ class Trader:
         self._batch = BatchWindow(planning_s(bool(config.levels)))
         self._backlog = BacklogPlan(config.auction, replica.ledger)
         self._is_stale = False
+        self._leisure_until = -math.inf
         self._next_at = -math.inf
         self._look_due = -math.inf
         self._free_at: dict[RobotId, float] = {}
@@ -128,14 +133,19 @@ class Trader:
         if self._search is not None and now.steady > self._search.until:
             self._search = None
         is_free = self._search is None and self._ask is None
-        held = (task for robot in self._roster for task in self._ledger.held_by(robot))
-        is_batch = self._is_stale and self._batch.is_open(held, now)
-        if not (is_batch or now.steady >= self._next_at):
+        is_awaited = self._is_stale and self._batch.is_open(self._held(), now)
+        soon = now.node + 2 * LEISURE_S
+        if is_awaited and all(task.spec.earliest_start_s > soon for task in self._held()):
+            is_awaited, self._leisure_until = False, now.steady + LEISURE_S
+        if not (is_awaited or now.steady >= self._next_at):
             self._look_due = self._next_at
         elif is_free and is_calm:
             self._look_due = now.steady + LOOK_S
             if self._is_stale or self._is_somebody_late(now):
-                self._begin(now, is_batch)
+                self._begin(now, is_batch=is_awaited or now.steady < self._leisure_until)
+
+    def _held(self) -> Iterator[Task]:
+        return chain.from_iterable(map(self._ledger.held_by, self._roster))
 
     def _is_somebody_late(self, now: Instant) -> bool:
         """A robot with work ahead of it has fallen behind the newest plan: that work may be better
