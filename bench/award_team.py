@@ -63,6 +63,11 @@ def grid_world(side: int) -> str:
     return f'name: grid\nbounds: [-2, -2, {edge}, {edge}]\nplaces:\n{places}lanes:\n{lanes}'
 
 
+def python_path(source: Path) -> str:
+    """The PYTHONPATH with which muster is imported from a checkout."""
+    return os.pathsep.join(filter(None, (str(source / 'src'), os.environ.get('PYTHONPATH'))))
+
+
 class TeamError(Exception):
     """The team did not do what it should have."""
 
@@ -108,7 +113,7 @@ class AwardTeam:
             ROS_AUTOMATIC_DISCOVERY_RANGE='LOCALHOST',
         )
         if source is not None:
-            self._environment['PYTHONPATH'] = str(source / 'src')
+            self._environment['PYTHONPATH'] = python_path(source)
             if not (source / 'src' / 'muster' / 'skills').is_dir():
                 self._prelude += NO_INSTALLED_SKILLS
         os.environ.update(ROS_DOMAIN_ID=str(domain), ROS_AUTOMATIC_DISCOVERY_RANGE='LOCALHOST')

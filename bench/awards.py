@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import TypeVar
 
 from aims import Aim, Bound
-from award_team import AwardTeam, TeamError
+from award_team import AwardTeam, TeamError, python_path
 from campaign_speed import ROOT, median_ratio, source_of
 from harness import Peer, Report, parser, percentile, publish
 
@@ -128,7 +128,7 @@ def _prepared(version: str) -> Path:
         shutil.rmtree(folder, ignore_errors=True)
         EXPORTS.mkdir(parents=True, exist_ok=True)
         source = source_of(version, folder)
-    environment = {**os.environ, 'PYTHONPATH': str(source / 'src')}
+    environment = {**os.environ, 'PYTHONPATH': python_path(source)}
     subprocess.run([sys.executable, '-c', COMPILE], env=environment, check=True)
     return source
 

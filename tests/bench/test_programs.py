@@ -45,8 +45,8 @@ SHORT_RUNS = (
     ),
     short_run(
         'awards',
-        '--quick --domain {domain} --folder {folder}',
-        f'{NO_SETTLING}\n'
+        '--quick --against= --domain {domain} --folder {folder}',
+        f'{NO_SETTLING}; bench.AwardTeam.calm_down = bench.AwardTeam.settle\n'
         'bench.IDLE_S, bench.BATCHES, bench.LATENCIES, bench.BURST = 0.2, 1, 25, 100',
         ('award_latency_ms_p50', 'tasks_per_second_ros', 'bytes_per_task'),
         REAL_TIME,
