@@ -44,12 +44,15 @@ def group(wire: Wire, robot: str) -> GroupStatus:
 
 
 def leader_beyond(wire: Wire, index: int) -> str:
-    """Who leads, and has committed more than this, by its status and its diagnostics."""
+    """Who leads, and has committed more than this, by its status and its diagnostics.
+
+    It must be well too: on a busy computer, a leader warns of a late write for a moment.
+    """
     for robot in ALL:
         if wire.status[robot].groups and group(wire, robot).role == GroupStatus.LEADER:
             values = numbers(wire, robot)
             is_told = values['role'] == 'leader' and int(values['commit_index']) > index
-            if is_told and group(wire, robot).commit_index > index:
+            if is_told and told(wire, robot)[0] == OK and group(wire, robot).commit_index > index:
                 return robot
     return ''
 
