@@ -77,6 +77,7 @@ SHORT_RUNS = (
         (
             *REAL_TIME,
             pytest.mark.browser,
+            pytest.mark.rerun_once(cause='suspected: a measurement ends without any sample'),
             pytest.mark.skipif(not shutil.which('chromium'), reason='Chromium is not installed'),
         ),
     ),

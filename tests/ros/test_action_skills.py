@@ -19,7 +19,7 @@ from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
 from std_srvs.srv import SetBool
 from wire import Body, RobotProcesses, Wire
 
-pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
+pytestmark = [pytest.mark.ros, pytest.mark.slow]
 
 SKILLS = """
   grasp:

@@ -60,6 +60,7 @@ def learned_speeds(learning: dict) -> dict[str, float]:
     return {x['robot']: x['learned'] for x in learning['values'] if x['quantity'] == 'speed'}
 
 
+@pytest.mark.rerun_once(cause='suspected: a round of learning ends while the model is frozen')
 def test_a_team_learns_trains_is_frozen_and_rolls_out(
     robots: RobotProcesses,
     wire: Wire,

@@ -54,6 +54,11 @@ MARKED_SAMPLE = """
     @mark.parametrize('number', range({count}))
     def test_marked(number): note(f'marked_{{number}}')
 """
+FEW_PLUGINS = {
+    'PYTEST_DISABLE_PLUGIN_AUTOLOAD': '1',
+    'PYTEST_ADDOPTS': '-p xdist -p timeout -p rerunfailures -p hypothesispytest',
+}
+"""Importing the others is most of each start of pytest."""
 QUICK = ['idle_True', 'plain', 'ros', 'seeded', 'team', 'waits_False']
 
 
@@ -73,7 +78,7 @@ def run_tier(repository, tmp_path):
         finished = subprocess.run(
             ['tools/run_tests', tier, '-n0', *arguments],
             cwd=tmp_path,
-            env={'PATH': '/usr/bin:/bin', 'FAILING': failing},
+            env={'PATH': '/usr/bin:/bin', 'FAILING': failing, **FEW_PLUGINS},
             capture_output=True,
             text=True,
         )
