@@ -57,9 +57,7 @@ class Models:
 
     def ask(self, ladder: str = 'g1_walk', *values: float) -> Infer.Response:
         tensor = Tensor(shape=[1, FEATURES], values=values or usual_question())
-        future = self.client.call_async(Infer.Request(ladder=ladder, inputs=[tensor]))
-        self.wire.until(future.done, 'an answer')
-        return future.result()
+        return self.wire.call(self.client, Infer.Request(ladder=ladder, inputs=[tensor]))
 
     def ask_until(self, rung: str) -> Infer.Response:
         answer = Infer.Response()

@@ -96,11 +96,9 @@ def test_tensors_are_exact_and_refusals_have_reasons_here_shared_and_in_recipes(
     ):
         assert words in robots.ask('r1', 'echo', *tensors).reason
     old = robots.wire.node.create_client(Infer, f'/r1/{names.INFER}', qos_profile=qos.REQUESTS)
-    robots.wire.until(old.service_is_ready, 'the float32 service')
     inputs = [Tensor(values=[2.0, 3.0]), Tensor(values=[1.0, 1.0])]
-    future = old.call_async(Infer.Request(ladder='text', inputs=inputs))
-    robots.wire.until(future.done, 'an answer')
-    assert list(future.result().outputs[0].values) == [20.0, 31.0]
+    answer = robots.wire.call(old, Infer.Request(ladder='text', inputs=inputs))
+    assert list(answer.outputs[0].values) == [20.0, 31.0]
     assert not [event for event in robots.wire.events if event.kind == 'model_changed']
 
 
