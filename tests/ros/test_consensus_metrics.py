@@ -70,6 +70,7 @@ def submit(wire: Wire, request_id: str) -> None:
 def test_numbers_of_a_team_are_alive(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body]
 ) -> None:
+    robots.be_patient()
     robots.start('r1')
     wire.until(lambda: told(wire, 'r1')[0] == WARN, 'a robot alone that warns')
     assert told(wire, 'r1')[1].startswith('no leader is known in term ')

@@ -96,6 +96,7 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
     robots.team_file.write_text(f'{text}motion: {{speed: {STATED}}}\ntrains: [grip]\n')
     (damaged := tmp_path / 'r3/learning/records.json').parent.mkdir(parents=True)
     damaged.write_text('{"kind"')
+    robots.be_patient()
     for robot in ALL:
         robots.start(robot, prelude=SHORT_ROUNDS)
     wire.until(lambda: wire.team and sum(one.is_fit for one in wire.team.robots) == 3, 'all fit')

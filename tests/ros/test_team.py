@@ -23,6 +23,7 @@ LOAD_KERNELS = 'from muster.core.allocation.search import warm; warm()'
 
 def start_all(robots: RobotProcesses, wire: Wire) -> str:
     """Start the team; returns its leader once everybody follows it and has been heard."""
+    robots.be_patient()
     for robot in ALL:
         robots.start(robot, prelude=LOAD_KERNELS)
     wire.until(lambda: agreed_leader(wire), 'a leader that all follow')

@@ -255,6 +255,12 @@ class RobotProcesses:
         kept = [line for line in lines if '- {name' not in line or f'name: {robot},' in line]
         self.team_file.write_text('\n'.join(kept))
 
+    def be_patient(self) -> None:
+        """Use the `wifi` timing: with `lan`, a stall of 0.16 s on a busy host costs the leader."""
+        self.team_file.write_text(
+            f'{self.team_file.read_text()}\ncoordination: {{timing: wifi}}\n'
+        )
+
     def start(
         self, robot: str, *ros_arguments: str, prelude: str = '', join: tuple[str, ...] = ()
     ) -> None:

@@ -44,13 +44,7 @@ def check_pause(seed: int, squads: int, is_hold: bool) -> None:
     for robot in ('robot_2', 'robot_3'):
         ask_for_walks(run, robot, 1.0, 12.0)
     began: list[float] = []
-    note = run.referee.execution_began
-
-    def execution_began(*what: object) -> None:
-        began.append(round(run.agenda.now, 4))
-        note(*what)  # type: ignore[arg-type]
-
-    run.referee.execution_began = execution_began  # type: ignore[method-assign]
+    run.referee.on_began = lambda robot, start: began.append(round(run.agenda.now, 4))
     result = run.run()
     assert result.violation == '', seed
     assert result.bites['pauses'] == 1, seed
