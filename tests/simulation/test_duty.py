@@ -30,7 +30,8 @@ def ask_for_walks(run: TeamRun, robot: RobotId, *moments: float) -> None:
         run.agenda.at(at, partial(run.operators.ask, Submit(f'walk_{robot}_{at}', spec)))
 
 
-@pytest.mark.parametrize('squads', [1, pytest.param(3, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize('squads', [1, 3])
 @pytest.mark.parametrize('is_hold', [False, True])
 def test_nobody_begins_anything_while_the_team_pauses(squads: int, is_hold: bool, breadth) -> None:
     """Also where it takes two levels of leaders to say so, and the first of them dies."""

@@ -24,8 +24,9 @@ def limits(monkeypatch: pytest.MonkeyPatch, request: pytest.FixtureRequest) -> S
 
 
 def seeds(usual: int, *, soak: int) -> list[object]:
-    """The first seeds run in CI, and the others in the soak."""
-    return [*range(usual), *(pytest.param(n, marks=pytest.mark.soak) for n in range(usual, soak))]
+    """One seed is quick, the rest of the usual ones are slow, and the others run in the soak."""
+    later = (pytest.mark.slow if seed < usual else pytest.mark.soak for seed in range(1, soak))
+    return [0, *(pytest.param(seed, marks=mark) for seed, mark in enumerate(later, start=1))]
 
 
 def team(seed: int, robots: int, squads: int, *faults: Fault, seconds: float = 40.0) -> TeamRun:
