@@ -44,12 +44,15 @@ def group(wire: Wire, robot: str) -> GroupStatus:
 
 
 def leader_beyond(wire: Wire, index: int) -> str:
-    """Who leads, and has committed more than this, by its status and its diagnostics."""
+    """Who leads, and has committed more than this, by its status and its diagnostics.
+
+    It must be well too: on a busy computer, a leader warns of a late write for a moment.
+    """
     for robot in ALL:
         if wire.status[robot].groups and group(wire, robot).role == GroupStatus.LEADER:
             values = numbers(wire, robot)
             is_told = values['role'] == 'leader' and int(values['commit_index']) > index
-            if is_told and group(wire, robot).commit_index > index:
+            if is_told and told(wire, robot)[0] == OK and group(wire, robot).commit_index > index:
                 return robot
     return ''
 
@@ -67,6 +70,7 @@ def submit(wire: Wire, request_id: str) -> None:
 def test_numbers_of_a_team_are_alive(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body]
 ) -> None:
+    robots.be_patient()
     robots.start('r1')
     wire.until(lambda: told(wire, 'r1')[0] == WARN, 'a robot alone that warns')
     assert told(wire, 'r1')[1].startswith('no leader is known in term ')

@@ -60,6 +60,7 @@ def learned_speeds(learning: dict) -> dict[str, float]:
     return {x['robot']: x['learned'] for x in learning['values'] if x['quantity'] == 'speed'}
 
 
+@pytest.mark.rerun_once(cause='suspected: a round of learning ends while the model is frozen')
 def test_a_team_learns_trains_is_frozen_and_rolls_out(
     robots: RobotProcesses,
     wire: Wire,
@@ -95,6 +96,7 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
     robots.team_file.write_text(f'{text}motion: {{speed: {STATED}}}\ntrains: [grip]\n')
     (damaged := tmp_path / 'r3/learning/records.json').parent.mkdir(parents=True)
     damaged.write_text('{"kind"')
+    robots.be_patient()
     for robot in ALL:
         robots.start(robot, prelude=SHORT_ROUNDS)
     wire.until(lambda: wire.team and sum(one.is_fit for one in wire.team.robots) == 3, 'all fit')

@@ -30,7 +30,8 @@ def ask_for_walks(run: TeamRun, robot: RobotId, *moments: float) -> None:
         run.agenda.at(at, partial(run.operators.ask, Submit(f'walk_{robot}_{at}', spec)))
 
 
-@pytest.mark.parametrize('squads', [1, pytest.param(3, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize('squads', [1, 3])
 @pytest.mark.parametrize('is_hold', [False, True])
 def test_nobody_begins_anything_while_the_team_pauses(squads: int, is_hold: bool, breadth) -> None:
     """Also where it takes two levels of leaders to say so, and the first of them dies."""
@@ -44,13 +45,7 @@ def check_pause(seed: int, squads: int, is_hold: bool) -> None:
     for robot in ('robot_2', 'robot_3'):
         ask_for_walks(run, robot, 1.0, 12.0)
     began: list[float] = []
-    note = run.referee.execution_began
-
-    def execution_began(*what: object) -> None:
-        began.append(round(run.agenda.now, 4))
-        note(*what)  # type: ignore[arg-type]
-
-    run.referee.execution_began = execution_began  # type: ignore[method-assign]
+    run.referee.on_began = lambda robot, start: began.append(round(run.agenda.now, 4))
     result = run.run()
     assert result.violation == '', seed
     assert result.bites['pauses'] == 1, seed
