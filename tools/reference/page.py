@@ -40,7 +40,7 @@ WALKING_S = 9
 PATIENCE_MS = 300_000
 CHOSEN = {
     'dashboard_why': ('Tasks', '.task-row:has-text("carry parcel")', '.why'),
-    'dashboard_robot': ('Robots', '.robot-row:has-text("carr")', '#details :text("Send home")'),
+    'dashboard_robot': ('Robots', '.robot-row:has-text("g1_3")', '#details :text("Send home")'),
 }
 """The tab, what is chosen there, and what then appears."""
 TABS = {'dashboard_consensus': 'Consensus', 'dashboard_events': 'Events'}
