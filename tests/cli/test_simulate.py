@@ -45,7 +45,7 @@ def test_groups_come_in_several_sizes():
 def test_what_groups_went_through_is_told_in_words():
     result = run('--group', 'consensus', '--seeds', '1', '--robots', '5', '--seconds', '10')
     assert result.exit_code == ExitCode.OK
-    for words in ('all invariants held', 'commands in the logs', 'requests of clients', 'crashes'):
+    for words in ('all invariants held', 'commands in the logs', 'client requests', 'crashes'):
         assert words in result.stdout
 
 
