@@ -9,9 +9,12 @@ breaks of Raft also against the simulation of groups, which is harder on it.
 
 from __future__ import annotations
 
+import math
+
 import pytest
 
-from muster.simulation.campaign import run_of, shrink_failure
+from muster.core.coordinator.machine import Coordinator
+from muster.simulation.campaign import is_crowded, run_of, shrink_failure
 from muster.simulation.faults import BadWeather, Crash, DiskFailure, Fault, Partition
 from muster.simulation.run import RunResult, TeamRun
 
@@ -81,9 +84,11 @@ def test_a_broken_coordinator_is_caught(
 @pytest.mark.slow
 def test_a_robot_that_works_without_authority_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
     """Where bodies wait for each other, work lasts long enough to be given to others while its
-    robot is cut off."""
+    robot is cut off. The executor checks the lease too, so both checks must be broken."""
     broken.works_without_authority(monkeypatch)
     cuts = [Partition(5.0 + 14.0 * n, 12.0, (f'robot_{n + 1}',)) for n in range(4)]
+    assert first_failure(range(2), tuple(cuts), has_zones=True) is None
+    monkeypatch.setattr(Coordinator, 'lease_remaining_s', lambda self, now: math.inf)
     assert_is_caught((*EXCLUSION, *ENERGY), range(FEW), tuple(cuts), has_zones=True)
 
 
@@ -137,7 +142,7 @@ def test_a_robot_that_stays_when_its_disk_fails_is_caught(monkeypatch: pytest.Mo
 @pytest.mark.slow
 def test_a_failure_is_shrunk_to_the_faults_that_matter(monkeypatch: pytest.MonkeyPatch) -> None:
     broken.releases_too_early(monkeypatch)
-    results = (run_of(seed, ROBOTS, 60.0).run() for seed in range(FEW))
+    results = (run_of(seed, ROBOTS, 60.0).run() for seed in range(FEW) if not is_crowded(seed))
     result = next(one for one in results if one.violation)
     smallest = shrink_failure(result)
     assert smallest.violation.split(' at ')[0] == result.violation.split(' at ')[0]

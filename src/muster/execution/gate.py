@@ -71,7 +71,10 @@ class Gate:
         ahead = _projected(here, step.command, LOOKS_S)
         zone, metres = self._zones.at(here), 0.0
         is_inside = bool(zone)
-        if not is_inside:
+        walks = bool(step.command.vx or step.command.vy)
+        if not is_inside and not (walks or step.path):
+            metres = math.inf
+        elif not is_inside:
             way = (here, *step.path) if step.path else (here, ahead)
             zone, metres = self._zones.ahead(way, ASKS_M)
         self.wait_at, demand = None, Demand()
@@ -80,7 +83,9 @@ class Gate:
         if not is_inside and zone != word.zone and metres < WAITS_M:
             refuge = self._zones.nearest_refuge(zone, here)
             self.wait_at = self._spot.near(refuge, here, view.neighbours if view else ())
-        entered, room_m = (zone, 0.0) if is_inside else self._zones.ahead((here, ahead), ASKS_M)
+        entered, room_m = (zone, 0.0) if is_inside else ('', math.inf)
+        if walks and not is_inside:
+            entered, room_m = self._zones.ahead((here, ahead), ASKS_M)
         is_passing = bool(step.path) and (entered != zone or self.wait_at is not None)
         if self._guide is not None and word.aisles is not None and view is not None:
             step, demand = self._let_into_aisle(self._guide, step, view, word.aisles)

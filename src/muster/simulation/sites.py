@@ -19,7 +19,7 @@ LOWER, UPPER = 'lower', 'upper'
 RULES = SiteRules(
     one_way=frozenset({('place_00', 'place_01'), ('place_11', 'place_10')}),
     speed_limits={('place_01', 'place_02'): 0.3, ('place_02', 'place_01'): 0.3},
-    lifts={'lift': LiftShaft({'lift_lower': 0, 'lift_upper': 1}, wait_s=2.0, travel_s=2.0)},
+    lifts={'lift': LiftShaft({'lift_lower': 0, 'lift_upper': 1}, wait_s=0.5, travel_s=0.3)},
     first_level=LOWER,
 )
 """Every place can be reached from every other, also with the lane closed that operators close."""

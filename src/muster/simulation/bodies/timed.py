@@ -16,7 +16,7 @@ import random
 from collections.abc import Mapping
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import StartTask
+from muster.core.coordinator.base.effects import ClearZone, StartTask
 from muster.core.coordinator.planning.planner import CHARGE
 from muster.core.missions import DROP
 from muster.core.site.roadmap import Roadmap
@@ -28,7 +28,7 @@ from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.body import ANY_S, APPROACH_S, FAILURE_RATE, THRIFT
-from muster.simulation.bodies.executor_body import ExecutorBody, Setting
+from muster.simulation.bodies.executor_body import REACTION_S, ExecutorBody, Setting
 from muster.simulation.bodies.stand_in import VisitStops
 from muster.skills.fitness import failed
 from muster.skills.navigation import Getting, Leg
@@ -126,6 +126,11 @@ class TimedBody(ExecutorBody):
         self._work_s = 0.0
         self._walking_w = self._working_w = 0.0
 
+    def clear(self, effect: ClearZone) -> None:
+        super().clear(effect)
+        if self.last.command == STANDING:
+            self._wake(REACTION_S)
+
     def _skills(self) -> Mapping[str, SkillFactory]:
         return dict.fromkeys((*self._config.skills, 'go_to', DROP, CHARGE), self._stand_in)
 
@@ -172,7 +177,7 @@ class TimedBody(ExecutorBody):
         speed = math.hypot(command.vx, command.vy)
         if not speed or self.unfit_reason:
             self._stand(work, is_waiting=bool(step.path))
-            return LONGEST_STEP_S if is_charge(work) else LONGEST_STEP_S / 4
+            return LONGEST_STEP_S if step.path or is_charge(work) else LONGEST_STEP_S / 2
         to = step.path[0]
         left_m = separation(here, to)
         metres = min(left_m, speed * min(STRIDE_S, LONGEST_STEP_S * self._pace))
