@@ -9,7 +9,9 @@ so of several answers the best one counts.
 
 from __future__ import annotations
 
+import math
 import time
+from functools import partial
 from typing import Any
 
 from muster_msgs.srv import ExplainTask
@@ -21,16 +23,18 @@ from muster.ros.base.names import EXPLAIN_TASK, owner_of
 _KIND = 'muster_msgs/srv/ExplainTask'
 LEADER_S = 2.0
 """[s] for which the leader's answer is waited for when others have answered."""
+REPEAT_S = 1.0
+"""[s] after which a robot is asked again: it drops its answer to a client not yet discovered."""
 
 
 class Inquiry:
-    """One question, put to each robot once; answers come in while the node is spun."""
+    """One question, put to each robot until it answers; answers come in while the node is spun."""
 
     def __init__(self, node: Node, task_id: TaskId) -> None:
         self._node = node
         self._task_id = task_id
         self._clients: dict[str, Any] = {}
-        self._asked: set[str] = set()
+        self._ask_at: dict[str, float] = {}
         self._answers: list[ExplainTask.Response] = []
         self._answered_at = 0.0
 
@@ -50,7 +54,7 @@ class Inquiry:
         )
 
     def is_over(self) -> bool:
-        """Ask whoever has not been asked; whether there is an answer that will not get better."""
+        """Ask whoever has not answered; whether there is an answer that will not get better."""
         self._ask()
         if not self._answers:
             return False
@@ -70,11 +74,13 @@ class Inquiry:
             if is_ours and _KIND in kinds and name not in self._clients:
                 self._clients[name] = self._node.create_client(ExplainTask, name)
         for name, client in self._clients.items():
-            if name not in self._asked and client.service_is_ready():
-                self._asked.add(name)
+            now = time.monotonic()
+            if now >= self._ask_at.get(name, now) and client.service_is_ready():
+                self._ask_at[name] = now + REPEAT_S
                 future = client.call_async(ExplainTask.Request(task_id=self._task_id))
-                future.add_done_callback(self._take)
+                future.add_done_callback(partial(self._take, name))
 
-    def _take(self, future: Any) -> None:
+    def _take(self, name: str, future: Any) -> None:
+        self._ask_at[name] = math.inf
         self._answered_at = self._answered_at or time.monotonic()
         self._answers.append(future.result())
