@@ -100,7 +100,8 @@ def test_who_is_left_of_a_squad_works_in_another(robots: RobotProcesses, wire: W
         robots_needed=1,
         exclusive=True,
     )
-    wire.requests.publish(TaskRequest(request_id='q1', operation=TaskRequest.SUBMIT, spec=spec))
+    answer = wire.ask(TaskRequest(request_id='q1', operation=TaskRequest.SUBMIT, spec=spec))
+    assert answer.accepted, answer.reason
     wire.until(lambda: wire.tasks and wire.tasks.tasks, 'the task is accepted')
     wire.until(lambda: wire.tasks.tasks[0].state == Task.DONE, 'the task is done')
     assert wire.tasks.tasks[0].robot == 'beta'
@@ -127,6 +128,7 @@ def test_a_robot_by_itself_joins_another_squad(
     wire.until(lambda: squad_of(wire, 'r4') == 'alpha', 'the robot says so itself')
     wire.until(lambda: squads_alive(wire) == {'alpha'}, 'and so does the team')
     spec = TaskSpec(kind='go_to', stops=[Stop(place='east')], robots_needed=4, exclusive=True)
-    wire.requests.publish(TaskRequest(request_id='q1', operation=TaskRequest.SUBMIT, spec=spec))
+    answer = wire.ask(TaskRequest(request_id='q1', operation=TaskRequest.SUBMIT, spec=spec))
+    assert answer.accepted, answer.reason
     wire.until(lambda: wire.tasks and wire.tasks.tasks, 'work for all four is accepted')
     wire.until(lambda: wire.tasks.tasks[0].state == Task.DONE, 'and done')

@@ -67,6 +67,7 @@ def team_file(tmp_path: Path) -> Path:
 @pytest.fixture
 def models(robots: RobotProcesses, team_file: Path, start: Start) -> Models:
     """The inference nodes of a simulated team at work. The detector of r1 is of no use."""
+    robots.be_patient()
     start('muster_sim', '--team', team_file, '--ros-args', '-p', 'robots_detect:=true')
     started = {}
     for robot in ROBOTS:
@@ -114,7 +115,7 @@ def find_the_parcel(wire: Wire, place: str) -> None:
     """Have r1 walk to a place, and see it from there."""
     find = '{"find": "parcel"}'
     spec = TaskSpec(kind='inspect', stops=[Stop(place=place)], robots_needed=1, parameters=find)
-    wire.requests.publish(TaskRequest(request_id=place, operation=TaskRequest.SUBMIT, spec=spec))
+    wire.ask(TaskRequest(request_id=place, operation=TaskRequest.SUBMIT, spec=spec))
     wire.until(
         lambda: (place, Task.DONE) in [(one.request_id, one.state) for one in wire.tasks.tasks],
         f'the parcel found from {place}',
