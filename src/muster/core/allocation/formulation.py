@@ -356,14 +356,14 @@ def _of_tasks(
     torn = {works[task_id].group for task_id in absent}
     """Held in part by robots that the problem does not have: the rest is bound to nothing here."""
     anywhere = robots[0].outlook.pose if robots else Pose2D(0.0, 0.0)
-    outlines = team.outlines.of_all([works[task_id].spec for task_id, _ in slots])
-    ends: dict[int, tuple[int, int]] = {}
-    """Places of entry and exit, by the identity of the outline: tasks that are alike share it."""
-    for (task_id, role), outline in zip(slots, outlines, strict=True):
-        work = works[task_id]
-        if id(outline) not in ends:
+    outlines = team.outlines.of_all({task_id: works[task_id].spec for task_id, _ in slots})
+    ends: dict[tuple[Pose2D | None, Pose2D | None], tuple[int, int]] = {}
+    """The numbers of the places of entry and exit, which many tasks share."""
+    for task_id, role in slots:
+        work, outline = works[task_id], outlines[task_id]
+        if (poses := (outline.entry, outline.exit)) not in ends:
             entry = places.number(outline.entry or anywhere)
-            ends[id(outline)] = entry, places.number(outline.exit or anywhere)
+            ends[poses] = entry, places.number(outline.exit or anywhere)
         holder = row_of.get(work.crew[role], -1) if role < len(work.crew) else -1
         company, outside = -1, 0.0
         before: list[int] = []
@@ -381,7 +381,7 @@ def _of_tasks(
         after.append(before)
         rows.append(
             (
-                *ends[id(outline)],
+                *ends[poses],
                 outline.inner_m,
                 outline.work_s,
                 outline.work_j,

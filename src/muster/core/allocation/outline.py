@@ -9,7 +9,7 @@ change from one moment to the next is worked out once, for all tasks that are al
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
 import scipy
@@ -19,7 +19,7 @@ from muster.core.allocation.mission_profile import kinds_of, missing_skill, skil
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.learning.records import load_of
 from muster.core.site.roadmap import Roadmap
-from muster.core.types import Pose2D, TaskSpec
+from muster.core.types import Pose2D, TaskId, TaskSpec
 
 REMEMBERED = 4096
 """Outlines that are kept."""
@@ -70,8 +70,8 @@ class Outlines:
         self._skills = skills
         self._spread = float(scipy.special.ndtri(quantile))
         self._known: dict[object, Outline] = {}
-        self._newest: dict[int, tuple[TaskSpec, Outline]] = {}
-        """Of the last `of_all`, by the identity of the spec, which is kept so that it stays."""
+        self._newest: dict[TaskId, tuple[TaskSpec, Outline]] = {}
+        """The result of the last `of_all`, with the spec that each outline was made from."""
         self._version = roadmap.version
 
     def of(self, spec: TaskSpec) -> Outline:
@@ -86,13 +86,15 @@ class Outlines:
             known = self._known[key] = self._work_out(spec)
         return known
 
-    def of_all(self, specs: Sequence[TaskSpec]) -> list[Outline]:
+    def of_all(self, specs: Mapping[TaskId, TaskSpec]) -> dict[TaskId, Outline]:
         """`of` each task. One plan has nearly the same tasks as the one before."""
         self._forget_the_outdated()
-        before = self._newest
-        found = [before.get(id(spec)) or (spec, self.of(spec)) for spec in specs]
-        self._newest = dict(zip(map(id, specs), found, strict=True))
-        return [outline for _, outline in found]
+        before, newest = self._newest, {}
+        for task_id, spec in specs.items():
+            known = before.get(task_id)
+            newest[task_id] = known if known and known[0] is spec else (spec, self.of(spec))
+        self._newest = newest
+        return {task_id: outline for task_id, (_, outline) in newest.items()}
 
     def _forget_the_outdated(self) -> None:
         learned, version = self._learned(), self._roadmap.version
