@@ -45,6 +45,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'places': world_file.Place,
     'Scenario files': scenario_file.Scenario,
     'tasks': scenario_file.Arrival,
+    'bodies': scenario_file.BodyEntry,
     'steps': scenario_file.StepEntry,
     'roles': scenario_file.RoleEntry,
     'faults': scenario_file.Fault,

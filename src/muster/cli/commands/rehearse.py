@@ -39,8 +39,7 @@ from muster.scenarios.runs.preflight import check_before_run
 def rehearse(
     scenario: str, seeds: range, jobs: int | None, scheduler: str, trace: bool, as_json: bool
 ) -> None:
-    """Play a scenario in virtual time, once per seed, and check muster's invariants after every
-    event.
+    """Play a scenario in virtual time, once per seed, and check the invariants.
 
     SCENARIO is a file, or the name of one in config/scenarios: the same that `muster demo` plays.
     The coordinators and the installed skills are the real ones. Bodies follow velocity commands
