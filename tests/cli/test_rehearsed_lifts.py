@@ -94,8 +94,17 @@ def test_the_team_avoids_a_lift_that_does_not_come(tmp_path, monkeypatch, start,
     ]
 
 
-def test_a_task_fails_with_the_reason_when_the_only_lift_does_not_come(tmp_path, monkeypatch):
-    monkeypatch.setattr(Lifts, 'open_at', lambda self: ('',))
+@pytest.mark.parametrize('lifts', ['a', 'ab'])
+def test_a_task_fails_with_the_reason_when_no_lift_comes(tmp_path, monkeypatch, lifts):
+    monkeypatch.setattr(Lifts, 'open_at', lambda self: ('',) * len(lifts))
     task = GO | {'stops': ['room_a_top'], 'retries': 0}
-    stage = stage_in(tmp_path, world=building('a'), tasks=[task], time_limit_s=200)
-    assert 'a has not opened at ground' in Watched(stage).result.violation
+    stage = stage_in(tmp_path, world=building(*lifts), tasks=[task], time_limit_s=200)
+    assert f'{lifts[-1]} has not opened at ground' in Watched(stage).result.violation
+
+
+def test_a_parcel_can_be_delivered_right_beside_a_lift(tmp_path):
+    task = GO | {'kind': 'carry_parcel', 'stops': ['room_a_ground', [4.5, 0.0]], 'retries': 0}
+    world = building('a', parcels=[{'name': 'crate', 'place': 'room_a_ground'}])
+    seen = Watched(stage_in(tmp_path, world=world, tasks=[task]))
+    assert (seen.result.violation, seen.result.executions) == ('', 1)
+    assert separation(seen.run.terrain.parcels.poses['crate'], Pose2D(4.5, 0, 0, 'ground')) < 0.6

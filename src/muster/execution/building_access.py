@@ -34,7 +34,7 @@ DOOR_PATIENCE_S = 20.0
 LIFT_LATE_S = 20.0
 """[s] beyond the longest journey of a cabin, after which the team is told to avoid its lift."""
 LIFT_PATIENCE_S = 120.0
-"""[s] without the cabin, after which the attempt fails."""
+"""[s] of waiting for lifts without a ride, after which the attempt fails."""
 
 
 @dataclass(frozen=True)
@@ -115,6 +115,8 @@ class BuildingAccess:
         """The lift that it is in, and where that is going. A ride outlasts its attempt."""
         self._waits: tuple[object, float] | None = None
         """For what, and since when."""
+        self._lifts_s = 0.0
+        """[s] of earlier waits for lifts in this attempt, since its last ride."""
 
     def __bool__(self) -> bool:
         return bool(self._doors or self._cabins)
@@ -133,6 +135,7 @@ class BuildingAccess:
         if self._ride is None or self.status.lift_open_at.get(self._ride[0]) != self._ride[1]:
             return ''
         (_, level), self._ride = self._ride, None
+        self._waits, self._lifts_s = None, 0.0
         return level
 
     def let(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
@@ -148,17 +151,21 @@ class BuildingAccess:
         self.needs = Needs(doors, lift, level)
         awaited = (lift, level) if must_wait else shut
         self.is_held = awaited is not None and step.outcome is None
-        if not self.is_held:
+        if self._waits is not None and (not self.is_held or self._waits[0] != awaited):
+            if isinstance(self._waits[0], tuple) and self._ride is None:
+                self._lifts_s += now - self._waits[1]  # it may turn from one dead lift to another
             self._waits = None
+        if step.outcome is not None or self._ride is not None:
+            self._lifts_s = 0.0
+        if not self.is_held:
             return step
-        if self._waits is None or self._waits[0] != awaited:
-            self._waits = (awaited, now)
+        self._waits = self._waits or (awaited, now)
         waited_s = now - self._waits[1]
         name = lift if must_wait or shut is None else shut.name
         doing = f'riding {name} to {level}' if self._ride else f'waiting for {name}'
         held = dataclasses.replace(step, command=Twist2D(), activity=doing)
-        if must_wait and waited_s > LIFT_PATIENCE_S:
-            self._waits = None
+        if must_wait and self._lifts_s + waited_s > LIFT_PATIENCE_S:
+            self._waits, self._lifts_s = None, 0.0
             detail = f'{lift} has not opened at {level} in {waited_s:.0f} s: check its controller'
             return dataclasses.replace(
                 held, outcome=Outcome.TASK_FAILED, detail=detail, trouble=Trouble.WAY_BLOCKED

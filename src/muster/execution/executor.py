@@ -35,6 +35,7 @@ from muster.core.types import (
     Pose2D,
     TaskId,
     TaskSpec,
+    separation,
 )
 from muster.execution.authority import Authority
 from muster.execution.building_access import BuildingAccess, BuildingStatus, Needs
@@ -48,6 +49,7 @@ from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import traffic_of
 
 IDLE = SkillStep()
+AT_STOP_M = 0.5
 
 
 class NotHereError(MusterError):
@@ -208,13 +210,23 @@ class SkillExecutor:
         return self._access.let(step, here, zone, now) if self._access else step
 
     def _keep_lift_clear(self, step: SkillStep, view: BodyView) -> SkillStep:
-        """Put off setting a load down until the body has left the lift."""
+        """Put off setting a load down until the body has left the lift, unless the task wants it
+        there."""
         if step.carries or step.grip or not view.is_holding:
             self._owes_release = False
         if not (view.is_holding and (self._owes_release or step.grip is False)):
             return step
-        self._owes_release = self._access.is_in_lift(view.pose)
+        is_delivering = step.outcome is None and self._is_at_last_stop(view.pose)
+        self._owes_release = self._access.is_in_lift(view.pose) and not is_delivering
         return replace(step, grip=None if self._owes_release else False)
+
+    def _is_at_last_stop(self, here: Pose2D) -> bool:
+        stops = self.execution.spec.stops if self.execution is not None else ()
+        if not stops:
+            return False
+        at = self._places.get(stops[-1].place, stops[-1].pose)
+        goal = Pose2D(at.x, at.y, 0.0, self._world.level_of(at.level))
+        return separation(here, goal) < AT_STOP_M
 
     def _note_obstacle(self, here: Pose2D, met: Pose2D | None, now: float) -> None:
         if met is not None or self._obstacles.points:
