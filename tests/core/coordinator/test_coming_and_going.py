@@ -181,6 +181,20 @@ def test_a_robot_that_was_off_when_it_was_dismissed_knows_that_it_may_ask_anew()
     assert team[away].machine.is_outdated
 
 
+@pytest.mark.parametrize('off_s', [0.0, 0.5, 1.0, 2.0, 4.0])
+def test_a_robot_that_starts_while_its_dismissal_is_completed_may_ask_anew(off_s: float) -> None:
+    """The leader may still send it log entries for a moment."""
+    team = team_at_work()
+    away = team.others(team.leader)[0]
+    team.kill(away)
+    leave(team, away)
+    team.run_until(lambda: away not in team[team.leader].machine.ledger.members)
+    team.run(off_s)
+    team.boot(away)
+    await_gone(team, away)
+    assert team[away].machine.is_outdated
+
+
 def test_a_name_goes_on_to_another_machine_once_the_first_one_is_dismissed() -> None:
     """The new one knows nothing of what the old one promised, and the old one may come back."""
     team = team_at_work()

@@ -205,7 +205,6 @@ class Coordinator:
         self._work_due = math.inf
         """When that is next needed; -inf after an event that concerns it."""
         self._tick_due = now.steady + TICK_S
-        self._has_been_led = False
 
     @property
     def _leadership(self) -> Leadership | None:
@@ -225,8 +224,9 @@ class Coordinator:
 
     @property
     def is_outdated(self) -> bool:
-        """It had left before it was started, and has only now been told."""
-        return self.replica.has_parted and not self._has_been_led
+        """It had left before it was started, and has only now been told. Such a process never has
+        a lease, although the leader may still send it log entries for a moment."""
+        return self.replica.has_parted and self._performer.lease.expires_at() == -math.inf
 
     @property
     def watch(self) -> Watch | None:
@@ -688,7 +688,6 @@ class Coordinator:
         """Another robot leads, or nobody."""
         replica = self.replica
         self._role.follow(replica, now)
-        self._has_been_led = True
         self._leader_alert.changed(self._leader, replica.leader)
         self._leader = replica.leader
         self._revision += 1
