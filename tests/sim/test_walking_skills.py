@@ -234,7 +234,7 @@ def test_a_busy_team_neither_bumps_nor_gets_stuck(world: World, seed: int) -> No
     done = 0
     while crew.now_s < 600.0:
         for name, body in crew.bodies.items():
-            if body.skill is None:
+            if body.executor.execution is None:
                 if body.end is not None:
                     assert body.end.outcome is Outcome.SUCCEEDED, body.end.detail
                     done += 1

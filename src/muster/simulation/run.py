@@ -332,7 +332,7 @@ class TeamRun:
             self._is_finished() and (self._releases is None or self._releases.is_finished)
         ):
             self.agenda.run(self.agenda.now + 1.0)
-            if self.agenda.now > self.seconds + PATIENCE_S and not self.groups:
+            if self.agenda.now > self.seconds + PATIENCE_S:
                 self._give_up_the_hopeless()
         self.referee.check_at_end(self._newest())
         self._maintenance.check_at_end()
@@ -342,13 +342,13 @@ class TeamRun:
             self._releases.check_at_end()
 
     def _give_up_the_hopeless(self) -> None:
-        """Guests have left since it was taken up, and nobody will come in their place; or all
-        robots were off, and by the time that the team has now it begins much later."""
+        """Cancel tasks whose robots have left for good, and tasks that begin much later because
+        team time has jumped back, as docs/guarantees.md allows."""
         ledger = self._newest()
         config = self.robots[min(self._founders)].config
         for task in list(ledger.waiting_tasks()):
             is_early = task.spec.earliest_start_s > self.operators.team_now
-            if is_early or is_beyond(task.id, config, ledger):
+            if is_early or (not self.groups and is_beyond(task.id, config, ledger)):
                 self.operators.give_up(task.id)
 
     # Building
