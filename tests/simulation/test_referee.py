@@ -14,7 +14,7 @@ import math
 import pytest
 
 from muster.core.coordinator.machine import Coordinator
-from muster.simulation.campaign import is_crowded, run_of, shrink_failure
+from muster.simulation.campaign import run_of, shrink_failure
 from muster.simulation.faults import BadWeather, Crash, DiskFailure, Fault, Partition
 from muster.simulation.run import RunResult, TeamRun
 
@@ -142,7 +142,7 @@ def test_a_robot_that_stays_when_its_disk_fails_is_caught(monkeypatch: pytest.Mo
 @pytest.mark.slow
 def test_a_failure_is_shrunk_to_the_faults_that_matter(monkeypatch: pytest.MonkeyPatch) -> None:
     broken.releases_too_early(monkeypatch)
-    results = (run_of(seed, ROBOTS, 60.0).run() for seed in range(FEW) if not is_crowded(seed))
+    results = (run_of(seed, ROBOTS, 60.0).run() for seed in range(FEW))
     result = next(one for one in results if one.violation)
     smallest = shrink_failure(result)
     assert smallest.violation.split(' at ')[0] == result.violation.split(' at ')[0]
