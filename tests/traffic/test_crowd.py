@@ -151,7 +151,8 @@ def crowded(tmp_path, seed, robots, squads, tasks):
     ('seed', 'squads'),
     [
         pytest.param(0, 1, marks=pytest.mark.slow),
-        *(pytest.param(n, 1 + n % 2 * 2, marks=pytest.mark.soak) for n in range(1, 9)),
+        pytest.param(4, 1, marks=pytest.mark.slow),  # two robots' passages change while they wait
+        *(pytest.param(n, 1 + n % 2 * 2, marks=pytest.mark.soak) for n in range(1, 9) if n != 4),
     ],
 )
 def test_a_robot_that_stops_in_an_aisle_causes_no_lasting_jam(tmp_path, fault, seed, squads):

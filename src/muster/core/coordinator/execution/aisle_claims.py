@@ -47,7 +47,10 @@ class AisleClaims:
         self._first_seen = {one.number: self._first_seen.get(one.number, now) for one in mine}
         self._over = {one for one in self._over if _is_among(one, mine)}
         mine = [one for one in mine if not _is_among(one, self._over)]
-        used = demand.needs | demand.wants
+        granted = {name for one in mine if one.is_granted for name in one.names}
+        # Two robots that wait outside with a part of their passage could wait for each other.
+        may_keep_wanted = demand.is_inside or demand.wants <= granted
+        used = demand.needs | demand.wants if may_keep_wanted else demand.needs
         held: frozenset[Slot] = frozenset()
         waiting: Reservation | None = None
         rest: frozenset[Slot] = frozenset()
