@@ -19,6 +19,7 @@ from numpy.typing import NDArray
 
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.world_file import Box, World
+from muster.simulation.bodies.legs import ACCELERATION, ROOM_M
 from muster_sim import rotations
 from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.bodies.robot_model import TICK_S
@@ -28,10 +29,6 @@ from muster_sim.walking.walking_policy import GAIT_HZ
 
 Array = NDArray[np.float64]
 
-ACCELERATION = np.array((1.0, 0.8, 2.5))
-"""Forward, sideways [m/s^2] and turning [rad/s^2], as the dynamic robots manage."""
-ROOM_M = 0.25
-"""[m] that a body's middle keeps from anything solid."""
 MEETING_M = 1.5
 """[m] to a dynamic robot within which it can be bumped into."""
 
@@ -76,7 +73,7 @@ class Kinematics:
         holders : robots on whose bodies something hangs.
         """
         robots, rows = self._robots, self._robots.kinematic
-        change = ACCELERATION * TICK_S
+        change = np.multiply(ACCELERATION, TICK_S)
         self._speed += np.clip(wanted[rows] - self._speed, -change, change)
         yaw = self._pose[:, 2] + self._speed[:, 2] * TICK_S / 2
         cos, sin = np.cos(yaw), np.sin(yaw)

@@ -21,21 +21,17 @@ from numpy.typing import NDArray
 
 from muster.core.types import Pose2D
 from muster.runtime.files.world_file import Box, World
+from muster.simulation.bodies.building import HANDLE_M, HELD_S, SLIDE_S
 from muster_sim import rotations
 from muster_sim.colors import DOOR_COLOR
 from muster_sim.scene.scenery import build_obstacle
 
 Array = NDArray[np.float64]
 
-REACH_M = 0.9
-"""[m] from the base link to the leaf, within which its handle can be taken."""
-SLIDE_S = 1.5
 PASSABLE = 0.95
 """[0..1] how far a door must be open."""
 AT_M = 0.3
 """[m] within which a pose means a door."""
-HELD_S = 2.0
-"""[s] for which one request holds an automatic door open."""
 DOORWAY_M = 0.5
 """[m] from an automatic door within which a robot keeps it from closing."""
 
@@ -78,7 +74,7 @@ class Doors:
         """Take the handle of a shut door in reach of a robot at (2,) [m]: its name, and whether it
         gives way; '' when there is none."""
         for number, leaf in enumerate(self._leaves):
-            if self._wanted[number] or self._automatic[number] or _distance(leaf, hand) > REACH_M:
+            if self._wanted[number] or self._automatic[number] or _distance(leaf, hand) > HANDLE_M:
                 continue
             if number not in self._jammed:
                 self._wanted[number] = 1.0

@@ -35,7 +35,6 @@ class Crowd:
     Parameters
     ----------
     is_there : whether a robot's body is on the floor.
-    bound_s : of I10; `STANDSTILL_S` by default.
     """
 
     def __init__(
@@ -43,7 +42,6 @@ class Crowd:
         agenda: Agenda,
         aisles: Aisles,
         is_there: Callable[[RobotId], bool] = lambda robot: True,
-        bound_s: float | None = None,
     ) -> None:
         self.aisles = aisles
         self.most_in_aisles = 0
@@ -53,7 +51,6 @@ class Crowd:
         self.only_counts = False
         """Contacts and standstills are measured, but do not end the run."""
         self._is_there = is_there
-        self._bound_s = bound_s or STANDSTILL_S
         self._agenda = agenda
         self._poses: dict[RobotId, Pose2D] = {}
         self._touching: set[frozenset[RobotId]] = set()
@@ -104,7 +101,7 @@ class Crowd:
             self._standing[robot] = (at, now)
             return
         self.longest_standstill_s = max(self.longest_standstill_s, now - since)
-        if now - since > self._bound_s:
+        if now - since > STANDSTILL_S:
             where = f'({at.x:.1f}, {at.y:.1f})'
             self._found('I10', f'{robot} has stood at {where} for {now - since:.0f} s')
 
