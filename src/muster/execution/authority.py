@@ -16,7 +16,7 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
-from muster.core.coordinator.base.effects import ClearZone, Reroute
+from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guide import Permit
 
@@ -35,6 +35,8 @@ class Authority:
     def __init__(self) -> None:
         self.conditions = RouteConditions()
         """Closed and blocked lanes, as the coordinator last told."""
+        self.floor: GrantFloor | None = None
+        """None until the team controls its floor."""
         self._word = Word()
         self._cleared = ClearZone('', 0)
 
@@ -45,6 +47,10 @@ class Authority:
     def clear(self, word: ClearZone) -> None:
         """The coordinator says in which zone the body may walk."""
         self._cleared = word
+
+    def grant_floor(self, effect: GrantFloor) -> None:
+        """The coordinator passes on the traffic controller's answer."""
+        self.floor = effect
 
     def reroute(self, effect: Reroute) -> None:
         """The coordinator says which lanes are closed or blocked."""

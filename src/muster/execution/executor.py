@@ -11,7 +11,7 @@ A driver has these duties:
 4. Report `whereabouts`, `obstacles` and `cargo` to the coordinator.
 
 Each step applies, in this order: a stop, the lease, the body's fitness, the skill, collision
-monitoring, zones and aisles, doors and lifts, and speed limits.
+monitoring, zones, doors and lifts, speed limits, and the floor that the body holds.
 """
 
 from __future__ import annotations
@@ -22,7 +22,10 @@ from dataclasses import dataclass, field, replace
 
 from msgspec import structs
 
+from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.messages import FloorRequest
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.zones import Zones
 from muster.core.traffic.aisles import Aisles
@@ -41,6 +44,7 @@ from muster.execution.authority import Authority
 from muster.execution.building_access import BuildingAccess, BuildingStatus, Needs
 from muster.execution.execution import Execution, Limits
 from muster.execution.fencing import Fence
+from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
 from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
@@ -85,6 +89,7 @@ class SkillExecutor:
     zones : where the body may walk only with the coordinator's clearance.
     piloting : how skills walk on a robot that has a pilot.
     traffic : the aisles and waiting spots; by default those of the world.
+    floor : the bounds on the body; None for one that takes up no room.
     """
 
     def __init__(
@@ -95,6 +100,7 @@ class SkillExecutor:
         zones: Zones,
         piloting: PilotAccess | None = None,
         traffic: tuple[Aisles, Spots | None] | None = None,
+        floor: FloorConfig | None = None,
     ) -> None:
         self.execution: Execution | None = None
         """The attempt under way."""
@@ -111,6 +117,13 @@ class SkillExecutor:
         self._access = BuildingAccess(world, zones)
         self._obstacles = ObstacleMemory()
         self._owes_release = False
+        self._zones = zones
+        self.guard = FloorGuard(floor, zones, authority.floor) if floor is not None else None
+
+    @property
+    def floor_request(self) -> FloorRequest | None:
+        """The floor that the body holds, and where it wants to go."""
+        return self.guard.request if self.guard is not None else None
 
     @property
     def whereabouts(self) -> Whereabouts:
@@ -177,34 +190,60 @@ class SkillExecutor:
         here = view.pose
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
+        guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
+        if guard is not None:
+            view = replace(view, pose=here) if level else view
+            guard.begin_step(self._authority.floor, view, now)
         if execution is None:
             if math.isfinite(view.sensed_age_s):
                 self._gate.stand(here, cleared)
                 self._note_obstacle(here, None, site_now)
                 self._use_building(IDLE, here, cleared.zone, site_now)
+            if guard is not None:
+                guard.steer(IDLE, view, cleared.zone, now)
+                guard.limit(IDLE, view, None, '', (cleared.zone, self._gate.whereabouts.zone), now)
             return Output(self._keep_lift_clear(IDLE, view), None, self._access.needs, level)
         view = replace(
             view,
             pose=here,
             wait_at=self._gate.wait_at,
             conditions=self._gate.conditions(self._authority.conditions, here),
-            is_held=self._access.is_held,
+            is_held=self._access.is_held or (guard is not None and guard.holds_skill),
+            is_led=guard is not None and guard.is_led,
+            is_goal_taken=guard is not None and guard.is_beside,
             piloting=self._piloting,
         )
         step = execution.step(view, now)
-        if self._piloting is not None:
-            step = replace(step, command=self._piloting.pilot.screen(step.command))
-        step = self._gate.let(step, here, cleared, view)
-        step = self._use_building(step, here, cleared.zone, site_now)
-        step = self._keep_lift_clear(step, view)
-        if self._limited_roadmap is not None:
-            step = within_speed_limit(step, here, self._limited_roadmap)
+        if guard is not None:
+            step = guard.steer(step, view, cleared.zone, now)
+        step = self._obey_site(step, view, cleared, site_now)
+        if guard is not None:
+            zones = (cleared.zone, self._gate.whereabouts.zone)
+            step = guard.limit(step, view, execution.spec, execution.task_id, zones, now)
         self._note_obstacle(here, step.obstacle, site_now)
         if execution.cargo is not None:
             self.cargo = (execution.task_id, execution.cargo)
         if step.outcome is not None:
             self.execution, step = None, replace(step, command=STANDING)
         return Output(step, execution, self._access.needs, level)
+
+    def _obey_site(
+        self, step: SkillStep, view: BodyView, cleared: ClearZone, now: float
+    ) -> SkillStep:
+        """Apply collision monitoring, zones, doors, lifts and speed limits."""
+        here, path = view.pose, step.path
+        route = self.guard.route() if self.guard is not None else ()
+        if self._piloting is not None:
+            step = replace(step, command=self._piloting.pilot.screen(step.command))
+        if route and self._zones.ahead((here, *route), math.inf)[0]:
+            step = replace(step, path=(*route, *path))
+        step = self._gate.let(step, here, cleared, view)
+        if route and self._access:
+            step = replace(step, path=(*route, *path))
+        step = self._keep_lift_clear(self._use_building(step, here, cleared.zone, now), view)
+        if self._limited_roadmap is not None:
+            step = within_speed_limit(step, here, self._limited_roadmap)
+        return step if step.path is path else replace(step, path=path)
 
     def _use_building(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
         return self._access.let(step, here, zone, now) if self._access else step

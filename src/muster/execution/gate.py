@@ -26,6 +26,8 @@ from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 ASKS_M = 5.0
 """[m] before a zone at which it is asked for: so a body need not stop where nobody else is."""
+QUEUES_M = 30.0
+"""[m] up to which a body that is led to a waiting spot keeps its place in the queue."""
 WAITS_M = 3.0
 """[m] before a zone from which on a body goes and waits, if the zone is not its own."""
 LOOKS_S = 1.5
@@ -77,10 +79,13 @@ class Gate:
         elif not is_inside:
             way = (here, *step.path) if step.path else (here, ahead)
             zone, metres = self._zones.ahead(way, ASKS_M)
+            if not zone and view is not None and view.is_led and self.whereabouts.zone:
+                zone, metres = self._zones.ahead(way, QUEUES_M)
+                zone = zone if zone == self.whereabouts.zone else ''
         self.wait_at, demand = None, Demand()
         if zone != self.whereabouts.zone:
             self._spot.forget()
-        if not is_inside and zone != word.zone and metres < WAITS_M:
+        if not is_inside and zone and zone != word.zone and metres < WAITS_M:
             refuge = self._zones.nearest_refuge(zone, here)
             self.wait_at = self._spot.near(refuge, here, view.neighbours if view else ())
         entered, room_m = (zone, 0.0) if is_inside else ('', math.inf)

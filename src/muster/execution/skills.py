@@ -90,11 +90,18 @@ class BodyView:
     conditions: RouteConditions = field(default_factory=RouteConditions)
     """The closed and blocked lanes, as bids see them: see `Roadmap.set_conditions`."""
     is_held: bool = False
-    """The body waits for a door or a lift on its path, and ignores commands until then."""
+    """The body ignores commands: it waits for a door, a lift or free floor, or it is led."""
     piloting: PilotAccess | None = None
     """Set on a robot that walks by a pilot such as Nav2; `Navigator` then uses it."""
     top_speed: float = TOP_SPEED
     """[m/s] at which the body walks on a free route."""
+    senses_others: bool = False
+    """The robot has a working source of `neighbours`."""
+    is_led: bool = False
+    """Among other robots, the executor steers the body to the skill's stops by a planned route.
+    `is_held` is then set too. Keep reporting a path from where the body is."""
+    is_goal_taken: bool = False
+    """Another robot of the same task has the goal, and the body is as near to it as it can get."""
 
 
 @dataclass(frozen=True)
@@ -126,6 +133,9 @@ class SkillStep:
     carries: str = ''
     """The name in `BodyView.objects` of the task's parcel, while the body holds it. The team
     records it, and where it is left if the attempt ends early."""
+    stops: tuple[Pose2D, ...] = ()
+    """The points of `path` that the body must visit, in order, if it is led by another route. The
+    last point of `path` always counts."""
 
 
 class Skill(Protocol):

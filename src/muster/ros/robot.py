@@ -145,6 +145,7 @@ class Robot:
             lambda: self._coordinator.roster,
             verifier,
             lambda records: self._coordinator.archive(records),
+            config.floor.config if config.floor is not None else None,
         )
         if interfaces is not None:
             self._skills.use_nav2(interfaces)

@@ -12,6 +12,7 @@ from functools import partial
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.custom import Cost
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_groups
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
@@ -22,7 +23,7 @@ from muster.runtime.cron import next_cron
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.team_file import Allocation, Coordination, Motion, SkillEntry, Team
 from muster.runtime.files.world_file import PARKING, World
-from muster.runtime.site_traffic import traffic_of
+from muster.runtime.site_traffic import floor_graph_of, traffic_of
 
 DAY_S = 86400.0
 
@@ -84,6 +85,7 @@ def coordinator_config(
         learning=team.learning,
         trains=team.trains,
         robot_kind=team.robots[names.index(robot)].model,
+        floor=floor_graph_of(world, FloorConfig(**team.body.model_dump())),
         aisles=aisles,
         spots=spots,
         parking=tuple(sorted(n for n, place in world.places.items() if place.kind == PARKING)),

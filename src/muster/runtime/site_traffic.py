@@ -8,6 +8,8 @@ from __future__ import annotations
 import threading
 from functools import partial
 
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.graph import FloorGraph
 from muster.core.site.graph import Floats
 from muster.core.site.rules import lane
 from muster.core.traffic.aisles import Aisles
@@ -25,6 +27,7 @@ other."""
 
 _lock = threading.Lock()
 _newest: list[tuple[World, Aisles, Spots]] = []
+_graphs: list[tuple[World, FloorGraph]] = []
 
 
 def traffic_of(world: World) -> tuple[Aisles, Spots]:
@@ -33,6 +36,16 @@ def traffic_of(world: World) -> tuple[Aisles, Spots]:
         if not _newest or _newest[0][0] is not world:
             _newest[:] = [(world, *_build(world))]
         return _newest[0][1:]
+
+
+def floor_graph_of(world: World, config: FloorConfig) -> FloorGraph:
+    """The spots and moves of a world, for bodies within some bounds."""
+    with _lock:
+        if not _graphs or _graphs[0][0] is not world or _graphs[0][1].config != config:
+            parking = [name for name, place in world.places.items() if place.kind == PARKING]
+            parts = world.roadmap(), partial(_clearance, world), world.one_at_a_time()
+            _graphs[:] = [(world, FloorGraph(*parts, config, parking))]
+        return _graphs[0][1]
 
 
 def _build(world: World) -> tuple[Aisles, Spots]:

@@ -132,6 +132,7 @@ class GivenTeamRun(TeamRun):
         setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
         for name in names:
             config = replace(team.configs[name], archive_s=0.0)  # there is no archive here
+            config = config if team.world is not None else replace(config, floor=None)
             stated = config.own_motion
             truth = team.truths.get(name, stated)
             energy.own[name] = _thriftier(stated, truth)

@@ -21,6 +21,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import (
     ClearZone,
     Effect,
+    GrantFloor,
     Persist,
     Reply,
     Report,
@@ -334,6 +335,8 @@ class SimulatedRobot:
                     self.body.stop(effect)
                 case ClearZone():
                     self.body.clear(effect)
+                case GrantFloor():
+                    self.body.grant_floor(effect)
                 case Reroute():
                     self.body.reroute(effect)
                 case Reply(response=response):

@@ -19,6 +19,7 @@ from muster.core.allocation.config import MotionProfile, SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Report
 from muster.core.coordinator.requests.company import is_beyond
+from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import (
     MOST_UNITS,
     groups_above,
@@ -45,7 +46,7 @@ from muster.core.types import (
     separation,
 )
 from muster.execution.skills import SkillFactory
-from muster.runtime.site_traffic import traffic_of
+from muster.runtime.site_traffic import floor_graph_of, traffic_of
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import SimulatedBody
 from muster.simulation.bodies.battery import Battery
@@ -436,6 +437,7 @@ class TeamRun:
                 home=home,
                 aisles=aisles,
                 spots=spots,
+                floor=floor_graph_of(shelves, FloorConfig()) if shelves else None,
             )
             motion = energy.own[name] = config.own_motion
             clock = draw_clock(rng, config.membership.clock_drift)

@@ -78,6 +78,7 @@ class GoTo:
             activity=f'walking to {name}',
             path=leg.path + self._later_path(body),
             obstacle=leg.obstacle,
+            stops=tuple(self._goals[self._at :]),
         )
 
     def _later_path(self, body: BodyView) -> tuple[Pose2D, ...]:

@@ -78,6 +78,8 @@ OBSTACLE_M = 0.6
 """[m] ahead of a robot that is stuck at which the obstacle is taken to be."""
 STILL_M_S = 0.15
 """[m/s] below which somebody stands, and is not about to make room."""
+LED_M = 1.0
+"""[m] that a body is led before its route is planned again."""
 IN_CABIN_M = 0.3
 """[m] from a lift's place within which a robot waits for the ride."""
 
@@ -134,6 +136,8 @@ class Navigator:
         self._seen: tuple[Pose2D, Pose2D] | None = None
         """From where the body last had a waypoint in sight, and that waypoint."""
         self._tried_diagonal_at: Pose2D | None = None
+        self._led_at: Pose2D | None = None
+        """Where the route was last planned while the body was led."""
         self._best_m = math.inf
         self._headway_s = -math.inf
         self._patience_s = -math.inf
@@ -157,6 +161,10 @@ class Navigator:
             getting = Getting.NOWHERE if leg.trouble else Getting[leg.getting.name]
             return Leg(getting, leg.command, leg.remaining_m, leg.path, leg.detail, leg.trouble)
         here, goal, self._speed = body.pose, self.goal, body.top_speed
+        if body.is_led:
+            return self._be_led(body)
+        if self._led_at is not None:
+            self._led_at, self._route = None, ()
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
         is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
         if (np.hypot(*velocities[is_close].T) > STILL_M_S).any():
@@ -217,6 +225,21 @@ class Navigator:
             self._route,
             obstacle=obstacle,
         )
+
+    def _be_led(self, body: BodyView) -> Leg:
+        """Only show the route from where the body is, while the executor steers."""
+        here, goal = body.pose, self.goal
+        if gap(here, goal) <= ARRIVED_M:
+            return Leg(Getting.THERE)
+        if body.is_goal_taken and not self._must_arrive:
+            return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
+        self._heed_surroundings(body)
+        self._headway_s = self._patience_s = body.now_s
+        if not self._route or self._led_at is None or gap(here, self._led_at) > LED_M:
+            self._led_at = here
+            if not self._plan(body):
+                return self._nowhere(f'no way leads to ({goal.x:.1f}, {goal.y:.1f})')
+        return Leg(Getting.UNDER_WAY, STANDING, self._remaining(here), self._route)
 
     def _manoeuvre(self, body: BodyView, others: Array, velocities: Array) -> Twist2D | None:
         """The command that ends a standoff; None if there is none."""
@@ -337,7 +360,8 @@ class Navigator:
         known = body.conditions
         blockers = (*known.blockers, *self._obstacles)
         self._router.heed(RouteConditions(known.closed, blockers, known.delays))
-        return self._router.route(body.pose, self.goal, body.neighbours, self._detours)
+        crowd = () if body.is_led else body.neighbours
+        return self._router.route(body.pose, self.goal, crowd, self._detours)
 
     def _plan(self, body: BodyView) -> bool:
         self._has_waited = False

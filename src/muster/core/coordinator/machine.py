@@ -41,6 +41,7 @@ from muster.core.coordinator.base.events import (
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.base.running import Errand
 from muster.core.coordinator.base.team_time import SQUAD, TeamTime
 from muster.core.coordinator.base.views import (
     DiskView,
@@ -75,6 +76,7 @@ from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.learned import with_learned
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
+from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport
 from muster.core.learning.learner import Memory
 from muster.core.learning.model import Update
 from muster.core.learning.own_models import Training
@@ -243,6 +245,21 @@ class Coordinator:
     def is_at_work(self) -> bool:
         """The body is at something."""
         return self._performer.state.running is not None
+
+    @property
+    def can_make_room(self) -> bool:
+        """The body has no work, and would walk away for a teammate."""
+        return self._performer.can_make_room
+
+    @property
+    def is_making_room(self) -> bool:
+        running = self._performer.state.running
+        return running is not None and running.errand is Errand.MAKE_ROOM
+
+    def make_room_at(self, spot: Pose2D | None) -> None:
+        """Take the traffic controller's word on where an idle body is to go."""
+        if spot != self._performer.room.spot:
+            self._performer.room.spot, self._work_due = spot, -math.inf
 
     @property
     def report(self) -> RobotReport:
@@ -588,6 +605,8 @@ class Coordinator:
                 | Prices()
             ):
                 raise ProtocolError(f'{type(message).__name__} is not for a squad')
+            case FloorReport() | FloorGrant() | FloorRedirect():
+                raise ProtocolError(f'{type(message).__name__} is not for a coordinator')
             case Farewell():
                 # A member with a wiped or restored log goes on: see `Replica.accepts`.
                 goes_on = message.newest_life and self.replica.may_succeed(message.newest_life)

@@ -24,6 +24,7 @@ from muster.core.allocation.messages import Offer, Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, Persist
 from muster.core.coordinator.base.events import (
+    BodySensed,
     EnvelopeReceived,
     Event,
     ModelTrained,
@@ -46,6 +47,7 @@ from muster.core.coordinator.base.views import (
     TeamView,
 )
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
+from muster.core.coordinator.floor_service import KINDS, FloorService
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.occurrences import schedule_statuses
@@ -129,6 +131,11 @@ class Host:
         self._squads = squads_in(groups)
         self.stations: dict[GroupId, Station] = {}
         """This robot's seats in groups above."""
+        self.traffic: FloorService | None = None
+        """None for a body that takes up no room."""
+        if config.floor is not None:
+            dice = random.Random(f'{config.me}/{now.steady}/{now.node}')
+            self.traffic = FloorService(config.me, config.floor, dice, self._top, self._top_seats)
         own = tuple(records.get('', ()))
         if not above:
             self._note_machines(Coordinator(config, own, rng, now, time=self.time))
@@ -180,6 +187,54 @@ class Host:
 
     def step(self, event: Event, now: Instant) -> tuple[Effect, ...]:
         """Take one event; ProtocolError when it is an envelope that no correct peer sends."""
+        traffic = self.traffic
+        if traffic is None:
+            return self._step(event, now)
+        if isinstance(event, EnvelopeReceived) and event.kind.startswith(KINDS):
+            if not (self._floors or event.sender in self.coordinator.peers):
+                raise StrangerError(f'{event.sender!r} is no other robot of this team')
+            traffic.heard(event, self.coordinator, now.steady)
+            return self._with_traffic((), now)
+        if isinstance(event, BodySensed):
+            traffic.sensed(event.floor)
+        return self._with_traffic(self._step(event, now), now)
+
+    def tick(self, now: Instant) -> tuple[Effect, ...]:
+        """Let time pass. Early and repeated calls do no harm."""
+        is_for_traffic = (
+            self.traffic is not None and self.traffic.due <= now.steady < self._next_tick()
+        )
+        return self._with_traffic(() if is_for_traffic else self._tick(now), now)
+
+    def next_tick(self) -> float:
+        """Steady time at which `tick` is next needed, if nothing else happens."""
+        due = self._next_tick()
+        return due if self.traffic is None or due < self.traffic.due else self.traffic.due
+
+    def _with_traffic(self, effects: tuple[Effect, ...], now: Instant) -> tuple[Effect, ...]:
+        """Add what is due about the floor, and what follows from its entry in the ledger."""
+        if self.traffic is None or now.steady < self.traffic.due:
+            return effects
+        effects += self.traffic.tick(self.coordinator, now.steady)
+        if (top := self._top()) is not None and top.has_proposals:
+            self._floors_due = -math.inf
+            effects += self._tick(now)
+        return effects
+
+    def _top(self) -> Replica | None:
+        """This robot's replica of the ledger of the whole team, if it has one."""
+        if not self._floors:
+            return self.coordinator.replica
+        station = self._floors[-1].station
+        return station.replica if station is not None else None
+
+    def _top_seats(self) -> set[RobotId]:
+        """The robots to ask who leads the team. In a team of one squad, each knows that."""
+        if not self._floors:
+            return set()
+        return self._seats_of(self._floors[-1]) | {self.coordinator.replica.leader} - {''}
+
+    def _step(self, event: Event, now: Instant) -> tuple[Effect, ...]:
         if not self._floors:
             return self.coordinator.step(event, now)
         residence = self._residence
@@ -196,8 +251,7 @@ class Host:
                 self._on_envelope(event, self.time.read(now))
         return self._finish(effects, now, concerns_orphan=bool(residence.orphan.home))
 
-    def tick(self, now: Instant) -> tuple[Effect, ...]:
-        """Let time pass. Early and repeated calls do no harm."""
+    def _tick(self, now: Instant) -> tuple[Effect, ...]:
         if not self._floors:
             return self.coordinator.tick(now)
         effects = self._residence.leave_if_due(now)
@@ -208,8 +262,7 @@ class Host:
             effects += self._residence.tick(now)
         return self._finish(effects, now, concerns_orphan=True)
 
-    def next_tick(self) -> float:
-        """Steady time at which `tick` is next needed, if nothing else happens."""
+    def _next_tick(self) -> float:
         if not self._floors:
             return self.coordinator.next_tick()
         due = self._residence.next_tick(self.time.now.steady)
@@ -219,6 +272,8 @@ class Host:
     def peers(self) -> frozenset[RobotId]:
         """Other robots that it may have something to say to."""
         peers = set(self.coordinator.peers)
+        if self.traffic is not None:
+            peers |= self.traffic.peers
         if self._floors:
             peers |= self._residence.orphan.contacts
         for floor in self._floors:
@@ -267,7 +322,8 @@ class Host:
             for floor in self._floors
             for view in floor.outbox.talk.views()
         )
-        return (*self.coordinator.talk_views(), *above)
+        traffic = self.traffic.outbox.talk.views() if self.traffic is not None else ()
+        return (*self.coordinator.talk_views(), *traffic, *above)
 
     def robot_view(self, now: Instant) -> RobotView:
         """This robot's state."""

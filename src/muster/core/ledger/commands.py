@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 import msgspec
 
+from muster.core.floor.messages import Hold
 from muster.core.learning.model import TeamModel
 from muster.core.model_versions import RolloutAction, RolloutPlan, Rollouts, Stage
 from muster.core.types import (
@@ -203,6 +204,12 @@ class SetBlockers(msgspec.Struct, frozen=True, tag='blockers'):
     """A group above has decided it."""
     crowding: float = 0.0
     """[robots/m] in the aisles."""
+
+
+class SetFloor(msgspec.Struct, frozen=True, tag='floor'):
+    """Some robots may be on this floor, and on no other."""
+
+    holds: dict[RobotId, Hold]
 
 
 class FollowDuty(msgspec.Struct, frozen=True, tag='follow_duty'):
@@ -630,6 +637,7 @@ Command: TypeAlias = (
     | TakeBackTask
     | SetLane
     | SetBlockers
+    | SetFloor
     | DismissRobot
     | PinMembership
     | SetPause

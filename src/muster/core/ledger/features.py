@@ -35,6 +35,8 @@ class Feature(enum.IntFlag):
     """Roll-outs of models."""
     LEARNING = enum.auto()
     """The team's learned model. A robot with `learning: false` does not offer it."""
+    FLOOR = enum.auto()
+    """The commands `SetFloor` and `ClearFloor`."""
 
 
 _ALL = sum(Feature)

@@ -80,6 +80,7 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
     state.tickets.pop(robot, None)
     state.features.pop(robot, None)
     state.files.pop(robot, None)
+    state.floor.pop(robot, None)
     state.leaving -= {robot}
     if robot in state.moving:  # to another squad; the group above says who waits at home
         state.moving = {one: step for one, step in state.moving.items() if one != robot}

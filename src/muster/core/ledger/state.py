@@ -18,6 +18,7 @@ from typing import Any
 
 import msgspec
 
+from muster.core.floor.messages import Hold
 from muster.core.formats import SNAPSHOT
 from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import Command, RecoverTeam
@@ -222,6 +223,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     schedules: tuple[ScheduleEntry, ...] | msgspec.UnsetType = msgspec.UNSET
     rollouts: Rollouts | msgspec.UnsetType = msgspec.UNSET
     learned: TeamModel | msgspec.UnsetType = msgspec.UNSET
+    floor: dict[RobotId, Hold] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -278,6 +280,8 @@ class LedgerState:
         self.blockers: tuple[Blocker, ...] = ()
         self.crowding = 0.0
         """[robots/m] in the aisles."""
+        self.floor: dict[RobotId, Hold] = {}
+        """Where each robot may be. Only the ledger of the whole team records this."""
         self.schedules: dict[str, ScheduleEntry] = {}
         self.rollouts = Rollouts()
         self.learned = TeamModel()
@@ -331,6 +335,7 @@ class LedgerState:
             schedules=tuple(self.schedules.values()) or msgspec.UNSET,
             rollouts=self.rollouts if self.rollouts.number else msgspec.UNSET,
             learned=self.learned if self.learned.number else msgspec.UNSET,
+            floor=dict(self.floor) or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -349,6 +354,7 @@ class LedgerState:
         self.docks_above = dict(contents.docks_above)
         self.closed_lanes = frozenset(contents.closed_lanes)
         self.blockers = contents.blockers or ()
+        self.floor = dict(contents.floor or {})
         self.crowding = contents.crowding or 0.0
         self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
         self.rollouts = contents.rollouts or Rollouts()

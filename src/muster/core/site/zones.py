@@ -167,15 +167,25 @@ class Zones:
         inside = self._contains(np.array([[pose.x, pose.y]]), self._level_of(pose))[0]
         return self._names[int(inside.argmax())] if inside.any() else ''
 
-    def ahead(self, way: Sequence[Pose2D], within_m: float) -> tuple[str, float]:
+    def at_points(self, points: NDArray[np.float64], level: str, margin_m: float) -> list[str]:
+        """For each of some points (k, 2), the zone that it is in or within a margin of."""
+        inside = self._contains(points, level or self._first_level, margin_m)
+        found = zip(inside.argmax(axis=1), np.atleast_1d(inside.any(axis=1)), strict=True)
+        return [self._names[strip] if is_inside else '' for strip, is_inside in found]
+
+    def ahead(
+        self, way: Sequence[Pose2D], within_m: float, besides: str = ''
+    ) -> tuple[str, float]:
         """The first zone that a way leads into and how far off it is [m], if no farther than that;
-        else none, and `inf`."""
+        else none, and `inf`. The zone named by `besides` does not count."""
         if not self or len(way) < 2:
             return '', math.inf
         level = self._level_of(way[0])
         before_lift = itertools.takewhile(lambda pose: self._level_of(pose) == level, way)
         points = _points_on(list(before_lift), within_m)
         inside = self._contains(points, level)
+        if besides:
+            inside &= np.array(self._names) != besides
         reached = inside.any(axis=1)
         if not reached.any():
             return '', math.inf
@@ -194,13 +204,17 @@ class Zones:
     def _level_of(self, pose: Pose2D) -> str:
         return pose.level or self._first_level
 
-    def _contains(self, points: NDArray[np.float64], level: str) -> NDArray[np.bool_]:
+    def _contains(
+        self, points: NDArray[np.float64], level: str, margin_m: float = 0.0
+    ) -> NDArray[np.bool_]:
         """(points, strips) whether points (k, 2) [m] lie on each lane's floor."""
         offset = points[:, np.newaxis] - self._start
         along = (offset * self._heading).sum(axis=2)
         across = offset[..., 1] * self._heading[:, 0] - offset[..., 0] * self._heading[:, 1]
         inside: NDArray[np.bool_] = (
-            (np.abs(across) <= self._half) & (along >= self._begins) & (along <= self._ends)
+            (np.abs(across) <= self._half + margin_m)
+            & (along >= self._begins - margin_m)
+            & (along <= self._ends + margin_m)
         )
         inside &= self._level == level
         return inside

@@ -156,6 +156,7 @@ class Driver:
             effects.StartTask: self._skills.start,
             effects.StopTask: self._skills.stop,
             effects.ClearZone: authority.clear,
+            effects.GrantFloor: authority.grant_floor,
             effects.Reroute: authority.reroute,
             effects.Search: self._searcher.submit,
             Archive: self._archive.submit,

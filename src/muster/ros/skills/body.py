@@ -29,6 +29,9 @@ from muster.ros.skills.battery import BatteryGauge
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
 from muster.ros.skills.transform_tree import TransformError
 
+NEIGHBOURS_S = 2.0
+"""[s] for which a message on `neighbours` shows that the robot senses others."""
+
 
 class Body:
     """Subscribed on the skill server's thread; `report` may be asked for on any.
@@ -82,6 +85,7 @@ class Body:
         self._is_holding = False
         self._is_sitting = False
         self._neighbours: tuple[Pose2D, ...] = ()
+        self._neighbours_at = -math.inf
         self._objects: dict[str, Pose2D] = {}
         self._sight: Sight | None = None
         self._handicaps = Handicaps()
@@ -168,6 +172,7 @@ class Body:
             is_sitting=self._is_sitting,
             sensed_age_s=self.sensed_age(),
             lost_capabilities=bodily.lost_capabilities,
+            senses_others=steady_now() - self._neighbours_at < NEIGHBOURS_S,
         )
 
     def report(self, flaw: str) -> RobotReport:
@@ -249,6 +254,7 @@ class Body:
         with suppress(TransformError):
             frame = message.header.frame_id
             poses = [self.localisation.in_map(one, frame) for one in message.poses]
+            self._neighbours_at = steady_now()
         self._neighbours = tuple(pose for pose in poses if pose is not None)
 
     def _on_objects(self, message: SensedObjects) -> None:

@@ -16,6 +16,7 @@ from muster_msgs.action import ExecuteTask
 from rclpy.lifecycle import LifecycleNode
 
 from muster.core.coordinator.base.effects import Report
+from muster.core.floor.config import FloorConfig
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome
 from muster.execution.authority import Authority
@@ -46,6 +47,7 @@ class SkillHost:
     zones : where the body may walk only when the coordinator says so.
     motion_timeout_s : [s] of ignored commands after which the body is unfit.
     piloting : how skills walk on a robot that has a pilot.
+    floor : the bounds on the body, for the floor that it holds.
     """
 
     def __init__(
@@ -61,10 +63,11 @@ class SkillHost:
         zones: Zones,
         motion_timeout_s: Callable[[], float],
         piloting: Piloting | None = None,
+        floor: FloorConfig | None = None,
     ) -> None:
         self.stepped_at = 0.0
         """Steady time of the newest step."""
-        self.executor = SkillExecutor(world, skills, authority, zones, piloting)
+        self.executor = SkillExecutor(world, skills, authority, zones, piloting, floor=floor)
         self._node = node
         self._body = body
         self._limits = limits

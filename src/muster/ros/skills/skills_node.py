@@ -19,6 +19,7 @@ from rclpy.exceptions import ParameterException
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.events import BodySensed
+from muster.core.floor.config import FloorConfig
 from muster.core.health.fault_tree import FaultTree
 from muster.core.ledger.history import Archive
 from muster.core.site.zones import Zones
@@ -87,6 +88,7 @@ class SkillsNode(BaseLifecycleNode):
     roster : the members of the team that the robot knows. Called on this node's thread.
     verifier : of operators' signatures, if the team requires them.
     archive : queues records for the robot's archive.
+    floor : the bounds on the body, for the floor that it holds.
     """
 
     def __init__(
@@ -104,11 +106,13 @@ class SkillsNode(BaseLifecycleNode):
         roster: Callable[[], Collection[RobotId]] = tuple,
         verifier: Verifier | None = None,
         archive: Callable[[Archive], None] = lambda records: None,
+        floor: FloorConfig | None = None,
     ) -> None:
         self.fuse = fuse
         super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
         declare(self, *PARAMETERS)
         self._world = world
+        self._floor = floor
         self._skills = dict(skills)
         self._authority = authority
         self._event_log = event_log
@@ -177,7 +181,10 @@ class SkillsNode(BaseLifecycleNode):
         host = self._host
         if host is None:
             return BodySensed(self.report())
-        return BodySensed(self.report(), host.executor.whereabouts, host.executor.cargo)
+        executor = host.executor
+        return BodySensed(
+            self.report(), executor.whereabouts, executor.cargo, executor.floor_request
+        )
 
     def halt(self, reason: str) -> None:
         """Stop what is under way and hold still, at once."""
@@ -206,6 +213,7 @@ class SkillsNode(BaseLifecycleNode):
             self._zones,
             lambda: number(self, MOTION_TIMEOUT),
             self._piloting,
+            self._floor,
         )
         if self._brake.is_pulled:
             self._host.freeze(STOPPED)

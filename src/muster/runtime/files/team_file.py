@@ -69,6 +69,22 @@ class Motion(Strict):
         )
 
 
+class BodyBounds(Strict):
+    """What keeps robots from touching rests on these bounds. Give those of the worst robot."""
+
+    model_config = FINITE
+
+    radius_m: float = Field(default=0.25, gt=0, le=2)
+    """[m] of a circle around the body and its load."""
+    pose_error_m: float = Field(default=0.05, ge=0, le=2)
+    """[m] by which a robot's reported position may be wrong."""
+    reaction_s: float = Field(default=0.6, ge=0, le=5)
+    """[s] from the last velocity command until the body brakes: its command timeout, and the lag
+    of its odometry."""
+    deceleration: float = Field(default=0.8, ge=0.05)
+    """[m/s^2] with which the body can always brake."""
+
+
 class RobotEntry(Strict):
     """One robot."""
 
@@ -242,6 +258,7 @@ class Team(Strict):
     robots: tuple[RobotEntry, ...] = Field(min_length=1)
     skills: dict[str, SkillEntry]
     motion: Motion = Motion()
+    body: BodyBounds = BodyBounds()
     coordination: Coordination = Coordination()
     between_squads: BetweenSquads = BetweenSquads()
     allocation: Allocation = Allocation()

@@ -13,7 +13,13 @@ import abc
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
+from muster.core.coordinator.base.effects import (
+    ClearZone,
+    GrantFloor,
+    Reroute,
+    StartTask,
+    StopTask,
+)
 from muster.core.coordinator.base.events import Event
 from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
@@ -100,6 +106,9 @@ class SimulatedBody(abc.ABC):
     @abc.abstractmethod
     def clear(self, effect: ClearZone) -> None:
         """Take note of the zone and the aisle slots that the body may use."""
+
+    def grant_floor(self, effect: GrantFloor) -> None:  # noqa: B027
+        """Take note of a grant of floor. Only a body that takes up room asks for any."""
 
     @abc.abstractmethod
     def reroute(self, effect: Reroute) -> None:

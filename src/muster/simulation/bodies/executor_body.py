@@ -17,7 +17,13 @@ from dataclasses import dataclass
 from functools import partial
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
+from muster.core.coordinator.base.effects import (
+    ClearZone,
+    GrantFloor,
+    Reroute,
+    StartTask,
+    StopTask,
+)
 from muster.core.coordinator.base.events import (
     BodySensed,
     Event,
@@ -137,6 +143,11 @@ class ExecutorBody(SimulatedBody):
         if self._due == math.inf:
             self._wake(REACTION_S)
 
+    def grant_floor(self, effect: GrantFloor) -> None:
+        self._authority.grant_floor(effect)
+        if self._due == math.inf and effect.grant is not None and effect.grant.strip is not None:
+            self._wake(REACTION_S)
+
     def reroute(self, effect: Reroute) -> None:
         self._authority.reroute(effect)
         self._traffic.told(self.robot, effect.conditions)
@@ -158,6 +169,7 @@ class ExecutorBody(SimulatedBody):
             self._authority,
             config.zones,
             traffic=(config.aisles, config.spots),
+            floor=config.floor.config if config.floor is not None else None,
         )
         self._silent_since = None
         self._step()
@@ -224,6 +236,7 @@ class ExecutorBody(SimulatedBody):
             self._obey(self.last)
             return
         now, whereabouts = self._link.steady(), executor.whereabouts
+        request = executor.floor_request
         self._authority.renew(now, self._link.lease_remaining_s(now))
         if (status := executor.building) is not None:
             self._terrain.building.show(status)
@@ -238,7 +251,7 @@ class ExecutorBody(SimulatedBody):
         self._obey(step)
         if self._ending is not None and not self._ending[0].running:
             self._end(self._ending[1])
-        elif executor.whereabouts != whereabouts:
+        elif executor.whereabouts != whereabouts or executor.floor_request != request:
             self._report()
 
     def _obey(self, step: SkillStep) -> None:
@@ -290,7 +303,7 @@ class ExecutorBody(SimulatedBody):
             self.tell(BodySensed(self._state(), Whereabouts()))
             return
         state = self._state(executor.obstacles)
-        self.tell(BodySensed(state, executor.whereabouts, executor.cargo))
+        self.tell(BodySensed(state, executor.whereabouts, executor.cargo, executor.floor_request))
 
     # What the checkers are told
 

@@ -137,7 +137,10 @@ class KinematicBody(ExecutorBody):
         terrain, here = self._terrain, self._sensed_pose()
         is_holding = bool(terrain.parcels.held_by(self.robot))
         if self._work is None and not is_holding:  # an idle executor reads no more than this
-            return BodyView(self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen)
+            state = self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen
+            return BodyView(
+                *state, top_speed=self._top_speed, senses_others=terrain.shows_neighbours
+            )
         can_see = CAMERA not in self.lost_capabilities
         return BodyView(
             self._agenda.now,
@@ -152,6 +155,7 @@ class KinematicBody(ExecutorBody):
             is_sitting=self._is_sitting,
             lost_capabilities=frozenset(self.lost_capabilities),
             top_speed=self._top_speed,
+            senses_others=terrain.shows_neighbours,
         )
 
     def _carry_out(self, step: SkillStep) -> float:
@@ -169,7 +173,7 @@ class KinematicBody(ExecutorBody):
         self._traffic.strives(
             self.robot,
             self.pose,
-            wants_to_walk=is_at_work and is_able and bool(step.path) and self._waits_for_bodies(),
+            path=step.path if is_at_work and is_able and self._waits_for_bodies() else (),
             is_working=is_at_work and not step.path,
         )
         return math.inf if command == self.legs.velocity == STANDING else PERIOD_S
@@ -180,8 +184,8 @@ class KinematicBody(ExecutorBody):
         executor = self.executor
         if executor is None or executor.is_held or not self.is_getting_on:
             return False
-        permit = self._authority.cleared(self._link.steady()).aisles
-        return executor.wait_at is None or (permit is not None and bool(permit.refused))
+        permit = self._authority.floor
+        return executor.wait_at is None and (permit is None or self._link.steady() < permit.until)
 
     def _power_w(self, step: SkillStep) -> float:
         truth, velocity, work = self._truth, self.legs.velocity, self._occupying

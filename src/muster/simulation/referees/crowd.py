@@ -4,14 +4,15 @@
 """Checks the invariants of traffic on bodies that take up room.
 
 I9: no two bodies touch, and no two robots hold slots that lead them into each other.
-I10: no robot stands for others beyond a bound, unless somebody works in an aisle meanwhile.
+I10: no robot stands for others beyond a bound, unless one of them works on its path meanwhile.
 """
 
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
+from muster.core.floor.geometry import to_line
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import AISLE
 from muster.core.traffic.aisles import Aisles
@@ -26,7 +27,9 @@ APART_M = 0.7
 """[m] at which a contact has ended."""
 STILL_M = 1.5
 """[m] around one point within which a body counts as standing."""
-STANDSTILL_S = 150.0
+STILL_S, STANDSTILL_S = 2.0, 150.0
+WORK_M = 1.1
+"""[m] from a path within which a robot at work blocks it."""
 
 
 class Crowd:
@@ -83,21 +86,26 @@ class Crowd:
                 self.contacts += 1
                 self._found('I9', f'{robot} walks into {other} at ({at.x:.1f}, {at.y:.1f})')
 
-    def strives(self, robot: RobotId, at: Pose2D, wants_to_walk: bool, is_working: bool) -> None:
+    def strives(
+        self, robot: RobotId, at: Pose2D, path: Sequence[Pose2D], is_working: bool
+    ) -> None:
         """Note what a body is at.
 
         Parameters
         ----------
-        wants_to_walk : it has a route, and only other robots can keep it from following that.
+        path : its route, if only other robots can keep it from following that.
         is_working : it works at a stop.
         """
         (self._working.add if is_working else self._working.discard)(robot)
-        if not wants_to_walk or self._working & self._inside:
+        if not path:
             self._standing.pop(robot, None)
             return
         now = self._agenda.now
         anchor, since = self._standing.setdefault(robot, (at, now))
         if separation(anchor, at) > STILL_M:
+            self._standing[robot] = (at, now)
+            return
+        if now - since > STILL_S and self._is_behind_work(at, path):
             self._standing[robot] = (at, now)
             return
         self.longest_standstill_s = max(self.longest_standstill_s, now - since)
@@ -112,6 +120,12 @@ class Crowd:
             if a.robot != b.robot and conflict(a.names, b.names):
                 text = f'{a.robot} and {b.robot} may walk into each other'
                 raise InvariantViolationError('I9', self._agenda.now, text)
+
+    def _is_behind_work(self, at: Pose2D, path: Sequence[Pose2D]) -> bool:
+        line = [complex(one.x, one.y) for one in (at, *path) if one.level in ('', at.level)]
+        workers = (self._poses[robot] for robot in self._working)
+        near = (complex(one.x, one.y) for one in workers if one.level == at.level)
+        return any(to_line(point, line) < WORK_M for point in near)
 
     def _place(self, robot: RobotId, at: Pose2D) -> None:
         self._poses[robot] = at

@@ -13,6 +13,7 @@ from functools import cached_property
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.consensus_bundle import BundleConfig
 from muster.core.allocation.custom import Cost
+from muster.core.floor.graph import FloorGraph
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
@@ -101,6 +102,8 @@ class CoordinatorConfig:
     """Users' own models that the team trains, by name."""
     robot_kind: str = ''
     """Robots of one kind share what they learn."""
+    floor: FloorGraph | None = None
+    """Where bodies can stand and walk; None for bodies that take up no room."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

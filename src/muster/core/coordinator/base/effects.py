@@ -18,6 +18,7 @@ from numpy.typing import NDArray
 
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
+from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import Archive
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guide import Permit
@@ -72,6 +73,15 @@ class ClearZone(msgspec.Struct, frozen=True):
     """Grows with every such word; the body tells the newest that it goes by."""
     aisles: Permit | None = None
     """None while the team does not reserve aisles, as with robots of release 0.1."""
+
+
+class GrantFloor(msgspec.Struct, frozen=True):
+    """From the first of these on, the body moves only on floor that it holds."""
+
+    grant: FloorGrant | None
+    """The traffic controller's newest answer."""
+    until: float
+    """Steady time at which the body returns the floor ahead, unless another answer has come."""
 
 
 class Reroute(msgspec.Struct, frozen=True):
@@ -135,6 +145,7 @@ Effect: TypeAlias = (
     | StartTask
     | StopTask
     | ClearZone
+    | GrantFloor
     | Reroute
     | Reply
     | Report

@@ -10,6 +10,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.allocation.search import Plan
+from muster.core.floor.messages import FloorRequest
 from muster.core.learning.learner import Memory
 from muster.core.learning.own_models import StepResult, Training
 from muster.core.rollout.agent import LadderStatus
@@ -70,6 +71,8 @@ class BodySensed(msgspec.Struct, frozen=True):
     whereabouts: Whereabouts = Whereabouts()
     cargo: tuple[TaskId, Cargo] | None = None
     """The newest parcel that it took up, and for which task; the coordinator names the robot."""
+    floor: FloorRequest | None = None
+    """None for a body that takes up no room, or does not know yet where it is."""
 
 
 class SkillProgressed(msgspec.Struct, frozen=True):

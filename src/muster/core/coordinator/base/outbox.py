@@ -17,6 +17,7 @@ from typing import Any
 from muster.core.coordinator.base.effects import (
     ClearZone,
     Effect,
+    GrantFloor,
     Note,
     Persist,
     Reply,
@@ -66,6 +67,9 @@ class Outbox:
         self._body.append(effect)
 
     def clear(self, effect: ClearZone) -> None:
+        self._body.append(effect)
+
+    def grant_floor(self, effect: GrantFloor) -> None:
         self._body.append(effect)
 
     def reroute(self, effect: Reroute) -> None:

@@ -22,6 +22,7 @@ import msgspec
 
 from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
+from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport
 from muster.core.learning.model import Update
 from muster.core.ledger.commands import Claim
 from muster.core.membership.admission import Farewell, JoinAnswered, JoinAsked, RollCall
@@ -94,6 +95,9 @@ PeerMessage: TypeAlias = (
     | Farewell
     | Namesake
     | Update
+    | FloorReport
+    | FloorGrant
+    | FloorRedirect
 )
 
 Letter: TypeAlias = tuple[str, bytes]
@@ -143,6 +147,9 @@ KINDS: dict[str, type[PeerMessage]] = {
     'team.roll_call': RollCall,
     'team.farewell': Farewell,
     NAMESAKE: Namesake,
+    'floor.report': FloorReport,
+    'floor.grant': FloorGrant,
+    'floor.redirect': FloorRedirect,
 }
 COMPRESSED_FROM = 400
 """[B] shorter payloads gain nothing by it."""

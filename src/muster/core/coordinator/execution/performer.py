@@ -92,7 +92,7 @@ class Performer:
         self._tools = Tools(config, replica.ledger, self.state.claims)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation)
-        self._room = MakeRoom(config, replica.ledger, self.state.claims, replica.incarnation)
+        self.room = MakeRoom(config, replica.incarnation)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._described_at = -1
         """The ledger's index when it was last compared with the description."""
@@ -248,7 +248,6 @@ class Performer:
             now.steady,
             self.state.report.is_fit,
         )
-        self._room.tick(self.state.running)
         self.bidding.tick(now)
         if self._described_at != self._replica.applied_index:
             self._described_at = self._replica.applied_index
@@ -334,10 +333,14 @@ class Performer:
             )
             self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.steady))
         if self.state.running is None and self._may_go_ahead():
-            is_posted = self.state.way_home.is_wanted or bool(
-                self.state.schedule and not self._way.is_in_aisle
-            )
-            self._set_out(self._room.set_out(self.state.report.pose, is_posted, now.steady))
+            self._set_out(self.room.set_out(now.steady))
+
+    @property
+    def can_make_room(self) -> bool:
+        """The body has no work, and would walk away for a teammate."""
+        running = self.state.running
+        is_free = running is None or running.errand is Errand.MAKE_ROOM
+        return is_free and self.room.can_walk and self._may_go_ahead()
 
     def _choose(self, running: Running | None, now: Instant) -> tuple[Task | None, Prospect]:
         """The task to begin next, if any can be; what cannot be done is given back."""
@@ -420,6 +423,7 @@ class Performer:
             return self._reason_without_authority() or self.state.reason_to_rest()
         if running.errand is Errand.MAKE_ROOM:
             reason = 'something can begin' if prospect.has_work else ''
+            reason = reason or ('it has made room' if self.room.spot is None else '')
             return reason or self._reason_without_authority() or self.state.reason_to_rest()
         if running.errand is Errand.WAY_AHEAD:
             reason = 'something can begin' if prospect.has_work else ''

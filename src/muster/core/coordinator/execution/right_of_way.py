@@ -102,7 +102,11 @@ class RightOfWay:
         is_present : the ledger knows this life of this robot.
         is_fit : the body could walk. One that cannot keeps no exit from an aisle.
         """
-        if self._has_aisles and self._ledger.all_have(Feature.AISLES):
+        if (
+            self._has_aisles
+            and not self._ledger.all_have(Feature.FLOOR)
+            and self._ledger.all_have(Feature.AISLES)
+        ):
             demand = self._with_handover(self._seen.aisles, running, now)
             demand = demand if is_fit or running is not None else Demand()
             self._tick_aisles(demand, running, is_present and has_authority, now)

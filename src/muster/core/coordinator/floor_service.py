@@ -1,0 +1,317 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Connects a robot's body to the traffic controller, and runs the controller on the team's leader.
+
+Robots report to the team's leader directly, whatever their squad. The leader records every grant
+in the team's ledger before it answers.
+"""
+
+from __future__ import annotations
+
+import math
+import random
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+
+from msgspec.structs import replace
+
+from muster.core.coordinator.base.effects import Effect, GrantFloor, Warn
+from muster.core.coordinator.base.events import EnvelopeReceived
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
+from muster.core.coordinator.machine import Coordinator
+from muster.core.floor.config import LAPSE_S
+from muster.core.floor.controller import TrafficController
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport, FloorRequest
+from muster.core.ledger.commands import SetFloor
+from muster.core.ledger.features import Feature
+from muster.core.site.rules import RouteConditions
+from muster.core.types import ProtocolError, RobotId
+
+KINDS = 'floor.'
+"""What the kinds of all its messages begin with."""
+MOVING_S, STANDING_S = 0.3, 1.0
+"""[s] between two reports of a robot."""
+ANSWER_S = 0.7
+"""[s] between two answers that bring no news."""
+SEEK_S = 1.5
+"""[s] without an answer, after which a robot asks another that may lead the team."""
+ROUND_S = 0.1
+"""[s] between two rounds of the controller, and so between its entries in the ledger."""
+IDLE_ROUND_S = 0.5
+BLOCKED_S = 20.0
+"""[s] for which a silent robot holds up another before operators are alerted."""
+PROPOSAL = 'floor'
+
+
+@dataclass
+class _Client:
+    """The controller's exchange with one robot."""
+
+    order: tuple[int, int]
+    """Incarnation and sequence of its newest report."""
+    report: FloorReport
+    fresh_after: int
+    """Grants with higher numbers were made for its present process."""
+    answer: FloorGrant | None = None
+    answered_at: float = -math.inf
+
+
+class FloorService:
+    """One robot's, for the life of its process.
+
+    Parameters
+    ----------
+    top : the robot's replica of the team's ledger, if it has one.
+    seats : the robots that may lead the team.
+    """
+
+    def __init__(
+        self,
+        me: RobotId,
+        graph: FloorGraph,
+        rng: random.Random,
+        top: Callable[[], Replica | None],
+        seats: Callable[[], Collection[RobotId]],
+    ) -> None:
+        self.controller: TrafficController | None = None
+        """While this robot leads the team."""
+        self.outbox = Outbox(me)
+        self.due = math.inf
+        """Steady time at which `tick` is next needed."""
+        self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
+        self._life = 0
+        self._request: FloorRequest | None = None
+        self._sent: FloorReport | None = None
+        self._grant: FloorGrant | None = None
+        self._is_enforced = False
+        self._contact: RobotId = ''
+        self._seeks_at = -math.inf
+        self._term = -1
+        self._clients: dict[RobotId, _Client] = {}
+        self._round_at = self._decided_at = -math.inf
+        self._alert = ''
+
+    @property
+    def peers(self) -> frozenset[RobotId]:
+        """The robots that it talks to."""
+        return frozenset(filter(None, (self._contact, *self._clients)))
+
+    def sensed(self, request: FloorRequest | None) -> None:
+        """Take the body's newest request."""
+        if request is not None:
+            self._request, self.due = request, -math.inf
+
+    def heard(self, event: EnvelopeReceived, coordinator: Coordinator, now: float) -> None:
+        """Take an envelope of the floor's kinds; ProtocolError if it holds anything else."""
+        letters = unpack(event.kind, event.payload)
+        messages = [decode_message(*letter) for letter in letters]
+        self.outbox.talk.heard(letters)
+        for message in messages:
+            order = (event.incarnation, event.sequence)
+            self._deliver(event.sender, order, message, coordinator, now)
+
+    def tick(self, coordinator: Coordinator, now: float) -> tuple[Effect, ...]:
+        """Report, decide and answer as far as that is due. The ledger may then have a proposal."""
+        self.due = now + STANDING_S
+        self._report(coordinator, now)
+        for _ in range(2):  # the leader's own report and its answer
+            for message in self.outbox.take_own():
+                self._deliver(self._me, (0, 0), message, coordinator, now)
+            self._control(now)
+            if not self.outbox.own:
+                break
+        self.due = -math.inf if self.outbox.own else self.due
+        return self.outbox.drain(now)
+
+    def _deliver(
+        self,
+        sender: RobotId,
+        order: tuple[int, int],
+        message: PeerMessage,
+        coordinator: Coordinator,
+        now: float,
+    ) -> None:
+        match message:
+            case FloorReport():
+                self.due = -math.inf
+                self._reported(sender, order, message, now)
+            case FloorGrant():
+                self._granted(sender, message, coordinator, now)
+            case FloorRedirect(controller=controller):
+                if sender == self._contact and controller not in ('', sender):
+                    self._contact = controller
+            case _:
+                raise ProtocolError(f'{type(message).__name__} is not about the floor')
+
+    # The robot's side
+
+    def _report(self, coordinator: Coordinator, now: float) -> None:
+        request, sent = self._request, self._sent
+        if request is None or not coordinator.ledger.all_have(Feature.FLOOR):
+            return
+        if not self._is_enforced:
+            self._is_enforced, self._life = True, self._rng.getrandbits(31) + 1
+            self.outbox.grant_floor(GrantFloor(None, -math.inf))
+        if coordinator.namesake or coordinator.replica.has_left:
+            return
+        if coordinator.is_making_room:
+            walks = request.goals is not None
+            request = replace(request, goals=None, path=None, needs_floor=walks, is_working=False)
+        report = FloorReport(self._life, now, request, coordinator.can_make_room)
+        contact = self._find_controller(now)
+        is_busy = request.goals or request.needs_floor or len(request.held.centimetres) > 2
+        period_s = MOVING_S if is_busy else STANDING_S
+        if sent is None or now >= sent.sent_at + period_s - 0.01 or _is_news(report, sent):
+            self._sent = sent = report
+            if contact:
+                self.outbox.send(contact, report)
+        self.due = min(self.due, sent.sent_at + period_s)
+
+    def _find_controller(self, now: float) -> RobotId:
+        top = self._top()
+        if top is not None and top.leader and top.leader != self._contact and top.is_awake:
+            is_served = self._grant is not None and now < self._seeks_at and top.leader != self._me
+            if not is_served or not top.ledger.is_of_units:
+                self._contact, self._sent = top.leader, None
+        elif now >= self._seeks_at and not (top is not None and top.leader):
+            self._seeks_at = now + SEEK_S
+            if seats := sorted(set(self._seats()) - {self._contact, self._me}):
+                self._contact = self._rng.choice(seats)
+        return self._contact
+
+    def _granted(
+        self, sender: RobotId, grant: FloorGrant, coordinator: Coordinator, now: float
+    ) -> None:
+        newest = self._grant
+        if grant.life != self._life or not grant.heard_at <= now:
+            return
+        if newest is not None and (grant.heard_at, grant.number) < (
+            newest.heard_at,
+            newest.number,
+        ):
+            return
+        self._grant, self._contact, self._seeks_at = grant, sender, now + SEEK_S + STANDING_S
+        self.outbox.grant_floor(GrantFloor(grant, grant.heard_at + LAPSE_S))
+        coordinator.make_room_at(grant.make_room_at)
+        self.due = -math.inf
+
+    # The leader's side
+
+    def _follow_term(self, now: float) -> Replica | None:
+        """The replica, if this robot controls the floor."""
+        top = self._top()
+        if top is None or not (
+            top.is_awake and top.is_settled and top.ledger.all_have(Feature.FLOOR)
+        ):
+            self.controller, self._clients = None, {}
+            self._warn('')
+            return None
+        if self.controller is None or self._term != top.raft.term:
+            self._term, self._clients = top.raft.term, {}
+            self.controller = TrafficController(self._graph, top.ledger.floor, now)
+        return top
+
+    def _reported(
+        self, sender: RobotId, order: tuple[int, int], report: FloorReport, now: float
+    ) -> None:
+        top = self._follow_term(now)
+        if top is None or self.controller is None:
+            known = self._top()
+            leader = known.leader if known is not None else self._contact
+            if sender != self._me:
+                self.outbox.send(sender, FloorRedirect(leader))
+            return
+        client = self._clients.get(sender)
+        if (client is not None and order < client.order) or not self._belongs(sender, top):
+            return
+        self.controller.heard(sender, report, now)
+        if client is None or client.report.life != report.life:
+            number = self.controller.walkers[sender].number
+            client = self._clients[sender] = _Client(order, report, number)
+        if _is_news(report, client.report) or report.request.held != client.report.request.held:
+            self._round_at = min(self._round_at, self._decided_at + ROUND_S)
+        client.order, client.report = order, report
+
+    def _belongs(self, robot: RobotId, top: Replica) -> bool:
+        return top.ledger.is_of_units or robot in top.ledger.members
+
+    def _control(self, now: float) -> None:
+        top, controller = self._follow_term(now), self.controller
+        if top is None or controller is None:
+            return
+        if top.is_under_way(PROPOSAL):
+            self.due = min(self.due, now + 0.02)
+            return
+        self._answer(controller, now)
+        if now >= self._round_at:
+            ledger, self._decided_at = top.ledger, now
+            for robot in [x for x in controller.walkers if self._is_gone(x, top, controller)]:
+                controller.forget(robot)
+                self._clients.pop(robot, None)
+            holds = controller.decide(RouteConditions(ledger.closed_lanes, ledger.blockers), now)
+            is_busy = any(
+                one.goals or one.path or one.makes_room for one in controller.walkers.values()
+            )
+            self._round_at = now + (2 * ROUND_S if is_busy else IDLE_ROUND_S)
+            self._warn(_blockage(controller, now))
+            if holds:
+                top.propose(PROPOSAL, SetFloor(holds))
+                self.due = min(self.due, now + 0.02)
+            else:
+                self._answer(controller, now)
+        self.due = min(self.due, self._round_at)
+
+    def _is_gone(self, robot: RobotId, top: Replica, controller: TrafficController) -> bool:
+        is_cleared = controller.walkers[robot].is_silent and robot not in top.ledger.floor
+        return is_cleared or not self._belongs(robot, top)
+
+    def _answer(self, controller: TrafficController, now: float) -> None:
+        """Send news at once, and otherwise a sign of life. No entry is under way."""
+        for robot, client in self._clients.items():
+            report, last, walker = client.report, client.answer, controller.walkers[robot]
+            is_fresh = walker.number > client.fresh_after
+            grant = controller.grant(robot, report.life, report.sent_at, is_fresh)
+            if last is not None:
+                is_asked = last.heard_at != grant.heard_at
+                is_late = not walker.is_acknowledged or now - client.answered_at >= ANSWER_S
+                if not (is_asked and is_late) and _gist(grant) == _gist(last):
+                    continue
+            client.answer, client.answered_at = grant, now
+            self.outbox.send(robot, grant)
+
+    def _warn(self, text: str) -> None:
+        if text != self._alert:
+            self.outbox.warn(Warn('floor_blocked', bool(text), text or self._alert))
+            self._alert = text
+
+
+def _is_news(report: FloorReport, sent: FloorReport) -> bool:
+    new, old = report.request, sent.request
+    return (
+        report.can_make_room != sent.can_make_room
+        or (new.number, new.goals, new.zone, new.waits)
+        != (old.number, old.goals, old.zone, old.waits)
+        or new.needs_floor > old.needs_floor
+        or new.held.room_cm != old.held.room_cm
+    )
+
+
+def _gist(grant: FloorGrant) -> tuple[object, ...]:
+    return grant.number, grant.is_led, grant.make_room_at, grant.is_beside
+
+
+def _blockage(controller: TrafficController, now: float) -> str:
+    """The alert about silent robots that hold up others; empty if none does."""
+    walkers = controller.walkers
+    awaited = {one.waits_for for one in walkers.values() if one.goals and not one.is_silent}
+    silent = sorted(x for x in awaited & walkers.keys() if now - walkers[x].heard_at > BLOCKED_S)
+    if not silent:
+        return ''
+    return (
+        f'{", ".join(silent)}: silent, and holding floor that others need; restart it, or take it '
+        'off the floor and run `muster floor clear` with its name'
+    )

@@ -1,0 +1,375 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The traffic controller: gives out floor, so that no two robots ever hold floor on which they
+could touch (invariant I9).
+
+Safety rests on this module alone, and on no plan, estimate or clock:
+
+1. A grant is checked against all floor that any other robot may be on.
+2. It is sent only after the ledger has recorded it, so every later controller knows it.
+3. Floor becomes free only when its robot reports that it has left it. A robot gets no further
+   grant until it has acknowledged the last, so its report accounts for every grant on the way to
+   it.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Mapping, Sequence
+
+from muster.core.floor import geometry
+from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
+from muster.core.floor.dispatcher import Dispatcher
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import FloorGrant, FloorReport, FloorRequest, Hold, Strip
+from muster.core.floor.timetable import Step, Timetable
+from muster.core.floor.walker import Walker
+from muster.core.site.rules import RouteConditions
+from muster.core.types import RobotId
+
+REFILL_M, AHEAD_M = 2.0, 3.0
+"""[m] of route ahead below which a robot is granted more, and up to which."""
+OWN_PATH_M = (4.0, 2.5, 1.5, 0.8, 0.4)
+OWN_ROOM_M = (WIDE_M, 0.45)
+"""The lengths and rooms that are tried in turn for a robot whose skill steers."""
+CHECK_S = 2.0
+"""[s] between checks whether a robot that is led could steer by itself again."""
+OWN_GRANT_S = 0.25
+"""[s] between two grants along one skill's path."""
+SETTLE_S = 0.6
+"""[s] for which new plans wait for a robot that has been told to follow one."""
+
+
+class TrafficController:
+    """Lives on the team's leader for one term.
+
+    Parameters
+    ----------
+    holds : what the ledger records, once it has all entries of earlier terms.
+    """
+
+    def __init__(self, graph: FloorGraph, holds: Mapping[RobotId, Hold], now: float) -> None:
+        self.walkers: dict[RobotId, Walker] = {}
+        self._graph = graph
+        self._table = Timetable(graph)
+        self.dispatcher = Dispatcher(graph, self._table, self.walkers)
+        self._recorded = dict(holds)
+        """What the ledger has, or will have when the newest entry is committed."""
+        self._settles_at = -math.inf
+        for robot, hold in holds.items():
+            request = FloorRequest(hold.strips[0], -1, is_working=True)
+            walker = Walker(robot, request, now, number=hold.number, granted=hold.strips)
+            self.walkers[robot] = walker
+            self._note_floor(walker)
+
+    def heard(self, robot: RobotId, report: FloorReport, now: float) -> None:
+        """Take a robot's newest report."""
+        graph, request = self._graph, report.request
+        walker = self.walkers.get(robot)
+        if walker is None:
+            walker = self.walkers[robot] = Walker(robot, request, now)
+        before, walker.request = walker.request, request
+        was_silent, walker.is_silent = walker.is_silent, False
+        walker.heard_at, walker.can_make_room = now, report.can_make_room
+        if walker.is_acknowledged:
+            walker.number, walker.granted = request.number, ()
+        elif not walker.granted:  # it has restarted, and the last grant is not for this process
+            walker.granted = (before.held,)
+        if (
+            was_silent
+            or not walker.shapes
+            or (before.held, before.number) != (request.held, request.number)
+        ):
+            self._note_floor(walker)
+        walker.path = graph.line(request.path) if request.path else []
+        goals = graph.line(request.goals) if request.goals else []
+        if goals != walker.goals:
+            if not goals or goals != walker.goals[-len(goals) :]:
+                walker.wants_since, walker.fails_since = now, math.inf
+                walker.plans_at = walker.checks_at = walker.must_steer_until = -math.inf
+                walker.is_beside, walker.waits_for = False, ''
+            walker.goals = goals
+            if walker.is_led and not self.dispatcher.serves_goals(walker):
+                walker.plans_at = -math.inf
+        if goals and request.zone != before.zone and not self.dispatcher.serves_goals(walker):
+            walker.plans_at = -math.inf
+        if request.obstacles != before.obstacles or (before.zone and before.zone != request.zone):
+            self.dispatcher.drop_plan(walker)
+
+    def forget(self, robot: RobotId) -> None:
+        """Free the floor of a robot that the ledger no longer has on it."""
+        self._recorded.pop(robot, None)
+        if self.walkers.pop(robot, None) is not None:
+            self._table.replace(robot, 0)
+
+    def decide(self, conditions: RouteConditions, now: float) -> dict[RobotId, Hold]:
+        """Plan and grant. The result is to be committed before this is called again."""
+        self.dispatcher.heed(conditions)
+        for walker in self.walkers.values():
+            if not walker.is_silent and now - walker.heard_at > SILENT_S:
+                walker.is_silent = True
+                self._note_floor(walker)
+            if not walker.is_silent:
+                self._choose_who_steers(walker, now)
+        is_settling = now < self._settles_at and any(
+            one.is_led and not (one.is_on_track or one.is_silent) for one in self.walkers.values()
+        )
+        self.dispatcher.round(now, is_settling)
+        changed: dict[RobotId, Hold] = {}
+        for walker in self.walkers.values():
+            strip = None
+            if walker.is_acknowledged and not walker.is_silent:
+                strip = self._extend(walker) if walker.is_led else self._follow_path(walker, now)
+            if strip is not None:
+                walker.number, walker.granted = walker.number + 1, (strip,)
+                self._note_floor(walker)
+            if strip is not None or self._is_misplaced(walker):
+                changed[walker.name] = self._hold(walker)
+        if changed:
+            changed |= {one.name: self._hold(one) for one in self._outdated(changed)}
+            self._recorded |= changed
+        return changed
+
+    def grant(self, robot: RobotId, life: int, heard_at: float, is_fresh: bool) -> FloorGrant:
+        """The answer to a robot, whose newest grant must be committed.
+
+        Parameters
+        ----------
+        is_fresh : that grant was made by this controller, for this process of the robot.
+        """
+        walker, level = self.walkers[robot], self.walkers[robot].request.held.level
+        end = self._table.plans[robot][-1].b
+        return FloorGrant(
+            life,
+            heard_at,
+            walker.number,
+            walker.granted[-1] if is_fresh and not walker.is_acknowledged else None,
+            walker.is_led,
+            self._graph.pose(level, end) if walker.makes_room and walker.can_make_room else None,
+            walker.is_beside,
+            walker.waits_for,
+        )
+
+    # What robots hold
+
+    def _note_floor(self, walker: Walker) -> None:
+        """Bring the shapes and the held steps in line with the report and the open grant."""
+        graph, strips = self._graph, self._strips(walker)
+        walker.shapes = [(graph.line(strip), strip.room_m) for strip in strips]
+        shapes = list(walker.shapes)
+        walker.shapes += [([at], TRACK_M) for x, _ in shapes for at in graph.other_cabins(x)]
+        heard = (one for one in self.walkers.values() if not one.is_silent)
+        if walker.is_silent and all(one.request.senses_others for one in heard):
+            shapes = [(shapes[0][0][:1], TRACK_M)]
+        if len(shapes) > 1 or not self._advance(walker, *shapes[0]):
+            steps = (
+                Step(
+                    walker.name,
+                    a,
+                    b,
+                    abs(b - a) / walker.request.speed,
+                    room_m=room_m,
+                    is_held=True,
+                )
+                for line, room_m in shapes
+                for a, b in geometry.segments(line)
+            )
+            self._table.replace(walker.name, 0, steps)
+            walker.waits_for_goals, walker.makes_room = [], False
+            walker.plans_at = -math.inf if walker.is_led else walker.plans_at
+
+    def _strips(self, walker: Walker) -> tuple[Strip, ...]:
+        """All floor that a robot may be on. What it holds is left out if a grant includes it."""
+        held, granted = walker.request.held, walker.granted
+        if any(_includes(strip, held) for strip in granted):
+            return granted
+        return (held, *granted)
+
+    def _advance(self, walker: Walker, line: list[complex], room_m: float) -> bool:
+        """Mark the steps of a plan that lie along a line as held; False if it has none."""
+        plan, ahead = self._table.plans.get(walker.name, []), line[1:] or line
+        if plan and line == [plan[0].a] and plan[0].a != plan[0].b and plan[0].room_m == room_m:
+            self._table.stand(walker.name)
+        for first, step in enumerate(plan):
+            if step.room_m != room_m or (first and not plan[first - 1].is_held):
+                break
+            if (step.b == line[0] and len(line) > 1) or step.b != ahead[0]:
+                continue
+            is_on_step = geometry.to_segment(line[0], step.a, step.b) < 0.03
+            if (
+                is_on_step
+                and (step.is_held or len(line) > 1)
+                and [x.b for x in plan[first : first + len(ahead)]] == ahead
+            ):
+                self._table.advance(walker.name, first, line[0])
+                for index, one in enumerate(plan):
+                    one.is_held = index < len(ahead)
+                return True
+        return False
+
+    def _hold(self, walker: Walker) -> Hold:
+        return Hold(walker.number, self._strips(walker))
+
+    def _is_misplaced(self, walker: Walker) -> bool:
+        """The robot stands, and the ledger has it elsewhere or on more floor than it needs."""
+        held, recorded = walker.request.held, self._recorded.get(walker.name)
+        if recorded is None:
+            return True
+        stands = len(held.centimetres) == 2 and not (walker.goals or walker.makes_room)
+        if stands or held.level != recorded.strips[-1].level:
+            return recorded.strips != self._strips(walker)
+        return all(geometry.to_line(held.line[0], x.line) > x.room_m for x in recorded.strips)
+
+    def _outdated(self, changed: Mapping[RobotId, Hold]) -> Iterator[Walker]:
+        """The robots whose records still show floor that they have left and others now get."""
+        graph = self._graph
+        new = [shape for robot in changed for shape in self.walkers[robot].shapes]
+        for robot, hold in self._recorded.items():
+            if robot not in changed and hold.strips != self._strips(self.walkers[robot]):
+                old = [(graph.line(strip), strip.room_m) for strip in hold.strips]
+                old += [([at], TRACK_M) for line, _ in old for at in graph.other_cabins(line)]
+                if any(self._touch(*one, *other) for one in old for other in new):
+                    yield self.walkers[robot]
+
+    def _touch(self, a: Sequence[complex], a_m: float, b: Sequence[complex], b_m: float) -> bool:
+        reach_m = self._graph.config.apart_m + a_m + b_m
+        if abs(a[0] - b[0]) > geometry.length(a) + geometry.length(b) + reach_m:
+            return False
+        pairs = ((x, y) for x in geometry.segments(a) for y in geometry.segments(b))
+        return any(geometry.is_near(*x, *y, reach_m) for x, y in pairs)
+
+    def _in_the_way(
+        self, walker: Walker, line: Sequence[complex], room_m: float, may_escape: bool
+    ) -> RobotId:
+        """A robot that could be touched from a strip; empty if there is none.
+
+        Parameters
+        ----------
+        may_escape : the line begins on what the robot holds. It may then lead away from somebody
+            who is too near already.
+        """
+        for other in self._others(walker):
+            for shape, other_m in other.shapes:
+                if not self._touch(line, room_m, shape, other_m):
+                    continue
+                reach_m = self._graph.config.apart_m + room_m + other_m
+                for (a, b), (c, d) in (
+                    (x, y) for x in geometry.segments(line) for y in geometry.segments(shape)
+                ):
+                    is_escape = may_escape and geometry.leads_away(a, b, c, d)
+                    if not is_escape and geometry.is_near(a, b, c, d, reach_m):
+                        return other.name
+        return ''
+
+    def _others(self, walker: Walker) -> Iterator[Walker]:
+        """The robots that the floor keeps a robot away from. Its own senses keep it away from one
+        that has stopped in silence, and its skill from one that carries the same load."""
+        mine = walker.request
+        for other in self.walkers.values():
+            is_coupled = mine.is_coupled or other.request.is_coupled
+            if other is walker or (is_coupled and mine.crew == other.request.crew):
+                continue
+            if not (other.is_silent and mine.senses_others):
+                yield other
+
+    # Grants
+
+    def _choose_who_steers(self, walker: Walker, now: float) -> None:
+        """A skill steers as long as its whole path is clear of all other robots and their
+        routes."""
+        if walker.can_make_room:
+            walker.is_led = True
+        elif walker.request.is_working or not walker.goals or now < walker.must_steer_until:
+            walker.is_led = False
+        elif now >= walker.checks_at or (walker.request.needs_floor and not walker.is_led):
+            walker.checks_at = now + (CHECK_S if walker.is_led else OWN_GRANT_S)
+            met = self._met_on_path(walker)
+            if met is None:
+                if walker.is_led:
+                    self.dispatcher.drop_plan(walker)
+                walker.is_led, walker.waits_for, walker.is_beside = False, '', False
+                return
+            for one in (walker, met):
+                if one.goals and not (
+                    one.is_led or one.request.is_working or now < one.must_steer_until
+                ):
+                    one.is_led, one.checks_at, one.plans_at = True, now + CHECK_S, -math.inf
+                    self._settles_at = now + SETTLE_S
+
+    def _met_on_path(self, walker: Walker) -> Walker | None:
+        """A robot that is near a skill's path, or will be."""
+        others = {one.name: one for one in self._others(walker)}
+        plan = self._table.plans[walker.name]
+        steering = [x for x in others.values() if x.path and not (x.is_led or x.is_silent)]
+        for other in steering if walker.path else ():
+            if self._touch(walker.path, WIDE_M, other.path, WIDE_M):
+                return other
+        for step in (x for own in plan if own.is_held for x in own.conflicts):
+            if step.robot in others:
+                return others[step.robot]
+        for a, b in geometry.segments(walker.path or [plan[0].a]):
+            for step in self._table.near(a, b, WIDE_M):
+                if step.robot in others:
+                    return others[step.robot]
+        return None
+
+    def _extend(self, walker: Walker) -> Strip | None:
+        """The held route of a robot with as many further steps as are free."""
+        plan, held = self._table.plans[walker.name], self._table.held(walker.name)
+        line = self._graph.line(walker.request.held)
+        metres, count = geometry.length(line), len(line)
+        is_walking = walker.goals or (walker.makes_room and walker.request.needs_floor)
+        if metres > REFILL_M or not (is_walking and walker.can_be_led):
+            return None
+        for before, step in zip(plan[held - 1 :], plan[held:], strict=False):
+            if metres > AHEAD_M or (before.stay_s is not None and walker.goals[-1:] == [before.b]):
+                break
+            first = next(self._table.ahead_of(step), None)
+            walker.waits_for = (
+                first.robot if first else self._in_the_way(walker, (step.a, step.b), TRACK_M, True)
+            )
+            if walker.waits_for:
+                break
+            line.append(step.b)
+            metres += abs(step.b - step.a)
+        level = walker.request.held.level
+        return self._graph.strip(level, line, TRACK_M) if len(line) > count else None
+
+    def _follow_path(self, walker: Walker, now: float) -> Strip | None:
+        """As much floor along a skill's own path as nobody else holds."""
+        if not (walker.path and walker.request.needs_floor) or now < walker.plans_at:
+            return None
+        walker.plans_at, graph, held = now + OWN_GRANT_S, self._graph, walker.request.held
+        _, anchor = geometry.nearest(walker.path[0], graph.line(held))
+        is_inside = abs(anchor - walker.path[0]) <= held.room_m - TRACK_M
+        narrow = walker.path if is_inside else [anchor, *walker.path[1:]]
+        tries = [
+            (walker.path if room_m > TRACK_M else narrow, metres, room_m)
+            for metres in OWN_PATH_M
+            for room_m in (*OWN_ROOM_M, TRACK_M)
+        ]
+        strip, waits_for = None, ''
+        for path, metres, room_m in tries:
+            found = graph.strip(held.level, geometry.prefix(path, metres), room_m)
+            blocker = self._in_the_way(walker, graph.line(found), room_m, room_m == TRACK_M)
+            if not blocker:
+                strip = found
+                break
+            waits_for = blocker
+        walker.waits_for = waits_for
+        if waits_for:
+            self.dispatcher.clear_way(walker, geometry.prefix(walker.path, OWN_PATH_M[0]))
+            walker.plans_at += 2 * OWN_GRANT_S
+        return strip if strip != held else None
+
+
+def _includes(strip: Strip, other: Strip) -> bool:
+    """Whether another strip is a part of a strip's line."""
+    if strip.level != other.level or strip.room_cm < other.room_cm:
+        return False
+    line, (first, *rest) = strip.line, other.line
+    return any(
+        line[n + 1 : n + 1 + len(rest)] == rest and geometry.to_segment(first, a, b) < 0.03
+        for n, (a, b) in enumerate(geometry.segments(line))
+    )

@@ -1,0 +1,470 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Decides who walks where: to its goals, to a waiting spot, or out of somebody's way.
+
+A robot that can reach its goals gets a plan through them, and those who stand in its way get plans
+that make room. Every other robot with goals waits beside the lanes. docs/traffic.md has the
+argument why this ends with everybody served.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+
+import numpy as np
+
+from muster.core.floor.config import TRACK_M
+from muster.core.floor.geometry import Floats, Segment, is_near, segments
+from muster.core.floor.graph import ON_LANE_S, FloorGraph
+from muster.core.floor.search import Query, Search
+from muster.core.floor.timetable import Step, Timetable
+from muster.core.floor.walker import Walker
+from muster.core.site.rules import RouteConditions
+from muster.core.types import OBSTACLE, RobotId
+
+VISITS_PER_ROUND = 3000
+"""Search effort after which further robots wait for the next round."""
+RETRY_S, REVIEW_S = 0.7, 2.0
+"""[s] between attempts for a robot without a route, and between looks for a quicker one."""
+GAIN_S = 1.0
+"""[s] of waiting from which a quicker route is looked for, and by which it must be quicker."""
+LATE_S = 4.0
+"""[s] by which a robot with a new goal may hold up those who were to follow it."""
+HANDOVER_S = 1.0
+"""[s] at a goal until a robot has its next one."""
+PATIENCE_S = 5.0
+"""[s] for which a robot that cannot be moved keeps the rest of its plan."""
+STUCK_S = 5.0
+"""[s] without a route, after which all who stand on lanes make room."""
+OWN_WAY_S = 3.0
+"""[s] for which a skill steers if the graph has no route to its goal."""
+PULL = 1.5
+"""Seconds that a waiting robot walks in order to be one second nearer to its goal."""
+IN_THE_WAY_S = 500.0
+"""The cost of waiting on a route that is to be cleared."""
+NOT_PARKING_S = 50.0
+"""[s] that an idle robot walks to a parking place."""
+BLOCKER_M = 200.0
+"""[m] that a route may be longer in order to avoid a reported obstacle."""
+BESIDE_M = 2.5
+"""[m] from a goal within which a robot counts as being there with its crew."""
+
+
+class Dispatcher:
+    """Keeps a timetable in line with what robots want."""
+
+    def __init__(
+        self, graph: FloorGraph, table: Timetable, walkers: Mapping[RobotId, Walker]
+    ) -> None:
+        self.visits = 0
+        """The effort of all searches so far."""
+        self._graph, self._table, self._walkers = graph, table, walkers
+        self._conditions = RouteConditions()
+        self._metres: dict[tuple[str, float], Floats] = {}
+        self._timed_at = self._now = -math.inf
+
+    def heed(self, conditions: RouteConditions) -> None:
+        """Plan with these closed lanes and obstacles from now on."""
+        obstacles = tuple(one for one in conditions.blockers if one.cause == OBSTACLE)
+        conditions = RouteConditions(conditions.closed, obstacles)
+        if conditions != self._conditions:
+            self._conditions, self._metres = conditions, {}
+            for walker in self._walkers.values():
+                self.drop_plan(walker)
+
+    def drop_plan(self, walker: Walker) -> None:
+        """End a robot's plan where its floor ends."""
+        self._table.replace(walker.name, self._table.held(walker.name))
+        walker.waits_for_goals, walker.makes_room, walker.plans_at = [], False, -math.inf
+
+    def round(self, now: float, is_settling: bool) -> None:
+        """Mend broken plans, and make or improve those that are due.
+
+        Parameters
+        ----------
+        is_settling : some robots are about to become movable, so new plans had better wait.
+        """
+        self._now, budget = now, self.visits + VISITS_PER_ROUND
+        for walker in self._walkers.values():
+            self._drop_needless(walker)
+        while name := next(self._table.stranded(), ''):
+            self._mend(self._walkers[name], may_search=self.visits < budget)
+        led = [one for one in self._walkers.values() if one.goals and one.can_be_led]
+        served = {walker: self.serves_goals(walker) for walker in led}
+        due = [one for one in led if now >= one.plans_at]
+        newest = max((one.wants_since for one in due if not served[one]), default=-math.inf)
+        queued = (x for x in led if not served[x] and x.fails_since == math.inf and x not in due)
+        due += [one for one in queued if one.wants_since < newest]  # nobody jumps a queue
+        for walker in sorted(due, key=lambda one: (served[one], one.wants_since)):
+            if self.visits >= budget or is_settling:
+                return
+            if served[walker]:
+                self._improve(walker)
+            else:
+                self._plan(walker)
+
+    def serves_goals(self, walker: Walker) -> bool:
+        """Whether a robot's plan leads to its next goal."""
+        return self._goal_index(walker) is not None
+
+    def clear_way(self, walker: Walker, line: Sequence[complex]) -> None:
+        """Have those who stand on a line make room, for a robot whose skill steers."""
+        reach_m = self._graph.config.spacing_m + 2 * TRACK_M
+        way = segments(line)
+        self._retime()
+        self._make_room(
+            [x for x in self._ending_on(way, reach_m) if x is not walker], way, reach_m
+        )
+
+    # Which plans stay
+
+    def _drop_needless(self, walker: Walker) -> None:
+        plan = self._table.plans[walker.name]
+        walker.busy_since = math.inf if walker.can_be_led else min(walker.busy_since, self._now)
+        if plan[-1].is_held:
+            walker.makes_room &= plan[0].a != plan[-1].b
+        elif not walker.can_be_led:
+            is_gone = walker.is_silent or (walker.goals and not walker.is_led)
+            if is_gone or self._now - walker.busy_since > PATIENCE_S:
+                self.drop_plan(walker)
+        elif walker.can_make_room and not walker.makes_room:
+            held = (step for step in plan if step.is_held)
+            walker.makes_room = any(not x.is_held for step in held for x in step.conflicts)
+            if not walker.makes_room:
+                self.drop_plan(walker)
+
+    def _goal_index(self, walker: Walker) -> int | None:
+        """Which step of its plan ends at the last of a robot's goals that the plan is for."""
+        goals, stage = walker.goals, 0
+        for index, step in enumerate(self._table.plans[walker.name] if goals else ()):
+            if step.b == goals[stage]:
+                if step.stay_s is not None:
+                    return index
+                stage = min(stage + 1, len(goals) - 1)
+        return None
+
+    def _mend(self, walker: Walker, may_search: bool) -> None:
+        """Replace a plan that leads through a robot which will not move."""
+        steps = None
+        if may_search and walker.can_be_led and self.serves_goals(walker):
+            self._retime(walker.name)
+            if (query := self._query(walker)) is not None:
+                steps = self._search(query)
+        if steps is None:
+            self.drop_plan(walker)
+        else:
+            self._adopt(walker, steps)
+            if walker.name in self._table.stranded():
+                self.drop_plan(walker)
+
+    # New plans
+
+    def _improve(self, walker: Walker) -> None:
+        walker.plans_at = self._now + REVIEW_S
+        self._retime()
+        plan, index = self._table.plans[walker.name], self._goal_index(walker) or 0
+        walks_s = sum(step.seconds for step in plan[: index + 1])
+        if plan[index].is_held or plan[index].ends - self._now - walks_s < 2 * GAIN_S:
+            return
+        query = self._query(walker)
+        steps = self._search(query) if query is not None else None
+        arrives = next((step.ends for step in steps or () if step.stay_s is not None), math.inf)
+        if steps is not None and arrives < plan[index].ends - GAIN_S:
+            self._adopt(walker, steps)
+
+    def _plan(self, walker: Walker) -> None:
+        walker.plans_at, walker.is_beside = self._now + RETRY_S, False
+        rest = self._rest_query(walker)
+        open_floor = [self._to(goal, rest) for goal in walker.goals]
+        if not self._connects(rest, walker.goals, open_floor):
+            walker.must_steer_until, walker.checks_at = self._now + OWN_WAY_S, -math.inf
+            return
+        is_taken = self._is_taken_by_crew(walker)
+        query = None if is_taken or walker.request.waits else self._query(walker)
+        if query is None:
+            walker.fails_since = math.inf
+            self._wait(walker, open_floor[0], is_close=is_taken)
+            return
+        self._retime(walker.name)
+        way = self._lead(walker, replace(query, at=self._rest_query(walker).at))
+        if way is not None:
+            walker.fails_since = min(walker.fails_since, self._now)
+            walker.plans_at += min(2.0, (self._now - walker.fails_since) / 5)
+            self._wait(walker, open_floor[0], way)
+            self._clear_lanes(walker, way)
+
+    def _lead(self, walker: Walker, query: Query) -> list[Segment] | None:
+        """Give a robot a plan through its goals. If that fails, return the route that it needs."""
+        others = (x for x in self._walkers.values() if x is not walker and self._is_movable(x))
+        steps = self._search(replace(query, movable={x.name for x in others}))
+        if steps is None:
+            self._drop_if_stale(walker)
+            return []
+        way = [(step.a, step.b) for step in steps] or [(query.start, query.start)]
+        if blockers := self._blockers(walker, steps):
+            self._make_room(blockers, way)
+            steps = self._search(query)
+        if steps is None:
+            return way
+        self._adopt(walker, steps)
+        return None
+
+    def _drop_if_stale(self, walker: Walker) -> None:
+        """Drop a plan that was made for other goals."""
+        if walker.waits_for_goals != walker.goals:
+            plans_at = walker.plans_at
+            self.drop_plan(walker)
+            walker.plans_at = plans_at
+
+    def _adopt(self, walker: Walker, steps: list[Step]) -> None:
+        held = self._table.held(walker.name)
+        last = self._table.plans[walker.name][held - 1]
+        is_there = all(step.stay_s is None for step in steps)
+        last.stay_s = self._stay_s(walker) if is_there else None
+        self._table.replace(walker.name, held, steps)
+        walker.waits_for_goals, walker.fails_since, walker.waits_for = [], math.inf, ''
+        walker.plans_at, walker.makes_room = self._now + REVIEW_S, False
+
+    def _wait(
+        self,
+        walker: Walker,
+        to_goal: list[float],
+        way: Sequence[Segment] = (),
+        is_close: bool = False,
+    ) -> None:
+        """Send a robot to a spot near its goal where it blocks nobody, unless it has one."""
+        plan, goal = self._table.plans[walker.name], walker.goals[0]
+        in_the_way = self._spots_near(way)
+        end = self._graph.spot_at.get(plan[-1].b)
+        walker.is_beside = (
+            is_close and plan[0].a == plan[-1].b and abs(plan[0].a - goal) < BESIDE_M
+        )
+        is_new = walker.waits_for_goals != walker.goals
+        is_far = is_close and abs(plan[-1].b - goal) >= BESIDE_M
+        if not (is_new or is_far or end is None or end in in_the_way or self._is_on_lane(end)):
+            return
+        self._retime(walker.name)
+        query, rest_s = self._rest_query(walker), self._graph.rest_s
+        pull = (3 * PULL if is_close else PULL) / query.speed
+
+        def cost(spot: int) -> float:
+            if spot < 0:
+                return math.inf
+            harm_s = 0.0 if is_close else rest_s[spot] + IN_THE_WAY_S * (spot in in_the_way)
+            return harm_s + pull * min(to_goal[spot], 1e4)
+
+        estimate = np.minimum(to_goal, 1e4) / query.speed
+        steps = self._search(replace(query, rest_s=cost, to_rest_s=estimate.tolist()))
+        if steps is None:
+            self._drop_if_stale(walker)
+            return
+        self._table.replace(walker.name, self._table.held(walker.name), steps)
+        walker.waits_for_goals = walker.goals
+
+    # Making room
+
+    def _is_movable(self, walker: Walker) -> bool:
+        """Whether the end of its plan is where it merely waits."""
+        end = self._table.plans[walker.name][-1]
+        return walker.can_be_led and not (walker.stays_long and walker.goals[-1:] == [end.b])
+
+    def _is_on_lane(self, spot: int | None) -> bool:
+        return spot is None or self._graph.rest_s[spot] >= ON_LANE_S / 2
+
+    def _blockers(self, walker: Walker, steps: Sequence[Step]) -> list[Walker]:
+        """The robots whose plans end in the way of some steps before those are taken."""
+        found = []
+        reach_m = self._graph.config.spacing_m + 0.01
+        for other in self._walkers.values():
+            end = self._table.plans[other.name][-1]
+            is_last = (x is steps[-1] or end.is_held or x.starts > end.starts for x in steps)
+            if other is not walker and any(
+                is_later and is_near(x.a, x.b, end.b, end.b, reach_m)
+                for x, is_later in zip(steps, is_last, strict=True)
+            ):
+                found.append(other)
+        return found
+
+    def _ending_on(self, way: Sequence[Segment], reach_m: float) -> list[Walker]:
+        ends = {name: plan[-1].b for name, plan in self._table.plans.items()}
+        near = (n for n, at in ends.items() if any(is_near(*x, at, at, reach_m) for x in way))
+        return [self._walkers[name] for name in near]
+
+    def _clear_lanes(self, walker: Walker, way: Sequence[Segment]) -> None:
+        """Make room for a robot that has failed to get a plan, now that it steps aside itself."""
+        blockers = self._ending_on(way, self._graph.config.spacing_m + 0.01)
+        if self._now - walker.fails_since > STUCK_S:
+            spot_at, plans = self._graph.spot_at, self._table.plans
+            others = (x for x in self._walkers.values() if x not in blockers)
+            blockers += (x for x in others if self._is_on_lane(spot_at.get(plans[x.name][-1].b)))
+        self._make_room([one for one in blockers if one is not walker], way)
+
+    def _make_room(
+        self, blockers: Collection[Walker], way: Sequence[Segment], reach_m: float = 0.0
+    ) -> None:
+        """Move the ends of some plans off a route. Each that moves may let another out."""
+        in_the_way = self._spots_near(way, reach_m)
+        left = [one for one in blockers if self._is_movable(one)]
+        while left:
+            stuck = [one for one in left if not self._step_aside(one, in_the_way)]
+            left = stuck if len(stuck) < len(left) else []
+
+    def _step_aside(self, walker: Walker, in_the_way: Collection[int]) -> bool:
+        graph, index = self._graph, self._goal_index(walker)
+        kept = max(self._table.held(walker.name), 0 if index is None else index + 1)
+        parks = bool(graph.parking) and walker.can_make_room
+
+        def cost(spot: int) -> float:
+            if spot < 0 or spot in in_the_way:
+                return math.inf
+            return graph.rest_s[spot] + NOT_PARKING_S * (parks and spot not in graph.parking)
+
+        steps = self._search(replace(self._rest_query(walker, kept), rest_s=cost))
+        if steps is not None:
+            self._table.replace(walker.name, kept, steps)
+            walker.makes_room = walker.can_make_room
+        return steps is not None
+
+    def _spots_near(self, way: Iterable[Segment], reach_m: float = 0.0) -> set[int]:
+        graph = self._graph
+        keys = (graph.conflicts(a, b, reach_m or graph.config.spacing_m) for a, b in way)
+        return {key - graph.moves for near in keys for key in near if key >= graph.moves}
+
+    def _is_taken_by_crew(self, walker: Walker) -> bool:
+        goal, crew = walker.goals[-1], walker.request.crew
+        if not crew or len(walker.goals) > 1:
+            return False
+        mates = (x for x in self._walkers.values() if x is not walker and x.request.crew == crew)
+        for mate in mates:
+            at = self._table.plans[mate.name][-1].b
+            if mate.goals:
+                at = mate.goals[-1] if self.serves_goals(mate) else complex(math.inf)
+            if abs(at - goal) < self._graph.config.spacing_m:
+                return True
+        return False
+
+    # Searches
+
+    def _retime(self, late: RobotId = '') -> None:
+        if late or self._timed_at != self._now:
+            self._timed_at = -math.inf if late else self._now
+            self._table.retime(self._now, {late: LATE_S})
+
+    def _search(self, query: Query) -> list[Step] | None:
+        search = Search(self._graph, self._table, query)
+        steps = search.run()
+        self.visits += search.visits + 100
+        for step in steps or ():
+            step.ends = step.starts + step.seconds
+        return steps
+
+    def _stay_s(self, walker: Walker) -> float:
+        return walker.request.stay_s + HANDOVER_S
+
+    def _rest_query(self, walker: Walker, kept: int = 0) -> Query:
+        """The search for a spot to stay on, from the end of some steps or of the held ones."""
+        graph, request = self._graph, walker.request
+        last = self._table.plans[walker.name][(kept or self._table.held(walker.name)) - 1]
+        metres = self._arc_metres(request.zone, request.speed)
+        obstacles = graph.line(request.obstacles) if request.obstacles else []
+        if obstacles:
+            metres = metres.copy()
+            metres[[arc for at in obstacles for arc in graph.arcs_meeting(at)]] = np.inf
+        rest_s: Callable[[int], float] = lambda n: graph.rest_s[n] if n >= 0 else ON_LANE_S  # noqa: E731
+        return Query(
+            walker.name,
+            request.held.level,
+            last.b,
+            max(last.ends, self._now) + (0.0 if last.is_held else last.stay_s or 0.0),
+            (last.b - last.a) / abs(last.b - last.a) if last.a != last.b else 0,
+            request.speed,
+            metres,
+            (),
+            (),
+            self._stay_s(walker),
+            rest_s,
+            graph.to_rest_s,
+            obstacles=obstacles,
+        )
+
+    def _query(self, walker: Walker) -> Query | None:
+        """The search for a plan through as many of a robot's goals as others do not bar."""
+        graph, query, goals = self._graph, self._rest_query(walker), walker.goals
+        for step in self._table.plans[walker.name][: self._table.held(walker.name)]:
+            if len(goals) > 1 and step.b == goals[0]:
+                goals = goals[1:]
+        metres, fixed = query.metres.copy(), self._fixed(walker)
+        for step in fixed:
+            metres.reshape(-1, 2)[[key for key in step.keys if key < graph.moves]] = np.inf
+        to_goals: list[list[float]] = []
+        for goal in goals:
+            reach_m = graph.config.apart_m + TRACK_M
+            on_goal = [x for x in fixed if is_near(goal, goal, x.a, x.b, reach_m + x.room_m)]
+            if not on_goal:
+                to_goals.append(self._to(goal, replace(query, metres=metres)))
+                if self._connects(query, goals, to_goals):
+                    continue
+                to_goals.pop()
+            nearest = min(on_goal or fixed, key=lambda x: abs(x.b - query.start), default=None)
+            walker.waits_for = nearest.robot if nearest else ''
+            break
+        if not to_goals:
+            return None
+        is_whole = len(to_goals) == len(goals)
+        return replace(
+            query,
+            goals=goals[: len(to_goals)],
+            to_goals=to_goals,
+            stay_s=query.stay_s if is_whole else 0.0,
+            rest_s=None if walker.stays_long and is_whole else query.rest_s,
+        )
+
+    def _fixed(self, walker: Walker) -> list[Step]:
+        """The steps at which other robots will stay for long, as far as they concern a robot."""
+        fixed, spacing_m = [], self._graph.config.spacing_m
+        for other in self._walkers.values():
+            plan = self._table.plans[other.name]
+            if other is walker or self._is_movable(other):
+                continue
+            is_claim = any(abs(plan[-1].b - goal) < spacing_m for goal in walker.goals)
+            if other.is_silent:
+                fixed += plan
+            elif plan[-1].is_held or (is_claim and other.stays_long):
+                fixed.append(plan[-1])
+        return fixed
+
+    def _arc_metres(self, zone: str, speed: float) -> Floats:
+        if (zone, speed) not in self._metres:
+            if len(self._metres) > 64:
+                self._metres.clear()
+            metres = self._graph.metres(self._conditions.closed, zone, speed)
+            for blocker in self._conditions.blockers:
+                metres[self._graph.arcs_meeting(self._graph.point(blocker.at))] += BLOCKER_M
+            self._metres[zone, speed] = metres
+        return self._metres[zone, speed]
+
+    def _to(self, goal: complex, query: Query) -> list[float]:
+        """The metres from every spot to a goal."""
+        spots = self._graph.spots
+        targets = {spot: abs(spots[spot] - goal) for spot in self._spots_at(goal, query.level)}
+        return list(self._graph.distances(query.metres, targets).tolist())
+
+    def _spots_at(self, point: complex, level: str) -> Sequence[int]:
+        spot = self._graph.spot_at.get(point)
+        return self._graph.links(point, level) if spot is None else (spot,)
+
+    def _connects(
+        self, query: Query, goals: Sequence[complex], to_goals: Sequence[Sequence[float]]
+    ) -> bool:
+        """Whether distances lead from the start through all goals."""
+        for at, to_goal in zip((query.start, *goals), to_goals, strict=False):
+            spots = list(self._spots_at(at, query.level))
+            if at == query.start and len(spots) == 1:  # it may have to step away from somebody
+                arcs = self._graph.arcs(spots[0])
+                spots += (arc.to for arc in arcs if query.metres[arc.number] < math.inf)
+            if all(math.isinf(to_goal[spot]) for spot in spots):
+                return False
+        return True

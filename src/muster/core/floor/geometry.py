@@ -1,0 +1,105 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Distances between points and segments. A point of the plane is a complex number [m]."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Iterable, Sequence
+from typing import TypeAlias
+
+import numpy as np
+from numpy.typing import NDArray
+
+Points: TypeAlias = NDArray[np.complex128]
+Floats: TypeAlias = NDArray[np.float64]
+Segment: TypeAlias = tuple[complex, complex]
+
+
+def foot(point: complex, a: complex, b: complex) -> complex:
+    """The point of a segment that is nearest to another point."""
+    if a == b:
+        return a
+    share = ((point - a) / (b - a)).real
+    return a if share <= 0.0 else b if share >= 1.0 else a + share * (b - a)
+
+
+def to_segment(point: complex, a: complex, b: complex) -> float:
+    """The distance from a point to a segment."""
+    return abs(point - foot(point, a, b))
+
+
+def between(a: complex, b: complex, c: complex, d: complex) -> float:
+    """The distance between the segment from `a` to `b` and the one from `c` to `d`."""
+    if a == b:
+        return to_segment(a, c, d)
+    if c == d:
+        return to_segment(c, a, b)
+    u, v = (b - a).conjugate(), (d - c).conjugate()
+    if (u * (c - a)).imag * (u * (d - a)).imag < 0 > (v * (a - c)).imag * (v * (b - c)).imag:
+        return 0.0
+    return min(to_segment(a, c, d), to_segment(b, c, d), to_segment(c, a, b), to_segment(d, a, b))
+
+
+def is_near(a: complex, b: complex, c: complex, d: complex, reach: float) -> bool:
+    """Whether two segments come closer than a distance."""
+    if abs(a + b - c - d) > abs(b - a) + abs(d - c) + 2 * reach:
+        return False
+    return between(a, b, c, d) < reach
+
+
+def segments(line: Sequence[complex]) -> list[Segment]:
+    """The segments of a polyline. A single point is one segment of no length."""
+    return list(itertools.pairwise(line)) or [(line[0], line[0])]
+
+
+def length(line: Iterable[complex]) -> float:
+    """The length of a polyline."""
+    return sum(abs(b - a) for a, b in itertools.pairwise(line))
+
+
+def nearest(point: complex, line: Sequence[complex]) -> tuple[int, complex]:
+    """The first segment of a polyline that is nearest to a point, and the nearest point on it."""
+    feet = [foot(point, a, b) for a, b in segments(line)]
+    index = min(range(len(feet)), key=lambda n: abs(feet[n] - point))
+    return index, feet[index]
+
+
+def to_line(point: complex, line: Sequence[complex]) -> float:
+    """The distance from a point to a polyline."""
+    return min(to_segment(point, a, b) for a, b in segments(line))
+
+
+def prefix(line: Sequence[complex], metres: float) -> list[complex]:
+    """The first metres of a polyline."""
+    kept = [line[0]]
+    for a, b in itertools.pairwise(line):
+        if abs(b - a) > metres:
+            return [*kept, a + (b - a) * metres / abs(b - a)]
+        metres -= abs(b - a)
+        kept.append(b)
+    return kept
+
+
+def feet(points: Points | complex, a: Points | complex, b: Points | complex) -> Points:
+    """`foot` for arrays."""
+    along = np.asarray(b - a)
+    squared = np.maximum(along.real**2 + along.imag**2, 1e-12)
+    share = np.clip(((points - a) * along.conjugate()).real / squared, 0.0, 1.0)
+    return np.asarray(a + share * along)
+
+
+def between_all(a: complex, b: complex, c: Points, d: Points) -> Floats:
+    """`between` for one segment and many."""
+    least = np.minimum(np.abs(a - feet(a, c, d)), np.abs(b - feet(b, c, d)))
+    least = np.minimum(least, np.minimum(np.abs(c - feet(c, a, b)), np.abs(d - feet(d, a, b))))
+    u, v = (b - a).conjugate(), (d - c).conjugate()
+    crosses = (u * (c - a)).imag * (u * (d - a)).imag < 0
+    crosses &= (v * (a - c)).imag * (v * (b - c)).imag < 0
+    return np.where(crosses, 0.0, least)
+
+
+def leads_away(a: complex, b: complex, c: complex, d: complex) -> bool:
+    """Whether a walk from `a` to `b` never comes nearer to the segment from `c` to `d`."""
+    return ((b - a) * (a - foot(a, c, d)).conjugate()).real >= -1e-9

@@ -1,0 +1,337 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The model of space for traffic: spots where a body can stand, and moves between them.
+
+Corridors, halls, doors, stations and docks are all spots and moves. Two of them conflict if bodies
+on both could touch. Levels lie side by side in one plane, and no move joins two of them.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Collection, Iterable
+from functools import cached_property, lru_cache, partial
+from typing import NamedTuple
+
+import numpy as np
+import scipy
+
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.geometry import Floats, Points, between_all, feet, leads_away, to_line
+from muster.core.floor.messages import Strip
+from muster.core.floor.spots import (
+    ROOM_M,
+    Clearance,
+    Ints,
+    LanePieces,
+    as_xy,
+    beside_lanes,
+    least_along,
+)
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import Lane
+from muster.core.site.zones import Zones
+from muster.core.types import Pose2D
+
+MOVE_M = 1.75
+"""[m] of the longest move between two spots."""
+ON_LANE_S = 60.0
+"""[s] that a robot would walk in order not to wait on a lane."""
+NEAR_LANE_S = 3.0
+"""[s] likewise for each metre, in order to leave a second track beside a lane free."""
+NEVER_S = 1e4
+"""The cost of waiting in a zone or at its mouth."""
+TOLERANCE_M = 0.005
+"""[m] by which conflicts are overestimated, so that rounding hides none."""
+
+
+OBSTACLE_M = 0.7
+"""[m] that a route keeps from a point of an obstacle."""
+ZONE_EDGE_M = 0.3
+"""[m] that a move off the lanes keeps from zones."""
+
+
+def meets(a: complex, b: complex, obstacle: complex) -> bool:
+    """Whether a walk from one point to another leads to an obstacle."""
+    return to_line(obstacle, (a, b)) < OBSTACLE_M and not leads_away(a, b, obstacle, obstacle)
+
+
+class Arc(NamedTuple):
+    """A move in one direction."""
+
+    to: int
+    move: int
+    number: int
+    """`2 * move`, plus 1 for the reverse direction."""
+    heading: complex
+
+
+class FloorGraph:
+    """Of one site. Moves are numbered from 0; the key of a spot is its number plus `moves`.
+
+    Parameters
+    ----------
+    clearance : [m] from points (k, 2) of a level to the nearest solid thing.
+    parking : the places that are meant for idle robots.
+    """
+
+    def __init__(
+        self,
+        roadmap: Roadmap,
+        clearance: Callable[[Floats, str], Floats],
+        zones: Zones,
+        config: FloorConfig,
+        parking: Collection[str] = (),
+    ) -> None:
+        self.config = config
+        self._roadmap, self._clearance, self._zones = roadmap, clearance, zones
+        poses = {name: roadmap.on_level(at) for name, at in roadmap.places.items()}
+        self._levels = sorted({at.level for at in poses.values()})
+        ys = [at.y for at in poses.values()] or [0.0]
+        self._level_gap = 1j * round(max(ys) - min(ys) + 1e4)
+        self._lanes = sorted(roadmap.lanes)
+        self.spots: list[complex] = []
+        self._ends: list[tuple[int, int]] = []
+        self._follows: list[tuple[int, int, float]] = []
+        """A move, a lane whose rules it obeys, and the cosine of the angle between them."""
+        self._lane_m: list[float] = []
+        """From each spot to the nearest lane."""
+        self._zone_moves: dict[str, list[int]] = {}
+        for level in self._levels:
+            self._lay_level(level, {name: at for name, at in poses.items() if at.level == level})
+        self.moves = len(self._ends)
+        self.spot_at = {point: number for number, point in enumerate(self.spots)}
+        points = np.array(self.spots, dtype=np.complex128)
+        ends = np.array(self._ends, dtype=np.intp).reshape(-1, 2)
+        self._tails, self._heads = ends.ravel(), ends[:, ::-1].ravel()
+        self._a, self._b = (np.concatenate((points[side], points)) for side in ends.T)
+        self._tree = scipy.spatial.KDTree(as_xy((self._a + self._b) / 2))
+        self._spot_tree = scipy.spatial.KDTree(as_xy(points))
+        self.conflicts = lru_cache(8192)(self._conflicts)
+        """The keys of the moves and spots within a distance of a segment, each with whether it is
+        also that near to the segment's end."""
+        self.links = lru_cache(512)(self._links)
+        """The spots that a body can walk to in a straight line from a point off the graph."""
+        self.arcs = lru_cache(None)(self._arcs)
+        """The arcs that leave a spot."""
+        self.parking = {self.spot_at[self.point(poses[name])] for name in parking}
+        self._cabins = [
+            ([self.point(poses[stop]) for stop in lift.stops], lift.width_m / 2)
+            for lift in roadmap.rules.lifts.values()
+        ]
+
+    # Coordinates
+
+    def line(self, strip: Strip) -> list[complex]:
+        """The points of a strip in the graph's plane."""
+        shift = self._shift(strip.level)
+        return [point + shift for point in strip.line]
+
+    def point(self, pose: Pose2D) -> complex:
+        """A pose in the graph's plane."""
+        return self.line(Strip.of(pose.level, [complex(pose.x, pose.y)]))[0]
+
+    def strip(self, level: str, line: Iterable[complex], room_m: float) -> Strip:
+        """The inverse of `line`."""
+        shift = self._shift(level)
+        return Strip.of(level, (point - shift for point in line), room_m)
+
+    def pose(self, level: str, point: complex) -> Pose2D:
+        """The inverse of `point`."""
+        at = self.strip(level, [point], 0.0).line[0]
+        return Pose2D(at.real, at.imag, 0.0, level)
+
+    def other_cabins(self, line: list[complex]) -> list[complex]:
+        """A body in a lift occupies its cabin on every level: the points of those on others."""
+        for cabins, half_m in self._cabins:
+            if inside := [at for at in cabins if to_line(at, line) < half_m]:
+                return [at for at in cabins if at not in inside]
+        return []
+
+    # Costs
+
+    def metres(self, closed: Collection[Lane], zone: str, speed: float) -> Floats:
+        """The length of each arc; more under a speed limit, and infinite where it is forbidden."""
+        rules, lengths = self._roadmap.rules, np.abs(self._b - self._a)[: self.moves]
+        metres = np.repeat(np.maximum(lengths, 0.01), 2)
+        is_ruled = closed or rules.one_way or rules.speed_limits
+        for move, number, cosine in self._follows if is_ruled else ():
+            ends = self._lanes[number]
+            for arc, along in ((2 * move, cosine), (2 * move + 1, -cosine)):
+                way = ends if along > 0 else ends[::-1]
+                if ends in closed or (abs(along) > 0.05 and way[::-1] in rules.one_way):
+                    metres[arc] = np.inf
+                elif limit := rules.speed_limits.get(way):
+                    metres[arc] = max(metres[arc], lengths[move] * speed / limit)
+        for name, moves in self._zone_moves.items():
+            if name != zone:
+                metres.reshape(-1, 2)[moves] = np.inf
+        return metres
+
+    def arcs_meeting(self, obstacle: complex) -> list[int]:
+        """The numbers of the arcs that lead to an obstacle."""
+        moves = (key for key in self.conflicts(obstacle, obstacle, OBSTACLE_M) if key < self.moves)
+        return [
+            arc
+            for move in moves
+            for arc in (2 * move, 2 * move + 1)
+            if meets(self.spots[self._tails[arc]], self.spots[self._heads[arc]], obstacle)
+        ]
+
+    def distances(self, metres: Floats, targets: dict[int, float]) -> Floats:
+        """From every spot to the nearest of some spots, each of which adds its own cost."""
+        count, usable = len(self.spots), np.isfinite(metres)
+        spots = np.array(list(targets), dtype=np.intp)
+        heads = np.concatenate((self._heads[usable], np.full(len(spots), count)))
+        tails = np.concatenate((self._tails[usable], spots))
+        costs = np.concatenate((metres[usable], np.array(list(targets.values())) + 1e-6))
+        reverse = scipy.sparse.csr_array((costs, (heads, tails)), shape=(count + 1, count + 1))
+        return np.asarray(scipy.sparse.csgraph.dijkstra(reverse, indices=count)[:count])
+
+    @cached_property
+    def rest_s(self) -> list[float]:
+        """By spot, how much it harms others that a robot waits there, as seconds of walking."""
+        spacing_m, lane_m = self.config.spacing_m, np.array(self._lane_m)
+        costs = NEAR_LANE_S * np.maximum(0.0, 2 * spacing_m - lane_m)
+        costs = np.where(lane_m < spacing_m, ON_LANE_S * (1 - 0.5 * lane_m / spacing_m), costs)
+        costs[list(self.parking)] = 0.0
+        for move in itertools.chain.from_iterable(self._zone_moves.values()):
+            a, b = self._a[move], self._b[move]
+            costs[
+                [key - self.moves for key in self._within(a, b, spacing_m) if key >= self.moves]
+            ] = NEVER_S
+        return list(costs.tolist())
+
+    @cached_property
+    def to_rest_s(self) -> list[float]:
+        """By spot, a lower bound on the cost of walking to a spot and waiting there."""
+        lengths = np.repeat(np.maximum(np.abs(self._b - self._a)[: self.moves], 0.01), 2)
+        return list(self.distances(lengths / 0.6, dict(enumerate(self.rest_s))).tolist())
+
+    # Queries
+
+    def _conflicts(self, a: complex, b: complex, reach_m: float) -> dict[int, bool]:
+        keys = np.array(self._within(a, b, reach_m + TOLERANCE_M), dtype=np.intp)
+        at_end = np.abs(b - feet(b, self._a[keys], self._b[keys])) < reach_m + TOLERANCE_M
+        return dict(zip(keys.tolist(), at_end.tolist(), strict=True))
+
+    def _within(self, a: complex, b: complex, reach_m: float) -> list[int]:
+        middle, radius = (a + b) / 2, (abs(b - a) + MOVE_M) / 2 + reach_m
+        near = self._tree.query_ball_point((middle.real, middle.imag), radius, return_sorted=True)
+        keys = np.array(near, dtype=np.intp)
+        return list(keys[between_all(a, b, self._a[keys], self._b[keys]) < reach_m].tolist())
+
+    def _links(self, point: complex, level: str) -> tuple[int, ...]:
+        here, room = point - self._shift(level), partial(self._room, level)
+        least_m = min(ROOM_M, float(room(np.array([here]))[0])) - 0.08
+        zone = self._zones.at(Pose2D(here.real, here.imag, 0.0, level))
+        for reach_m in (MOVE_M, self._roadmap.access_m + MOVE_M):
+            near = self._spot_tree.query_ball_point((point.real, point.imag), reach_m)
+            spots = sorted(near, key=lambda spot: (abs(self.spots[spot] - point), spot))[:16]
+            there = np.array([self.spots[spot] for spot in spots]) - self._shift(level)
+            starts = np.full(len(there), here)
+            fits = least_along(room, starts, there) >= np.minimum(least_m, room(there) - 0.05)
+            fits &= [one in ('', zone) for one in self._zones_along(level, starts, there)] or True
+            if fits.any():
+                return tuple(itertools.compress(spots, fits))
+        return ()
+
+    def _arcs(self, spot: int) -> tuple[Arc, ...]:
+        order, firsts = self._by_tail
+        arcs = []
+        for number in order[firsts[spot] : firsts[spot + 1]].tolist():
+            to = int(self._heads[number])
+            step = self.spots[to] - self.spots[spot]
+            arcs.append(Arc(to, number // 2, number, step / abs(step) if step else 1))
+        return tuple(arcs)
+
+    @cached_property
+    def _by_tail(self) -> tuple[Ints, Ints]:
+        order = self._tails.argsort(kind='stable')
+        return order, np.searchsorted(self._tails[order], np.arange(len(self.spots) + 1))
+
+    # Construction
+
+    def _shift(self, level: str) -> complex:
+        level = level or self._roadmap.rules.first_level
+        return self._level_gap * (self._levels.index(level) if level in self._levels else -1)
+
+    def _room(self, level: str, points: Points) -> Floats:
+        return self._clearance(as_xy(points), level) if len(points) else np.zeros(0)
+
+    def _zones_along(self, level: str, a: Points, b: Points, margin_m: float = 0.0) -> list[str]:
+        """The zone that each segment touches; empty for none."""
+        found = [''] * len(a)
+        for share in np.linspace(0.0, 1.0, 9) if self._zones else ():
+            names = self._zones.at_points(as_xy(a + share * (b - a)), level, margin_m)
+            found = [old or new for old, new in zip(found, names, strict=True)]
+        return found
+
+    def _lay_level(self, level: str, poses: dict[str, Pose2D]) -> None:
+        numbers = {name: number for number, name in enumerate(poses)}
+        own = [n for n, (a, b) in enumerate(self._lanes) if a in numbers and b in numbers]
+        lanes = [(numbers[a], numbers[b]) for a, b in map(self._lanes.__getitem__, own)]
+        pieces = LanePieces.of([complex(at.x, at.y) for at in poses.values()], lanes)
+        points, first, first_move = pieces.points, len(self.spots), len(self._ends)
+        ends = [(a, b) for a, b in pieces.ends.tolist()]
+        follows = [(move, lane, 1.0) for move, lane in enumerate(pieces.lanes.tolist())]
+        lane_m = np.zeros(len(points))
+        if lanes:
+            room = partial(self._room, level)
+            aside = beside_lanes(pieces, room, self.config.spacing_m, self._roadmap.access_m)
+            points = np.concatenate((points, aside))
+            lane_m = pieces.near(points)[1][:, 0]
+            for pair, rules in self._moves_off_lanes(level, points, pieces, lanes, room):
+                follows += ((len(ends), lane, cosine) for lane, cosine in rules)
+                ends.append(pair)
+        on_lanes = self._zones_along(level, *pieces.points[pieces.ends.T])
+        for move, zone in enumerate(on_lanes, first_move):
+            if zone:
+                self._zone_moves.setdefault(zone, []).append(move)
+        self.spots += (point + self._shift(level) for point in points.tolist())
+        self._ends += ((first + a, first + b) for a, b in ends)
+        self._follows += ((first_move + move, own[n], cosine) for move, n, cosine in follows)
+        self._lane_m += lane_m.tolist()
+
+    def _moves_off_lanes(
+        self,
+        level: str,
+        points: Points,
+        pieces: LanePieces,
+        lanes: list[tuple[int, int]],
+        room: Clearance,
+    ) -> Iterable[tuple[tuple[int, int], list[tuple[int, float]]]]:
+        """Short free lines between spots, each with the lanes whose rules it obeys.
+
+        They join only lanes that meet, so they open no route that the world file leaves out.
+        """
+        pairs = scipy.spatial.KDTree(as_xy(points)).query_pairs(MOVE_M, output_type='ndarray')
+        pairs = pairs[np.lexsort(pairs.T)]
+        a, b = points[pairs.T]
+        pairs = pairs[(least_along(room, a, b) >= ROOM_M - 0.02) & (np.abs(b - a) > 0.05)]
+        a, b = points[pairs.T]
+        at_spot, at_middle = (_nearest_lanes(pieces, one) for one in (points, (a + b) / 2))
+        taken = set(map(frozenset, pieces.ends.tolist()))
+        places = pieces.points.tolist()
+        headings = [(places[j] - places[i]) or 1 for i, j in lanes]
+        zones, steps = self._zones_along(level, a, b, ZONE_EDGE_M), (b - a).tolist()
+        for (i, j), middle, zone, step in zip(
+            pairs.tolist(), at_middle, zones, steps, strict=True
+        ):
+            if zone or frozenset((i, j)) in taken:
+                continue
+            if {end for n in at_spot[i] for end in lanes[n]}.isdisjoint(
+                end for n in at_spot[j] for end in lanes[n]
+            ):
+                continue
+            ruling = middle.union(*(at_spot[n] for n in (i, j) if len(at_spot[n]) == 1))
+            turns = ((n, step / headings[n]) for n in sorted(ruling))
+            yield (i, j), [(n, turn.real / abs(turn)) for n, turn in turns]
+
+
+def _nearest_lanes(pieces: LanePieces, points: Points) -> list[set[int]]:
+    """For each point the nearest lane, and those that are as near."""
+    near, metres = pieces.near(points)
+    rows = zip(pieces.lanes[near].tolist(), (metres < metres[:, :1] + 0.03).tolist(), strict=True)
+    return [set(itertools.compress(*row)) for row in rows]

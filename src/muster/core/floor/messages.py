@@ -1,0 +1,122 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What robots and the traffic controller tell each other, and what the ledger keeps of it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Annotated
+
+import msgspec
+
+from muster.core.types import Pose2D, RobotId
+
+MOST_POINTS = 48
+Centimetres = Annotated[int, msgspec.Meta(ge=-(2**40), le=2**40)]
+Seconds = Annotated[float, msgspec.Meta(ge=0.0, le=1e9)]
+
+
+class Strip(msgspec.Struct, frozen=True, array_like=True):
+    """The points within some distance of a polyline: where the centre of a body may be."""
+
+    level: str
+    centimetres: Annotated[
+        tuple[Centimetres, ...], msgspec.Meta(min_length=2, max_length=2 * MOST_POINTS)
+    ]
+    """x and y of each point in turn."""
+    room_cm: Annotated[int, msgspec.Meta(ge=0, le=1000)] = 0
+
+    @classmethod
+    def of(cls, level: str, line: Iterable[complex], room_m: float = 0.0) -> Strip:
+        """The strip along the first `MOST_POINTS` of a polyline, to the nearest centimetre."""
+        numbers: list[int] = []
+        for point in line:
+            pair = [round(100 * point.real), round(100 * point.imag)]
+            if pair != numbers[-2:]:
+                numbers += pair
+        return cls(level, tuple(numbers[: 2 * MOST_POINTS]), round(100 * room_m))
+
+    @property
+    def line(self) -> list[complex]:
+        numbers = self.centimetres
+        return [
+            complex(x / 100, y / 100) for x, y in zip(numbers[::2], numbers[1::2], strict=False)
+        ]
+
+    @property
+    def room_m(self) -> float:
+        return self.room_cm / 100
+
+
+class Hold(msgspec.Struct, frozen=True, array_like=True):
+    """The ledger's record of all floor that one robot may be on."""
+
+    number: int
+    """Of the newest grant to the robot."""
+    strips: tuple[Strip, ...]
+
+
+class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
+    """What a body holds, and where it wants to go."""
+
+    held: Strip
+    """The body stays on it until it takes a grant with a higher number."""
+    number: int = 0
+    """Of the newest grant that it has seen."""
+    goals: Strip | None = None
+    """The points to visit in turn, by whichever route."""
+    path: Strip | None = None
+    """The route that its skill would take."""
+    needs_floor: bool = False
+    """That route is about to leave what it holds."""
+    is_working: bool = False
+    """It cannot be led away: it works on the spot, or its skill must steer."""
+    waits: bool = False
+    """It is to wait near its last goal, for a zone."""
+    stay_s: Seconds = 0.0
+    """How long it expects to work at its last goal."""
+    speed: Annotated[float, msgspec.Meta(ge=0.01, le=100.0)] = 0.6
+    zone: str = ''
+    """The zone that it may walk in."""
+    crew: str = ''
+    """The task that it does together with other robots."""
+    is_coupled: bool = False
+    """It carries one load with its crew, whose skill keeps the robots apart."""
+    senses_others: bool = False
+    obstacles: Strip | None = None
+    """Points that it cannot get past."""
+
+
+class FloorReport(msgspec.Struct, frozen=True, array_like=True):
+    """From a robot to the traffic controller."""
+
+    life: int
+    """Drawn at the start of the robot's process."""
+    sent_at: float
+    request: FloorRequest
+    can_make_room: bool = False
+    """It has no work, and would walk away if it were asked to."""
+
+
+class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
+    """The answer to a report."""
+
+    life: int
+    heard_at: float
+    """`sent_at` of the report."""
+    number: int = 0
+    strip: Strip | None = None
+    """The floor of that grant, if the robot has not seen it yet."""
+    is_led: bool = False
+    """The body is to follow the line of its strip, whatever its skill commands."""
+    make_room_at: Pose2D | None = None
+    is_beside: bool = False
+    """Its goal is taken by its crew, and it has come as near as it can."""
+    waits_for: RobotId = ''
+
+
+class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):
+    """The answer of a robot that is not the traffic controller."""
+
+    controller: RobotId

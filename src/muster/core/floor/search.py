@@ -1,0 +1,295 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds one robot's plan among the plans of all others: safe interval path planning (Phillips and
+Likhachev 2011), through the robot's goals and on to a spot where it can stay."""
+
+from __future__ import annotations
+
+import heapq
+import itertools
+import math
+from bisect import bisect_right
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from muster.core.floor.geometry import Floats
+from muster.core.floor.graph import Arc, FloorGraph, meets
+from muster.core.floor.timetable import HEADWAY_S, Step, Timetable
+from muster.core.types import RobotId
+
+TURN_S = 0.9
+"""[s] that a turn costs, times one minus the cosine of its angle."""
+PUSH_S = 3.0
+"""[s] that a move costs for each robot that has to make room for it."""
+ONCOMING_S = 0.15
+"""[s] that a move costs for each step planned against it: their delays would become its own."""
+GREED = 1.25
+"""Weight of the heuristic. Higher: quicker searches and longer routes."""
+MOST_VISITS = 15_000
+
+
+@dataclass(frozen=True)
+class Query:
+    """What to search for."""
+
+    robot: RobotId
+    level: str
+    start: complex
+    at: float
+    """When the robot will be at the start."""
+    heading: complex
+    """Of its last step; 0 if it has none."""
+    speed: float
+    metres: Floats
+    """By arc."""
+    goals: Sequence[complex]
+    to_goals: Sequence[Sequence[float]]
+    """For each goal the metres to it, by spot."""
+    stay_s: float
+    rest_s: Callable[[int], float] | None
+    """The cost of ending at a spot; None to end at the last goal."""
+    to_rest_s: Sequence[float]
+    """By spot, an estimate of that cost and of the walk to it."""
+    movable: Container[RobotId] = ()
+    """Robots that can be asked to leave the ends of their plans."""
+    obstacles: Sequence[complex] = ()
+    """Points to keep away from. `metres` already excludes the arcs that pass them."""
+
+
+class _Windows(NamedTuple):
+    """The intervals of time in which a move or a spot is free."""
+
+    begins: list[float]
+    ends: list[float]
+    toll_s: float
+
+
+class _State(NamedTuple):
+    spot: int
+    stage: int
+    arrives: float
+    leaves: float
+    """At the earliest."""
+    must_leave: float
+    cost: float
+    heading: complex
+    starts: float
+    move: int
+    parent: _State | None
+
+
+_ALWAYS = _Windows([-math.inf], [math.inf], 0.0)
+
+
+class Search:
+    """Use once. Points off the graph get negative numbers."""
+
+    def __init__(self, graph: FloorGraph, table: Timetable, query: Query) -> None:
+        self.visits = 0
+        """The work that it has done."""
+        self._graph, self._table, self._query = graph, table, query
+        self._extra: dict[int, complex] = {}
+        self._extra_arcs: dict[int, list[Arc]] = {}
+        self._windows: dict[object, _Windows] = {}
+        self._goals = [self._number(goal, is_start=False) for goal in query.goals]
+        self._start = self._number(query.start, is_start=True)
+        self._later = [0.0] * (len(self._goals) + 1)
+        """By stage, an estimate of the cost after its goal."""
+        for stage in reversed(range(len(self._goals))):
+            self._later[stage] = self._estimate(self._goals[stage], stage + 1)
+
+    def run(self) -> list[Step] | None:
+        """The cheapest plan that it finds, which is empty if the robot is to stay."""
+        query, order = self._query, itertools.count()
+        start = self._start
+        first = self._state(
+            None, start, query.at, query.at, self._must_leave(), 0.0, query.heading
+        )
+        queue: list[tuple[float, int, _State, Arc | bool]] = [(0.0, 0, first, False)]
+        closed: set[tuple[int, int, float]] = set()
+        finished: set[tuple[int, int]] = set()
+        while queue and self.visits < MOST_VISITS:
+            bound, _, state, arc = heapq.heappop(queue)
+            self.visits += 1
+            if arc is True:
+                return self._steps(state)
+            if arc is not False:  # a move is examined only when it is the most promising
+                for reached in self._follow(state, arc):
+                    if (reached.spot, reached.stage, reached.must_leave) not in closed:
+                        bound = reached.cost + self._estimate(reached.spot, reached.stage)
+                        heapq.heappush(queue, (bound, -next(order), reached, False))
+                continue
+            spot, stage = state.spot, state.stage
+            if (spot, stage, state.must_leave) in closed:
+                continue
+            closed.add((spot, stage, state.must_leave))
+            if self._at_spot(spot).begins == _ALWAYS.begins:
+                finished.add((spot, stage))
+            if stage == len(self._goals):
+                if (bound := state.cost + self._rest_s(state)) < math.inf:
+                    heapq.heappush(queue, (bound, -next(order), state, True))
+                if query.rest_s is None:
+                    continue
+            for arc in self._arcs(spot):
+                if (arc.to, stage) not in finished:
+                    bound = state.cost + self._seconds(state, arc) + self._estimate(arc.to, stage)
+                    if bound < math.inf:
+                        heapq.heappush(queue, (bound, -next(order), state, arc))
+        return None
+
+    def _follow(self, state: _State, arc: Arc) -> Iterator[_State]:
+        """The earliest arrival in each interval in which a move is free."""
+        windows, seconds = self._on_arc(state, arc), self._seconds(state, arc)
+        for begins, ends in zip(windows.begins, windows.ends, strict=True):
+            starts = max(begins, state.leaves)
+            if starts > state.must_leave:
+                return
+            if starts + seconds <= ends:
+                there, arrives = self._at_spot(arc.to), starts + seconds
+                index = bisect_right(there.begins, arrives) - 1
+                until = (
+                    there.ends[index] if index >= 0 and there.ends[index] >= arrives else arrives
+                )
+                cost = state.cost + arrives - state.leaves + windows.toll_s
+                yield self._state(
+                    state, arc.to, starts, arrives, until, cost, arc.heading, arc.move
+                )
+
+    def _state(
+        self,
+        parent: _State | None,
+        spot: int,
+        starts: float,
+        arrives: float,
+        until: float,
+        cost: float,
+        heading: complex,
+        move: int = -1,
+    ) -> _State:
+        stage, leaves, last = parent.stage if parent else 0, arrives, len(self._goals) - 1
+        while stage <= last and spot == self._goals[stage]:
+            if stage == last:
+                stay_s = self._query.stay_s if self._query.rest_s else math.inf
+                if arrives + stay_s > until:
+                    break
+                leaves += self._query.stay_s
+            stage += 1
+        return _State(spot, stage, arrives, leaves, until, cost, heading, starts, move, parent)
+
+    def _seconds(self, state: _State, arc: Arc) -> float:
+        if arc.move >= 0:
+            metres: float = self._query.metres.item(arc.number)
+        else:
+            metres = abs(self._point(arc.to) - self._point(state.spot))
+        turn = 1.0 - (arc.heading * state.heading.conjugate()).real if state.heading else 0.0
+        return metres / self._query.speed + TURN_S * (turn + math.sqrt(abs(turn)) / 3)
+
+    def _estimate(self, spot: int, stage: int) -> float:
+        query = self._query
+        if spot < 0:
+            if stage < len(self._goals) and spot == self._goals[stage]:
+                return self._later[stage]
+            links = self._graph.links(self._extra[spot], query.level)
+            return min((self._estimate(one, stage) for one in links), default=0.0)
+        if stage == len(self._goals):
+            return query.to_rest_s[spot] if query.rest_s else 0.0
+        return GREED * query.to_goals[stage][spot] / query.speed + self._later[stage]
+
+    def _rest_s(self, state: _State) -> float:
+        if state.must_leave < math.inf:
+            return math.inf
+        rest_s = self._query.rest_s
+        return 0.0 if rest_s is None else rest_s(state.spot) + self._at_spot(state.spot).toll_s
+
+    def _must_leave(self) -> float:
+        """Until when the robot can stay at its start. What others hold is no reason to leave."""
+        query, start = self._query, self._start
+        users = self._users(start, start, start + self._graph.moves if start >= 0 else -1)
+        windows = self._free((step, at_end) for step, at_end in users.items() if not step.is_held)
+        return next((end for end in windows.ends if end >= query.at - HEADWAY_S), -math.inf)
+
+    def _at_spot(self, spot: int) -> _Windows:
+        if (windows := self._windows.get((spot,))) is None:
+            users = self._users(spot, spot, spot + self._graph.moves if spot >= 0 else -1)
+            windows = self._windows[spot,] = self._free(users.items())
+        return windows
+
+    def _on_arc(self, state: _State, arc: Arc) -> _Windows:
+        key = (state.spot, arc.to)
+        if state.parent is not None and (windows := self._windows.get(key)) is not None:
+            return windows
+        users = self._users(state.spot, arc.to, arc.move).items()
+        if state.parent is None:  # a robot that stands too near to another may step away
+            step = Step('', self._point(state.spot), self._point(arc.to))
+            kept = (x for x in users if not self._table.is_escape(step, x[0]))
+            return self._free(kept, arc.heading)
+        windows = self._windows[key] = self._free(users, arc.heading)
+        return windows
+
+    def _users(self, spot: int, to: int, key: int) -> Mapping[Step, bool]:
+        if key >= 0:
+            return self._table.at(key)
+        return self._table.near(self._point(spot), self._point(to))
+
+    def _free(self, users: Iterable[tuple[Step, bool]], heading: complex = 0) -> _Windows:
+        me, movable, busy, toll_s = self._query.robot, self._query.movable, [], 0.0
+        against = -heading.conjugate()
+        for step, at_end in users:
+            if step.robot == me:
+                continue
+            until = step.leaves if at_end else step.ends
+            if until == math.inf and step.robot in movable:
+                until, toll_s = step.ends, toll_s + PUSH_S
+            if ((step.b - step.a) * against).real > 0.5:
+                toll_s += ONCOMING_S
+            busy.append((-math.inf if step.is_held else step.starts, until))
+        if not busy:
+            return _ALWAYS
+        busy.sort()
+        begins, ends, free_from = [], [], -math.inf
+        for starts, until in busy:
+            if starts - HEADWAY_S > free_from:
+                begins.append(free_from)
+                ends.append(starts - HEADWAY_S)
+            if until + HEADWAY_S > free_from:
+                free_from = until + HEADWAY_S
+        if free_from < math.inf:
+            begins.append(free_from)
+            ends.append(math.inf)
+        return _Windows(begins, ends, toll_s)
+
+    def _arcs(self, spot: int) -> Sequence[Arc]:
+        arcs = self._graph.arcs(spot) if spot >= 0 else ()
+        return (*arcs, *self._extra_arcs[spot]) if spot in self._extra_arcs else arcs
+
+    def _point(self, spot: int) -> complex:
+        return self._graph.spots[spot] if spot >= 0 else self._extra[spot]
+
+    def _number(self, point: complex, is_start: bool) -> int:
+        """The number of a spot. A point off the graph is joined to the spots around it."""
+        if (spot := self._graph.spot_at.get(point)) is not None:
+            return spot
+        if known := [number for number, at in self._extra.items() if at == point]:
+            return known[0]
+        number = -1 - len(self._extra)
+        self._extra[number], self._extra_arcs[number] = point, []
+        for spot in self._graph.links(point, self._query.level):
+            heading = (self._graph.spots[spot] - point) / abs(self._graph.spots[spot] - point)
+            if not any(meets(point, self._graph.spots[spot], at) for at in self._query.obstacles):
+                self._extra_arcs[number].append(Arc(spot, -1, -1, heading))
+            if not is_start:
+                self._extra_arcs.setdefault(spot, []).append(Arc(number, -1, -1, -heading))
+        return number
+
+    def _steps(self, state: _State) -> list[Step]:
+        steps, robot = [], self._query.robot
+        while (before := state.parent) is not None:
+            a, b = self._point(before.spot), self._point(state.spot)
+            step = Step(robot, a, b, state.arrives - state.starts, state.starts, state.move)
+            if before.stage < state.stage == len(self._goals):
+                step.stay_s = self._query.stay_s
+            steps.append(step)
+            state = before
+        return steps[::-1]

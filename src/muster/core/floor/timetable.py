@@ -1,0 +1,191 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""All robots' planned steps, and the order in which conflicting steps are taken.
+
+This is an action dependency graph (Hönig et al. 2019). Times are estimates, and serve only to
+order steps: of two that conflict, the one with the earlier start goes first, however late its
+robot is. Since every dependency points to an earlier time, there is no cycle. Each plan ends at a
+spot where its robot can stay for ever.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+
+from muster.core.floor.config import TRACK_M
+from muster.core.floor.geometry import is_near, leads_away
+from muster.core.floor.graph import TOLERANCE_M, FloorGraph
+from muster.core.types import RobotId
+
+HEADWAY_S = 0.3
+"""[s] from the end of a step to the start of one that waits for it."""
+
+
+@dataclass(eq=False, slots=True)
+class Step:
+    """One robot's walk along one segment."""
+
+    robot: RobotId
+    a: complex
+    b: complex
+    seconds: float = 0.0
+    starts: float = -math.inf
+    move: int = -1
+    """Its number in the graph; negative for a segment off the graph."""
+    room_m: float = TRACK_M
+    is_held: bool = False
+    stay_s: float | None = None
+    """The expected stay at its end, if that is the robot's last goal."""
+    ends: float = 0.0
+    leaves: float = math.inf
+    """When the robot leaves its end."""
+    keys: Mapping[int, bool] = field(default_factory=dict)
+    conflicts: dict[Step, None] = field(default_factory=dict)
+    """Steps of other robots, as an ordered set."""
+
+
+class Timetable:
+    """Kept by the traffic controller."""
+
+    def __init__(self, graph: FloorGraph) -> None:
+        self.plans: dict[RobotId, list[Step]] = {}
+        """The steps that a robot holds come first."""
+        self._graph = graph
+        self._apart_m = graph.config.apart_m
+        self._users: dict[int, dict[Step, bool]] = defaultdict(dict)
+
+    def at(self, key: int) -> Mapping[Step, bool]:
+        """The steps that conflict with a move or spot, each with whether its end does."""
+        return self._users[key]
+
+    def near(self, a: complex, b: complex, room_m: float = TRACK_M) -> dict[Step, bool]:
+        """The same for any segment."""
+        found, base_m = {}, self._apart_m + room_m + TOLERANCE_M
+        twice, bound = a + b, abs(b - a) + 2 * base_m
+        for plan in self.plans.values():
+            for step in plan:
+                c, d = step.a, step.b
+                if abs(twice - c - d) < bound + abs(d - c) + 2 * step.room_m and is_near(
+                    a, b, c, d, base_m + step.room_m
+                ):
+                    found[step] = is_near(a, b, d, d, base_m + step.room_m)
+        return found
+
+    def held(self, robot: RobotId) -> int:
+        """How many steps a robot holds."""
+        return sum(step.is_held for step in self.plans[robot])
+
+    def replace(self, robot: RobotId, kept: int, steps: Iterable[Step] = ()) -> None:
+        """Keep the first steps of a plan, and go on with others."""
+        plan = self.plans.setdefault(robot, [])
+        for step in plan[kept:]:
+            self._unlink(step)
+        del plan[kept:]
+        for step in steps:
+            self._link(step)
+            if plan:
+                plan[-1].leaves = max(step.starts, plan[-1].ends)
+            plan.append(step)
+        if plan:
+            plan[-1].leaves = math.inf
+        else:
+            del self.plans[robot]
+
+    def advance(self, robot: RobotId, passed: int, at: complex) -> None:
+        """A robot has finished some steps, and has come to a point of the next."""
+        plan = self.plans[robot]
+        for step in plan[:passed]:
+            self._unlink(step)
+        del plan[:passed]
+        step = plan[0]
+        if step.a == at:
+            return
+        step.seconds *= min(1.0, abs(step.b - at) / max(abs(step.b - step.a), 1e-9))
+        step.a = at
+        if at == step.b:
+            self._unlink(step)
+            step.move = -1
+            self._link(step)
+
+    def stand(self, robot: RobotId) -> None:
+        """Put a step of no length before a plan, for a robot that has returned its first step."""
+        plan = self.plans[robot]
+        plan.insert(0, Step(robot, plan[0].a, plan[0].a, is_held=True, leaves=plan[0].ends))
+        self._link(plan[0])
+
+    def retime(self, now: float, late: Mapping[RobotId, float]) -> None:
+        """Estimate the times again from the present, keeping the order of conflicting steps.
+
+        Parameters
+        ----------
+        late : [s] that some robots will stand at the end of what they hold.
+        """
+        ready: dict[RobotId, float] = {}
+        last: dict[RobotId, Step] = {}
+        waiting: list[Step] = []
+        for robot, plan in self.plans.items():
+            at = now
+            for step in plan:
+                if step.is_held:
+                    step.ends = step.leaves = at = at + step.seconds
+                    last[robot] = step
+                else:
+                    step.ends = -math.inf
+                    waiting.append(step)
+            ready[robot] = at + (last[robot].stay_s or 0.0) + late.get(robot, 0.0)
+        waiting.sort(key=lambda step: step.starts)
+        for step in waiting:
+            starts = ready[step.robot]
+            for other in step.conflicts:
+                if other.ends + HEADWAY_S > starts:
+                    starts = other.ends + HEADWAY_S
+            last[step.robot].leaves = step.starts = starts
+            last[step.robot], step.ends = step, starts + step.seconds
+            ready[step.robot] = step.ends + (step.stay_s or 0.0)
+        for step in last.values():
+            step.leaves = math.inf
+
+    def ahead_of(self, step: Step) -> Iterator[Step]:
+        """The steps that go before a step and are not held yet."""
+        return (x for x in step.conflicts if not x.is_held and x.starts < step.starts)
+
+    def stranded(self) -> Iterator[RobotId]:
+        """The robots whose plans lead through the spot at which another plan now ends."""
+        for plan in self.plans.values():
+            end = plan[-1]
+            for step in end.conflicts:
+                is_later = not step.is_held and (end.is_held or step.starts > end.starts)
+                reach_m = self._apart_m + step.room_m + end.room_m
+                if is_later and is_near(step.a, step.b, end.b, end.b, reach_m):
+                    yield step.robot
+
+    def _link(self, step: Step) -> None:
+        step.ends = max(step.ends, step.starts + step.seconds)
+        others = self.at(step.move) if step.move >= 0 else self.near(step.a, step.b, step.room_m)
+        for other in others:
+            if other.robot != step.robot and not self.is_escape(step, other):
+                step.conflicts[other] = other.conflicts[step] = None
+        step.keys = self._graph.conflicts(step.a, step.b, self._apart_m + step.room_m + TRACK_M)
+        for key, at_end in step.keys.items():
+            self._users[key][step] = at_end
+
+    def is_escape(self, step: Step, other: Step) -> bool:
+        """Whether a step leads away from a held one that is too near to its start."""
+        reach_m = self._apart_m + step.room_m + other.room_m + TOLERANCE_M
+        return (
+            other.is_held
+            and not step.is_held
+            and is_near(step.a, step.a, other.a, other.b, reach_m)
+            and leads_away(step.a, step.b, other.a, other.b)
+        )
+
+    def _unlink(self, step: Step) -> None:
+        for other in step.conflicts:
+            del other.conflicts[step]
+        step.conflicts.clear()
+        for key in step.keys:
+            del self._users[key][step]

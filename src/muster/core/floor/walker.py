@@ -1,0 +1,76 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What the traffic controller knows of one robot."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, field
+
+from muster.core.floor.config import TRACK_M
+from muster.core.floor.messages import FloorRequest, Strip
+from muster.core.types import RobotId
+
+LONG_STAY_S = 5.0
+"""[s] of work at a goal from which others go round or wait aside, and do not queue behind it."""
+
+
+@dataclass(eq=False)
+class Walker:
+    """One robot. Until it is heard, its request only says where the ledger has it."""
+
+    name: RobotId
+    request: FloorRequest
+    heard_at: float
+    is_silent: bool = False
+    can_make_room: bool = False
+    goals: list[complex] = field(default_factory=list)
+    path: list[complex] = field(default_factory=list)
+    """Both as in the request, in the graph's plane."""
+
+    number: int = 0
+    """Of the newest grant."""
+    granted: tuple[Strip, ...] = ()
+    """The floor of grants that the robot has not acknowledged."""
+    shapes: list[tuple[list[complex], float]] = field(default_factory=list)
+    """The lines and rooms of all floor that it may be on."""
+
+    is_led: bool = False
+    """It follows a planned route. Otherwise its skill steers."""
+    must_steer_until: float = -math.inf
+    """Until when no route is looked for, because the graph has none."""
+    wants_since: float = 0.0
+    """When it asked for its present goals. Older wishes are served first."""
+    plans_at: float = -math.inf
+    """When its plan is next looked at."""
+    checks_at: float = -math.inf
+    """When it is next checked whether its skill may steer."""
+    waits_for_goals: list[complex] = field(default_factory=list)
+    """The goals for which its plan leads to a waiting spot."""
+    fails_since: float = math.inf
+    busy_since: float = math.inf
+    """Since when it could not be moved."""
+    makes_room: bool = False
+    is_beside: bool = False
+    waits_for: RobotId = ''
+
+    @property
+    def is_acknowledged(self) -> bool:
+        """It has seen the newest grant, so its own report says what it holds."""
+        return self.request.number >= self.number
+
+    @property
+    def is_on_track(self) -> bool:
+        """What it holds is narrow, so a plan can begin at its end."""
+        return all(one.room_m <= TRACK_M for one in (self.request.held, *self.granted[-1:]))
+
+    @property
+    def can_be_led(self) -> bool:
+        """It would follow a plan."""
+        is_willing = self.can_make_room or (self.is_led and bool(self.goals))
+        return is_willing and self.is_on_track and not (self.is_silent or self.request.is_working)
+
+    @property
+    def stays_long(self) -> bool:
+        return self.request.stay_s > LONG_STAY_S

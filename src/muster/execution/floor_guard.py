@@ -1,0 +1,248 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Keeps a body on the floor that it holds, whatever its skill or its pilot commands (invariant
+I9).
+
+While a skill's path is clear of other robots, the skill steers, within a wide strip along that
+path. Otherwise the traffic controller plans a route, and the guard steers along it.
+"""
+
+from __future__ import annotations
+
+import cmath
+import math
+from dataclasses import replace
+
+from muster.core.coordinator.base.effects import GrantFloor
+from muster.core.floor import geometry
+from muster.core.floor.config import TRACK_M, FloorConfig
+from muster.core.floor.messages import FloorRequest, Strip
+from muster.core.site.zones import Zones
+from muster.core.types import Pose2D, TaskSpec
+from muster.execution.held_floor import HeldFloor
+from muster.execution.itinerary import Itinerary, ItineraryReader
+from muster.execution.pilot import STANDING
+from muster.execution.route_follower import steer
+from muster.execution.skills import SHUT, BodyView, SkillStep, Twist2D
+
+STOPS_S = 1.0
+"""[s] after its last command to walk at which a body stands."""
+NEEDS_M = 1.8
+"""[m] of a skill's path that are to be held."""
+BLIND_PATH_M = 2.0
+"""[m] in the direction of its command that a skill without a path is taken to want."""
+HELD_S = (1.0, 5.0)
+"""[s] without floor after which a skill is told to wait, and for how long at a time."""
+AHEAD_M, BESIDE_M = 1.0, 0.6
+"""[m] along and beside a planned route within which a sensed thing stops the body."""
+BLOCKED_S, STUCK_S, FORGET_S = 2.0, 5.0, 15.0
+"""[s] until a thing in the way counts as an obstacle, until an unseen one does, and for how
+long."""
+MOST_OBSTACLES = 12
+
+
+class FloorGuard:
+    """Of one body. Call `begin_step`, `steer` and `limit` once in each step, in that order."""
+
+    def __init__(self, config: FloorConfig, zones: Zones, permit: GrantFloor | None) -> None:
+        self.request: FloorRequest | None = None
+        """For the coordinator. Replaced as a whole, so any thread may read it."""
+        self.is_led = False
+        """The guard steers, and the skill's commands are ignored."""
+        self.is_waiting = False
+        """The body wants to walk, and has no floor to walk on."""
+        self.held: HeldFloor | None = None
+        self._config = config
+        self._zones = zones
+        self._reader = ItineraryReader(zones)
+        self._permit = permit
+        self._number = permit.grant.number if permit and permit.grant else 0
+        self._itinerary = Itinerary([], [])
+        self._is_enforced = self._has_lapsed = False
+        self._command = STANDING
+        self._walked_at = self._held_until = -math.inf
+        self._refused_since = self._blocked_since = math.inf
+        self._headway = (0j, math.inf)
+        self._obstacles: dict[complex, float] = {}
+
+    @property
+    def holds_skill(self) -> bool:
+        """The skill is not to expect that its commands are obeyed."""
+        return self.is_led or self._held_until > -math.inf
+
+    @property
+    def is_beside(self) -> bool:
+        """The goal is taken by the crew, and the body has come as near as it can."""
+        grant = self._permit.grant if self._permit else None
+        return self.is_led and grant is not None and grant.is_beside
+
+    def route(self) -> tuple[Pose2D, ...]:
+        """The points ahead along which the guard steers."""
+        if not self.is_led or self.held is None:
+            return ()
+        return tuple(Pose2D(at.real, at.imag, 0.0, self.held.level) for at in self.held.line[1:])
+
+    def begin_step(self, permit: GrantFloor | None, view: BodyView, now: float) -> None:
+        """Take the newest grant, and give back the floor that the body has left."""
+        here, self._permit = view.pose, permit
+        held = self.held = self.held or HeldFloor(self._config, here)
+        self._has_lapsed = permit is None or now >= permit.until
+        self._is_enforced = permit is not None and not (self._has_lapsed and view.senses_others)
+        held.follow(here, next(iter(self._itinerary.goals), None))
+        grant = permit.grant if permit is not None else None
+        if grant is not None and grant.number > self._number:
+            self._number, self._held_until = grant.number, -math.inf
+            if grant.strip is not None and not self._has_lapsed:
+                held.take(grant.strip, here, held.stops_at(here, self._command))
+                self._walked_at = now
+        if now > self._held_until:
+            self._held_until = -math.inf
+
+    def steer(self, step: SkillStep, view: BodyView, zone: str, now: float) -> SkillStep:
+        """Replace the skill's command if the body is to follow a planned route."""
+        held, here = self.held, view.pose
+        assert held is not None
+        before, self._itinerary = self._itinerary.goals, self._reader.read(step, here, zone, now)
+        goals, grant = self._itinerary.goals, self._permit.grant if self._permit else None
+        self.is_led = self._is_enforced and bool(goals) and grant is not None and grant.is_led
+        if not self.is_led:
+            self._blocked_since, self._headway = math.inf, (0j, math.inf)
+            return step
+        if before and goals != before[-len(goals) :] and not held.is_wide:
+            held.shorten(self._config.stopping_m(view.top_speed))
+        if held.is_wide:
+            ahead = geometry.prefix(self._itinerary.path, AHEAD_M)
+            stops_at = held.stops_at(here, self._command)
+            if geometry.to_line(stops_at, ahead) > TRACK_M or not held.narrow_to(ahead):
+                return replace(step, command=STANDING)
+        line = held.line
+        if goals[0] in line[1:]:
+            line = line[: line.index(goals[0], 1) + 1]
+        command = steer(here, line, view.top_speed)
+        obstacle = self._look_ahead(view, line, now)
+        if self._blocked_since < math.inf:
+            command = STANDING
+        return replace(step, command=command, obstacle=obstacle)
+
+    def limit(
+        self,
+        step: SkillStep,
+        view: BodyView,
+        spec: TaskSpec | None,
+        task: str,
+        zone: tuple[str, str],
+        now: float,
+    ) -> SkillStep:
+        """Slow a command so that the body can stop on its floor, and renew the request.
+
+        Parameters
+        ----------
+        spec, task : the attempt under way; None for an idle body.
+        zone : the one that the body may walk in, and the one that it is in or waits for.
+        """
+        held, here, wish = self.held, view.pose, step.command
+        assert held is not None
+        spec, share = spec if step.outcome is None else None, 1.0
+        if self._is_enforced and (wish.vx or wish.vy):
+            share = 0.0 if self._has_lapsed else held.allowed_share(here, wish)
+        self._command = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
+        if self._command.vx or self._command.vy:
+            self._walked_at = now
+        path = self._path(view, wish)
+        is_shut_in = zone[1] != zone[0] and bool(self._zones.at(here))
+        must_narrow = self.is_led and held.is_wide
+        is_idle = (
+            not path or is_shut_in or self._has_lapsed or self._blocked_since < now - BLOCKED_S
+        )
+        if (is_idle or must_narrow) and now - self._walked_at > STOPS_S:
+            held.shrink(here)
+        self._note_refusal(share == 0.0, now)
+        self.is_waiting = (
+            share == 0.0 or (self.is_led and len(held.line) == 1) or self._held_until > now
+        )
+        is_coupled = spec is not None and spec.robots_needed > 1 and view.is_holding
+        itinerary = self._itinerary
+        self.request = FloorRequest(
+            held.strip,
+            self._number,
+            Strip.of(here.level, itinerary.goals) if itinerary.goals else None,
+            Strip.of(here.level, path) if path else None,
+            needs_floor=bool(path) and not self.is_led and (share < 0.5 or self._leaves(path)),
+            is_working=spec is not None and (is_coupled or is_shut_in or not itinerary.goals),
+            waits=bool(itinerary.zone) and itinerary.zone == zone[1] and len(itinerary.goals) == 1,
+            stay_s=min(spec.duration_s, 1e9) if spec is not None and itinerary.is_whole else 0.0,
+            speed=min(max(view.top_speed, 0.01), 100.0),
+            zone=zone[0],
+            crew=task if spec is not None and spec.robots_needed > 1 else '',
+            is_coupled=is_coupled,
+            senses_others=view.senses_others,
+            obstacles=self._known_obstacles(view, now) if self.is_led or self._obstacles else None,
+        )
+        if not (self.is_waiting and spec is not None):
+            return step if share == 1.0 else replace(step, command=self._command)
+        grant = self._permit.grant if self._permit and not self._has_lapsed else None
+        awaited = 'traffic control' if grant is None else grant.waits_for
+        is_said = not awaited or step.activity.startswith('waiting') or step.outcome is not None
+        activity = step.activity if is_said else f'waiting for {awaited}'
+        return replace(step, command=self._command, activity=activity)
+
+    def _path(self, view: BodyView, wish: Twist2D) -> list[complex]:
+        """Where the skill wants to go: to its waiting spot, along its path, or straight on."""
+        here, velocity = complex(view.pose.x, view.pose.y), complex(wish.vx, wish.vy)
+        if view.wait_at is not None and self._itinerary.path:
+            return [here, complex(view.wait_at.x, view.wait_at.y)]
+        if self._itinerary.path or not velocity:
+            return self._itinerary.path
+        metres = max(BLIND_PATH_M, 2 * self._config.stopping_m(abs(velocity)))
+        return [here, here + metres * velocity / abs(velocity) * cmath.rect(1.0, view.pose.yaw)]
+
+    def _leaves(self, path: list[complex]) -> bool:
+        """Whether the next metres of a path come near the edge of the floor."""
+        assert self.held is not None
+        room_m = max(self.held.room_m - 2 * TRACK_M, TRACK_M)
+        return any(
+            geometry.to_line(x, self.held.line) > room_m for x in geometry.prefix(path, NEEDS_M)
+        )
+
+    def _note_refusal(self, is_refused: bool, now: float) -> None:
+        self._refused_since = min(self._refused_since, now) if is_refused else math.inf
+        if now - self._refused_since > HELD_S[0] and not self.is_led:
+            self._held_until = now + HELD_S[1]
+
+    def _look_ahead(self, view: BodyView, line: list[complex], now: float) -> Pose2D | None:
+        """Note what blocks a planned route. Returns an obstacle that only the body's feet
+        found."""
+        here, ahead = complex(view.pose.x, view.pose.y), geometry.prefix(line, AHEAD_M)
+        sensed = (complex(at.x, at.y) for at in view.neighbours) if len(line) > 1 else ()
+        things = [
+            at
+            for at in sensed
+            if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
+        ]
+        self._blocked_since = min(self._blocked_since, now) if things else math.inf
+        if now - self._blocked_since > BLOCKED_S:
+            self._obstacles |= {_coarse(at): now for at in things}
+        is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
+        if not is_pressing or abs(here - self._headway[0]) > 0.1:
+            self._headway = (here, now)
+        if now - self._headway[1] <= STUCK_S or self.held is None:
+            return None
+        at, self._headway = geometry.prefix(line, BESIDE_M)[-1], (here, now)
+        self._obstacles[_coarse(at)] = now
+        self.held.shrink(view.pose)
+        return Pose2D(at.real, at.imag, 0.0, view.pose.level)
+
+    def _known_obstacles(self, view: BodyView, now: float) -> Strip | None:
+        self._obstacles = {
+            at: seen for at, seen in self._obstacles.items() if now - seen < FORGET_S
+        }
+        doors = (at for name, at in view.objects.items() if name.startswith(SHUT))
+        shut = [complex(at.x, at.y) for at in doors if at.level in ('', view.pose.level)]
+        points = [*shut, *list(self._obstacles)[-MOST_OBSTACLES:]]
+        return Strip.of(view.pose.level, points) if points else None
+
+
+def _coarse(at: complex) -> complex:
+    """A point on a grid of 0.2 m, so that a thing that sways stays the same obstacle."""
+    return complex(round(5 * at.real) / 5, round(5 * at.imag) / 5)

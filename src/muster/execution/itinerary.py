@@ -1,0 +1,93 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Turns a skill's path into what the traffic controller plans with: the points to visit."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from dataclasses import dataclass
+
+from muster.core.floor import geometry
+from muster.core.floor.messages import Strip
+from muster.core.site.zones import Zones
+from muster.core.types import Pose2D
+from muster.execution.skills import SkillStep
+
+THERE_M = 0.3
+"""[m] from its only goal within which a skill steers by itself."""
+MOST_GOALS = 3
+THIN_M = 0.4
+"""[m] between two points of a reported path at least."""
+LOOK_S = 1.0
+"""[s] for which the next zone on a path is taken to stay the same."""
+
+
+@dataclass(frozen=True)
+class Itinerary:
+    """The part of a skill's path that lies before the next lift ride or foreign zone."""
+
+    path: list[complex]
+    """From the body on; empty if the skill shows none."""
+    goals: list[complex]
+    zone: str = ''
+    """The zone before which it ends."""
+    is_whole: bool = True
+    """Its last goal is the skill's last."""
+
+
+class ItineraryReader:
+    """Of one body."""
+
+    def __init__(self, zones: Zones) -> None:
+        self._zones = zones
+        self._basis: tuple[object, ...] = ()
+        self._looked_at = -math.inf
+        self._next: tuple[str, complex, int] = ('', 0j, 0)
+        """The next zone, where to wait for it, and how many stops come before it."""
+
+    def read(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> Itinerary:
+        """The itinerary of a step, for a body that may walk in a zone."""
+        at = complex(here.x, here.y)
+        if not step.path:
+            return Itinerary([], [])
+        poses = list(itertools.takewhile(lambda x: x.level in ('', here.level), step.path))
+        path = [at, *(complex(pose.x, pose.y) for pose in poses)]
+        marked = {complex(pose.x, pose.y) for pose in poses}
+        stops = [complex(x.x, x.y) for x in step.stops if x.level in ('', here.level)]
+        goals = list(itertools.takewhile(marked.__contains__, stops))
+        goals += [path[-1]] if goals[-1:] != path[-1:] else []
+        is_whole, barrier = len(poses) == len(step.path) and len(goals) <= MOST_GOALS, ''
+        if self._zones:
+            basis = (zone, here.level, *goals)
+            if basis != self._basis or now - self._looked_at > LOOK_S:
+                self._basis, self._looked_at = basis, now
+                self._next = self._next_zone([here, *poses], path, goals, zone)
+            barrier, refuge, before = self._next
+            if barrier:
+                goals, is_whole = [*goals[:before], refuge], False
+        goals = Strip.of('', goals[:MOST_GOALS]).line
+        if len(goals) == 1 and abs(goals[0] - at) < THERE_M and not barrier:
+            goals = []
+        return Itinerary(_thinned(path), goals, barrier, is_whole)
+
+    def _next_zone(
+        self, poses: list[Pose2D], path: list[complex], goals: list[complex], own: str
+    ) -> tuple[str, complex, int]:
+        zone, metres = self._zones.ahead(poses, math.inf, besides=own)
+        if not zone:
+            return '', 0j, 0
+        before = geometry.prefix(path, metres)
+        entry = Pose2D(before[-1].real, before[-1].imag, 0.0, poses[0].level)
+        refuge = self._zones.nearest_refuge(zone, entry)
+        count = sum(1 for _ in itertools.takewhile(before[1:-1].__contains__, goals))
+        return zone, complex(refuge.x, refuge.y), count
+
+
+def _thinned(path: list[complex]) -> list[complex]:
+    kept = path[:1]
+    for point in path[1:-1]:
+        if abs(point - kept[-1]) >= THIN_M:
+            kept.append(point)
+    return [*kept, path[-1]]

@@ -1,0 +1,46 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Steers a body along the line that it holds."""
+
+from __future__ import annotations
+
+import cmath
+from collections.abc import Sequence
+
+from muster.core.floor import geometry
+from muster.core.types import Pose2D
+from muster.execution.values import Twist2D
+
+LOOK_AHEAD_M = (0.8, 0.6, 0.45, 0.3, 0.2)
+"""[m] along the line at which the body aims: the first that cuts no corner too much."""
+CUT_M = 0.09
+GAIN, LEAST_SPEED = 1.2, 0.1
+"""[1/s] and [m/s] by which the speed follows the distance to that point."""
+RESTS_M = 0.12
+"""[m] from the end of the line within which the body stands."""
+TURN_GAIN, TURN_LIMIT = 2.0, 0.8
+SIDESTEP_LIMIT, RETREAT_LIMIT = 0.25, 0.35
+"""[m/s] that a humanoid manages sideways and backwards."""
+
+
+def steer(here: Pose2D, line: Sequence[complex], top_speed: float) -> Twist2D:
+    """The command that moves a body straight along a line, while it turns to face that way."""
+    at = complex(here.x, here.y)
+    if len(line) == 1 and abs(line[0] - at) < RESTS_M:
+        return Twist2D()
+    for metres in LOOK_AHEAD_M:
+        part = geometry.prefix(line, metres)
+        if all(geometry.to_segment(x, part[0], part[-1]) <= CUT_M for x in part[1:-1]):
+            break
+    else:
+        part = list(line[:2])
+    offset = (part[-1] - at) * cmath.rect(1.0, -here.yaw)
+    if not offset:
+        return Twist2D()
+    heading, speed = offset / abs(offset), min(top_speed, LEAST_SPEED + GAIN * abs(offset))
+    speed = min(speed, SIDESTEP_LIMIT / max(abs(heading.imag), 1e-9))
+    if heading.real < 0:
+        speed = min(speed, RETREAT_LIMIT / -heading.real)
+    turn = max(-TURN_LIMIT, min(TURN_LIMIT, TURN_GAIN * cmath.phase(offset)))
+    return Twist2D(speed * heading.real, speed * heading.imag, turn)
