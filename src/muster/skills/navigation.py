@@ -41,8 +41,6 @@ CARROT_M = 0.7
 CUT_M = 2.0
 """[m] before a waypoint at which a robot among others may head for the next, if that is in sight.
 Otherwise they would all press for the same point."""
-DIAGONAL_M = 4.0
-"""[m] likewise on a crowded floor, where there is ample room. That spreads the traffic."""
 COMPANY_M = 5.0
 """[m] within which others make a robot cut corners and keep right."""
 RIGHT_M = 0.45
@@ -135,7 +133,6 @@ class Navigator:
         self._route: tuple[Pose2D, ...] = ()
         self._seen: tuple[Pose2D, Pose2D] | None = None
         """From where the body last had a waypoint in sight, and that waypoint."""
-        self._tried_diagonal_at: Pose2D | None = None
         self._led_at: Pose2D | None = None
         """Where the route was last planned while the body was led."""
         self._best_m = math.inf
@@ -179,11 +176,8 @@ class Navigator:
         if self._has_waited and not self._plan(body):
             return self._nowhere('no way leads on from where it waited')
         has_company = _nearest(here, others) < COMPANY_M
-        is_busy_floor = bool(body.conditions.delays)
         if not self._standoff.is_on(body.now_s):
-            self._pass_waypoints(here, CUT_M if has_company or is_busy_floor else CARROT_M)
-            if is_busy_floor:
-                self._take_diagonal(here)
+            self._pass_waypoints(here, CUT_M if has_company else CARROT_M)
             self._keep_in_sight(here)
         remaining_m = self._remaining(here)
         if body.is_held or self._is_in_cabin(here):
@@ -388,17 +382,6 @@ class Navigator:
             ):
                 return
             self._route = self._route[1:]
-
-    def _take_diagonal(self, here: Pose2D) -> None:
-        """Drop the next waypoint if open floor lies between the body and the one after it."""
-        tried = self._tried_diagonal_at
-        if len(self._route) < 2 or (tried is not None and gap(here, tried) < HEADWAY_M):
-            return
-        self._tried_diagonal_at = here
-        first, second = self._route[:2]
-        is_near = gap(here, first) < DIAGONAL_M and not self._rides_next()
-        if is_near and self._router.can_cross(here, first, second, COMFORT_M):
-            self._route, self._tried_diagonal_at = self._route[1:], None
 
     def _keep_in_sight(self, here: Pose2D) -> None:
         """A body that has swerved behind a wall goes back to where it last saw its waypoint."""

@@ -59,11 +59,7 @@ class Router:
 
     def heed(self, conditions: RouteConditions) -> None:
         """Honour these closed and blocked lanes from now on."""
-        closed, rules = conditions.closed | self._behind_doors, self._roadmap.rules
-        self._restricted = closed.union(
-            (lane(*arc) for arc in (*rules.one_way, *rules.speed_limits)),
-            *(one.lanes for one in conditions.blockers),
-        )
+        closed = conditions.closed | self._behind_doors
         self._roadmap.set_conditions(
             RouteConditions(closed, conditions.blockers, conditions.delays)
         )
@@ -134,19 +130,6 @@ class Router:
             return False
         entered = self._first_zone(here, beyond)
         return not entered or entered == self._first_zone(here, corner, beyond)
-
-    def can_cross(self, here: Pose2D, corner: Pose2D, beyond: Pose2D, room_m: float) -> bool:
-        """Whether a body may leave the lanes to cut a corner widely: the line has that much room
-        on both sides, and no lane around the corner is one-way, limited, closed or blocked."""
-        if not self.floor_at(here).is_clear(here, beyond, room_m):
-            return False
-        if self._restricted:
-            reach_m = max(gap(here, corner), gap(corner, beyond))
-            if any(
-                one in self._restricted for one, _ in self._roadmap.lanes_near(corner, reach_m)
-            ):
-                return False
-        return self.can_cut(here, corner, beyond)
 
     def _first_zone(self, *way: Pose2D) -> str:
         return self.zones.ahead(way, math.inf)[0]

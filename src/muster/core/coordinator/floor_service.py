@@ -252,7 +252,8 @@ class FloorService:
             for robot in [x for x in controller.walkers if self._is_gone(x, top, controller)]:
                 controller.forget(robot)
                 self._clients.pop(robot, None)
-            holds = controller.decide(RouteConditions(ledger.closed_lanes, ledger.blockers), now)
+            conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
+            holds = controller.decide(ledger.floor, conditions, now)
             is_busy = any(
                 one.goals or one.path or one.makes_room for one in controller.walkers.values()
             )

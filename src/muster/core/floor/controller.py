@@ -54,8 +54,6 @@ class TrafficController:
         self._graph = graph
         self._table = Timetable(graph)
         self.dispatcher = Dispatcher(graph, self._table, self.walkers)
-        self._recorded = dict(holds)
-        """What the ledger has, or will have when the newest entry is committed."""
         self._settles_at = -math.inf
         for robot, hold in holds.items():
             request = FloorRequest(hold.strips[0], -1, is_working=True)
@@ -99,12 +97,14 @@ class TrafficController:
 
     def forget(self, robot: RobotId) -> None:
         """Free the floor of a robot that the ledger no longer has on it."""
-        self._recorded.pop(robot, None)
         if self.walkers.pop(robot, None) is not None:
             self._table.replace(robot, 0)
 
-    def decide(self, conditions: RouteConditions, now: float) -> dict[RobotId, Hold]:
-        """Plan and grant. The result is to be committed before this is called again."""
+    def decide(
+        self, recorded: Mapping[RobotId, Hold], conditions: RouteConditions, now: float
+    ) -> dict[RobotId, Hold]:
+        """Plan and grant, given the ledger's records. Returns the changes to those, which must be
+        committed before this is called again."""
         self.dispatcher.heed(conditions)
         for walker in self.walkers.values():
             if not walker.is_silent and now - walker.heard_at > SILENT_S:
@@ -124,11 +124,10 @@ class TrafficController:
             if strip is not None:
                 walker.number, walker.granted = walker.number + 1, (strip,)
                 self._note_floor(walker)
-            if strip is not None or self._is_misplaced(walker):
+            if strip is not None or self._is_misplaced(walker, recorded.get(walker.name)):
                 changed[walker.name] = self._hold(walker)
         if changed:
-            changed |= {one.name: self._hold(one) for one in self._outdated(changed)}
-            self._recorded |= changed
+            changed |= {one.name: self._hold(one) for one in self._outdated(recorded, changed)}
         return changed
 
     def grant(self, robot: RobotId, life: int, heard_at: float, is_fresh: bool) -> FloorGrant:
@@ -211,9 +210,9 @@ class TrafficController:
     def _hold(self, walker: Walker) -> Hold:
         return Hold(walker.number, self._strips(walker))
 
-    def _is_misplaced(self, walker: Walker) -> bool:
+    def _is_misplaced(self, walker: Walker, recorded: Hold | None) -> bool:
         """The robot stands, and the ledger has it elsewhere or on more floor than it needs."""
-        held, recorded = walker.request.held, self._recorded.get(walker.name)
+        held = walker.request.held
         if recorded is None:
             return True
         stands = len(held.centimetres) == 2 and not (walker.goals or walker.makes_room)
@@ -221,11 +220,13 @@ class TrafficController:
             return recorded.strips != self._strips(walker)
         return all(geometry.to_line(held.line[0], x.line) > x.room_m for x in recorded.strips)
 
-    def _outdated(self, changed: Mapping[RobotId, Hold]) -> Iterator[Walker]:
+    def _outdated(
+        self, recorded: Mapping[RobotId, Hold], changed: Mapping[RobotId, Hold]
+    ) -> Iterator[Walker]:
         """The robots whose records still show floor that they have left and others now get."""
         graph = self._graph
         new = [shape for robot in changed for shape in self.walkers[robot].shapes]
-        for robot, hold in self._recorded.items():
+        for robot, hold in recorded.items():
             if robot not in changed and hold.strips != self._strips(self.walkers[robot]):
                 old = [(graph.line(strip), strip.room_m) for strip in hold.strips]
                 old += [([at], TRACK_M) for line, _ in old for at in graph.other_cabins(line)]

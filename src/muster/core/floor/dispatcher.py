@@ -19,7 +19,7 @@ import numpy as np
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats, Segment, is_near, segments
 from muster.core.floor.graph import ON_LANE_S, FloorGraph
-from muster.core.floor.search import Query, Search
+from muster.core.floor.search import MOST_VISITS, Query, Search
 from muster.core.floor.timetable import Step, Timetable
 from muster.core.floor.walker import Walker
 from muster.core.site.rules import RouteConditions
@@ -27,6 +27,8 @@ from muster.core.types import OBSTACLE, RobotId
 
 VISITS_PER_ROUND = 3000
 """Search effort after which further robots wait for the next round."""
+REVIEW_VISITS = 2500
+"""Search effort for a quicker route."""
 RETRY_S, REVIEW_S = 0.7, 2.0
 """[s] between attempts for a robot without a route, and between looks for a quicker one."""
 GAIN_S = 1.0
@@ -170,9 +172,12 @@ class Dispatcher:
         if plan[index].is_held or plan[index].ends - self._now - walks_s < 2 * GAIN_S:
             return
         query = self._query(walker)
-        steps = self._search(query) if query is not None else None
+        by = plan[index].ends - GAIN_S
+        steps = self._search(replace(query, by=by), REVIEW_VISITS) if query is not None else None
+        if steps is None:
+            walker.plans_at += REVIEW_S
         arrives = next((step.ends for step in steps or () if step.stay_s is not None), math.inf)
-        if steps is not None and arrives < plan[index].ends - GAIN_S:
+        if steps is not None and arrives < by:
             self._adopt(walker, steps)
 
     def _plan(self, walker: Walker) -> None:
@@ -353,9 +358,9 @@ class Dispatcher:
             self._timed_at = -math.inf if late else self._now
             self._table.retime(self._now, {late: LATE_S})
 
-    def _search(self, query: Query) -> list[Step] | None:
+    def _search(self, query: Query, most_visits: int = MOST_VISITS) -> list[Step] | None:
         search = Search(self._graph, self._table, query)
-        steps = search.run()
+        steps = search.run(most_visits)
         self.visits += search.visits + 100
         for step in steps or ():
             step.ends = step.starts + step.seconds

@@ -304,7 +304,8 @@ class FloorGraph:
     ) -> Iterable[tuple[tuple[int, int], list[tuple[int, float]]]]:
         """Short free lines between spots, each with the lanes whose rules it obeys.
 
-        They join only lanes that meet, so they open no route that the world file leaves out.
+        They join only lanes that meet, or the floor beside two lanes that a third one joins. So
+        they shorten the routes of the world file, but open no others.
         """
         pairs = scipy.spatial.KDTree(as_xy(points)).query_pairs(MOVE_M, output_type='ndarray')
         pairs = pairs[np.lexsort(pairs.T)]
@@ -315,17 +316,21 @@ class FloorGraph:
         taken = set(map(frozenset, pieces.ends.tolist()))
         places = pieces.points.tolist()
         headings = [(places[j] - places[i]) or 1 for i, j in lanes]
+        between = {frozenset(ends): number for number, ends in enumerate(lanes, 1)}
+        between |= {frozenset((end,)): -1 for ends in lanes for end in ends}
         zones, steps = self._zones_along(level, a, b, ZONE_EDGE_M), (b - a).tolist()
         for (i, j), middle, zone, step in zip(
             pairs.tolist(), at_middle, zones, steps, strict=True
         ):
             if zone or frozenset((i, j)) in taken:
                 continue
-            if {end for n in at_spot[i] for end in lanes[n]}.isdisjoint(
-                end for n in at_spot[j] for end in lanes[n]
-            ):
-                continue
+            ends = ({end for n in at_spot[spot] for end in lanes[n]} for spot in (i, j))
+            joins = [between.get(frozenset(pair)) for pair in itertools.product(*ends)]
             ruling = middle.union(*(at_spot[n] for n in (i, j) if len(at_spot[n]) == 1))
+            if -1 not in joins:
+                if max(i, j) < len(places) or (join := max(x or 0 for x in joins)) == 0:
+                    continue
+                ruling.add(join - 1)
             turns = ((n, step / headings[n]) for n in sorted(ruling))
             yield (i, j), [(n, turn.real / abs(turn)) for n, turn in turns]
 

@@ -54,6 +54,8 @@ class Query:
     """By spot, an estimate of that cost and of the walk to it."""
     movable: Container[RobotId] = ()
     """Robots that can be asked to leave the ends of their plans."""
+    by: float = math.inf
+    """The time at which it must have reached its last goal."""
     obstacles: Sequence[complex] = ()
     """Points to keep away from. `metres` already excludes the arcs that pass them."""
 
@@ -97,10 +99,15 @@ class Search:
         self._start = self._number(query.start, is_start=True)
         self._later = [0.0] * (len(self._goals) + 1)
         """By stage, an estimate of the cost after its goal."""
+        self._later_m = [0.0] * len(self._goals)
+        """By stage, the metres from its goal to the last."""
+        for stage in reversed(range(len(self._goals) - 1)):
+            if (spot := self._goals[stage]) >= 0:
+                self._later_m[stage] = query.to_goals[stage + 1][spot] + self._later_m[stage + 1]
         for stage in reversed(range(len(self._goals))):
             self._later[stage] = self._estimate(self._goals[stage], stage + 1)
 
-    def run(self) -> list[Step] | None:
+    def run(self, most_visits: int = MOST_VISITS) -> list[Step] | None:
         """The cheapest plan that it finds, which is empty if the robot is to stay."""
         query, order = self._query, itertools.count()
         start = self._start
@@ -110,7 +117,7 @@ class Search:
         queue: list[tuple[float, int, _State, Arc | bool]] = [(0.0, 0, first, False)]
         closed: set[tuple[int, int, float]] = set()
         finished: set[tuple[int, int]] = set()
-        while queue and self.visits < MOST_VISITS:
+        while queue and self.visits < most_visits:
             bound, _, state, arc = heapq.heappop(queue)
             self.visits += 1
             if arc is True:
@@ -125,6 +132,10 @@ class Search:
             if (spot, stage, state.must_leave) in closed:
                 continue
             closed.add((spot, stage, state.must_leave))
+            if stage < len(self._goals) and spot >= 0:
+                metres = query.to_goals[stage][spot] + self._later_m[stage]
+                if state.leaves + metres / query.speed > query.by:
+                    continue
             if self._at_spot(spot).begins == _ALWAYS.begins:
                 finished.add((spot, stage))
             if stage == len(self._goals):

@@ -14,13 +14,13 @@ import heapq
 import itertools
 import math
 from collections import defaultdict
-from collections.abc import Callable, Container, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Hashable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from typing import NamedTuple
 
 from muster.core.site.rules import Arc, Lane
-from muster.core.traffic.slots import Slot, piece_of, slot
+from muster.core.traffic.slots import Slot, slot
 from muster.core.types import Pose2D, separation
 
 HALF_WIDTH_M = 0.65
@@ -115,7 +115,6 @@ class Aisles:
             for x, y in itertools.product(*spans):
                 self._cells[a.level, x, y].append(number)
         self._mouths = {node for node in self._leaving if node in mouths}
-        self._numbers = {piece.name: number for number, piece in enumerate(self.pieces)}
         self._doorway_slots = dict(self._through_doorways())
         self._bays = dict(self._into_bays(bays))
         self._known_legs = lru_cache(4096)(self._leg)
@@ -161,17 +160,6 @@ class Aisles:
     def arc_of(self, move: Move) -> Arc:
         a, b = self.pieces[move.piece].lane
         return (b, a) if move.direction else (a, b)
-
-    def pieces_of(self, slots: Iterable[Slot]) -> list[int]:
-        """The numbers of the pieces of some slots."""
-        return [self._numbers[one] for one in map(piece_of, slots) if one in self._numbers]
-
-    def corridors(self) -> Iterator[list[Move]]:
-        """Two-way chains of pieces that lead from a mouth or a junction to another."""
-        for chain in self._chains():
-            is_two_way = all(all(self.pieces[move.piece].allowed) for move in chain)
-            if is_two_way and self._forks(self._end_of(chain[-1])):
-                yield chain
 
     def _through_doorways(self) -> Iterator[tuple[Move, Slot]]:
         """A doorway is reserved as one piece, even if several short lanes lead through it."""

@@ -10,6 +10,7 @@ I10: no robot stands for others beyond a bound, unless one of them works on its 
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Callable, Sequence
 
 from muster.core.floor.geometry import to_line
@@ -51,6 +52,8 @@ class Crowd:
         """Bodies at one moment."""
         self.longest_standstill_s = 0.0
         self.contacts = 0
+        self.least_gap_m = math.inf
+        """Between the centres of two bodies, once one of them has walked."""
         self.only_counts = False
         """Contacts and standstills are measured, but do not end the run."""
         self._is_there = is_there
@@ -74,6 +77,8 @@ class Crowd:
         self._place(robot, at)
         for other, pose in self._poses.items():
             metres = separation(at, pose)
+            if other != robot and metres < self.least_gap_m and self._is_there(other):
+                self.least_gap_m = metres
             if other == robot or (metres > APART_M and not self._touching):
                 continue
             pair = frozenset((robot, other))

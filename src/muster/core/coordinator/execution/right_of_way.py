@@ -83,10 +83,6 @@ class RightOfWay:
         """The body stands in a zone in which it may not walk."""
         return self._seen.is_inside and self._cleared != self._seen.zone
 
-    @property
-    def is_in_aisle(self) -> bool:
-        return self._seen.aisles.is_inside
-
     def tick(
         self,
         running: Running | None,

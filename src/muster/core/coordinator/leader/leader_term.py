@@ -19,7 +19,6 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
-from muster.core.coordinator.leader.crowding import CrowdingMeter
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.planning.hopeless import hopeless
 from muster.core.coordinator.requests.reception import Reception
@@ -99,7 +98,6 @@ class LeaderTerm(abc.ABC):
         self._round: int | None = None
         self._dropped: set[str] = set()
         """Members whose newest update was dropped."""
-        self._crowding = CrowdingMeter(config.aisles, replica.ledger)
 
     def requested(self, request: Request, now: Instant) -> None:
         """Answer an operator."""
@@ -172,10 +170,9 @@ class LeaderTerm(abc.ABC):
             standing = set(self._heard_robots(now)) - fallen.keys()
             for key, command in self._rescue.due(fallen, standing, now):
                 self._replica.propose(key, command)
-        blockers, crowding = self.blockers(now), self._crowding.measure(now.steady)
-        is_news = (blockers, crowding) != (self._ledger.blockers, self._ledger.crowding)
-        if is_news and self._ledger.all_have(Feature.BLOCKERS):
-            self._replica.propose('blockers', SetBlockers(blockers, now.node, crowding=crowding))
+        blockers = self.blockers(now)
+        if blockers != self._ledger.blockers and self._ledger.all_have(Feature.BLOCKERS):
+            self._replica.propose('blockers', SetBlockers(blockers, now.node))
         for one in due_occurrences(self._ledger, self._config, now.node):
             self._replica.propose(f'schedule {one.name} {one.after}', one)
         for ladder, rollout in self._ledger.rollouts.by_ladder.items():

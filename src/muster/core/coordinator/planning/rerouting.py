@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Makes a robot's bids and routes follow the lanes that the ledger closes, blocks or slows."""
+"""Makes a robot's bids and routes follow the lanes that the ledger closes or blocks."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from muster.core.coordinator.base.effects import Reroute
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.ledger.ledger import Ledger
 from muster.core.site.rules import RouteConditions
-from muster.core.traffic.guidance import expected_delays
 
 
 class Rerouting:
@@ -24,12 +23,11 @@ class Rerouting:
 
     def follow(self, ledger: Ledger) -> None:
         """Call when the ledger has changed."""
-        basis = (ledger.closed_lanes, ledger.blockers, ledger.crowding)
+        basis = (ledger.closed_lanes, ledger.blockers)
         if basis == self._basis:
             return
         self._basis = basis
-        delays = expected_delays(self._config.aisles, ledger.crowding)
-        conditions = RouteConditions(ledger.closed_lanes, ledger.blockers, delays)
+        conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
         if conditions != self._conditions:
             self._conditions = conditions
             self._config.roadmap.set_conditions(conditions)
