@@ -5,9 +5,11 @@
 
 import itertools
 import random
+from dataclasses import replace
 
 import yaml
 
+from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.types import Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import read_team
@@ -75,32 +77,44 @@ class Site:
     """A team that is ready for work."""
 
     def __init__(
-        self, folder, world, starts, seed=0, squads=1, batteries=None, is_kinematic=True, **more
+        self,
+        folder,
+        world,
+        starts,
+        seed=0,
+        squads=1,
+        batteries=None,
+        is_kinematic=True,
+        has_neighbours=True,
+        has_old_member=False,
+        **more,
     ):
         robots = [
             {'name': f'r{n}', 'start': [*at, 0], 'squad': f's{n % squads}'}
             for n, at in enumerate(starts)
         ]
-        skills = {'go_to': {'stops': [1, 8]}, 'charge': {}}
+        skills = {'go_to': {'stops': [1, 8]}, 'charge': {}, 'inspect': {}}
         team = {'team': 't', 'world': 'w.yaml', 'robots': robots, 'skills': skills} | more
         team['motion'] = {'charge_w': 1000.0}
         (folder / 'w.yaml').write_text(yaml.safe_dump(world))
         (folder / 't.yaml').write_text(yaml.safe_dump(team))
         team, self.world = read_team(folder / 't.yaml')
         configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
+        if has_old_member:
+            configs['r0'] = replace(configs['r0'], features=SUPPORTED - Feature.FLOOR)
         poses = {name: team.start_pose(name) for name in configs}
         real = {'world': self.world, 'skills': REAL_SKILLS} if is_kinematic else {}
+        real['has_neighbours'] = has_neighbours
         given = GivenTeam(configs, upper_groups(team), poses, batteries or {}, **real)
         self.run = run = GivenTeamRun(given, seed, 1e9)
         self.rng, self.asked = random.Random(seed), 0
         run.begin()
         run.agenda.run(5.0)
 
-    def submit(self, *places, robots=1):
+    def submit(self, *places, robots=1, kind='go_to', **more):
         self.asked += 1
-        spec = TaskSpec(
-            kind='go_to', stops=tuple(Stop(place=one) for one in places), robots_needed=robots
-        )
+        stops = tuple(Stop(place=one) for one in places)
+        spec = TaskSpec(kind=kind, stops=stops, robots_needed=robots, **more)
         self.run.operators.ask(Submit(f'q{self.asked}', spec))
 
     def pose(self, robot):

@@ -5,6 +5,7 @@
 
 import pytest
 
+from muster.core.floor.controller import TrafficController
 from muster.core.ledger import aisles as admission
 from muster.core.types import Leave, Pose2D, separation
 from muster.simulation.bodies.terrain import Terrain
@@ -21,15 +22,16 @@ def inside(site):
     return [name for name in site.run.robots if aisles.at(site.pose(name)) is not None]
 
 
-def head_on(tmp_path):
-    site = Site(tmp_path, shelves(rows=1), WEST + EAST)
+def head_on(tmp_path, **more):
+    site = Site(tmp_path, shelves(rows=1), WEST + EAST, **more)
     for stops in (('dock_w0', 'dock_e0'), ('w0', 'e0'), ('dock_e0', 'dock_w0')):
         site.submit(*stops)
     return site
 
 
-def test_robots_follow_each_other_and_the_direction_changes_for_who_waits(tmp_path):
-    site = head_on(tmp_path)
+@pytest.mark.parametrize('more', [{'has_neighbours': False}, {'has_old_member': True}], ids=str)
+def test_robots_follow_each_other_and_the_direction_changes_for_who_waits(tmp_path, more):
+    site = head_on(tmp_path, **more)
     site.until_all_done(120)
     assert site.run.traffic.crowd.most_in_aisles == 2
     assert 3 < site.run.traffic.crowd.longest_standstill_s < 30
@@ -38,18 +40,18 @@ def test_robots_follow_each_other_and_the_direction_changes_for_who_waits(tmp_pa
 def test_the_referee_finds_a_ledger_that_admits_both_directions(tmp_path, monkeypatch):
     monkeypatch.setattr(admission, 'conflict', lambda first, second: False)
     with pytest.raises(InvariantViolationError, match='I9'):
-        head_on(tmp_path).until_all_done(120)
+        head_on(tmp_path, has_old_member=True).until_all_done(120)
 
 
 def test_the_referee_finds_a_jam(tmp_path, monkeypatch):
-    monkeypatch.setattr(admission, 'grantable', lambda state: iter(()))
+    monkeypatch.setattr(TrafficController, '_extend', lambda self, walker: None)
     monkeypatch.setattr('muster.simulation.referees.crowd.STANDSTILL_S', 10.0)
     with pytest.raises(InvariantViolationError, match='I10'):
         head_on(tmp_path).until_all_done(120)
 
 
 def test_robots_that_follow_each_other_up_to_an_obstacle_all_back_out(tmp_path):
-    site = Site(tmp_path, shelves(), [*WEST, (1, 4.2)])
+    site = Site(tmp_path, shelves(), [*WEST, (1, 4.2)], has_old_member=True)
     site.run.terrain.put(Pose2D(11, 1.8))
     for first in ('dock_w0', 'w0'):
         site.submit(first, 'dock_e0')
@@ -59,25 +61,26 @@ def test_robots_that_follow_each_other_up_to_an_obstacle_all_back_out(tmp_path):
     assert all(task.attempt == 1 for task in site.run.ledger.tasks.values())
 
 
-def test_an_idle_robot_leaves_an_aisle_for_a_parking_place(tmp_path):
+def test_an_idle_robot_leaves_an_aisle_that_another_needs_for_a_parking_place(tmp_path):
     world = shelves(rows=1)
     world['places']['lot'] = {'x': 15.5, 'y': 3.0, 'kind': 'parking'}
     world['lanes'].append(['e0', 'lot'])
     site = Site(tmp_path, world, [(9, 1.8), (10.5, 1.8), (1, 1.8)])
     lot = site.world.pose_of('lot')
-    site.until(lambda: not inside(site), 60)
+    site.submit('dock_w0', 'dock_e0')
+    site.until_all_done(90)
+    assert not inside(site)
     site.until(lambda: any(separation(site.pose(one), lot) < 0.1 for one in ('r0', 'r1')), 30)
     site.run.agenda.run(site.run.agenda.now + 10)
     assert separation(site.pose('r0'), site.pose('r1')) > 0.8
 
 
-def test_a_parked_robot_can_leave_the_team(tmp_path):
+def test_a_robot_that_leaves_the_team_frees_its_floor(tmp_path):
     site = Site(tmp_path, shelves(rows=1), [(1, 1.8), (17, 1.8), (16, 1), (6, 1.8)])
-    site.until(lambda: not inside(site), 30)
-    site.run.agenda.run(site.run.agenda.now + 8)
-    assert site.run.ledger.reservation_of('r3', 'spot')
+    assert 'r3' in site.run.ledger.floor
     site.run.operators.ask(Leave('bye', 'r3'))
     site.until(lambda: 'r3' not in site.run.ledger.members, 20)
+    assert 'r3' not in site.run.ledger.floor
 
 
 def test_an_idle_robot_leaves_a_dock_that_another_needs(tmp_path):
@@ -106,6 +109,7 @@ def test_bodies_get_past_each_other_outside_aisles(tmp_path, ends):
 
 def test_the_referee_finds_bodies_that_overlap_on_open_floor(tmp_path, monkeypatch):
     monkeypatch.setattr(Terrain, 'neighbours', lambda self, robot: ())
+    monkeypatch.setattr(TrafficController, '_others', lambda self, walker: iter(()))
     with pytest.raises(InvariantViolationError, match='I9'):
         swapping(tmp_path, hall(4, 1), 'p0_0', 'p3_0').until_all_done(40)
 
@@ -136,9 +140,9 @@ def test_campaigns_have_runs_among_shelves_that_keep_the_promises(seed, robots, 
     assert result.bites and run.traffic.crowd.most_in_aisles > 0
 
 
-def crowded(tmp_path, seed, robots, squads, tasks):
+def crowded(tmp_path, seed, robots, squads, tasks, **more):
     starts = [((1, 17, 2.3, 15.7)[n % 4], 1.8 + 2.4 * (n // 4)) for n in range(robots)]
-    site = Site(tmp_path, shelves(rows=3), starts, seed, squads)
+    site = Site(tmp_path, shelves(rows=3), starts, seed, squads, **more)
     picks = [f'{name}{row}' for name in 'abcd' for row in range(3)]
     docks = [f'dock_{side}{row}' for side in 'we' for row in range(3)]
     for _ in range(tasks):
@@ -175,15 +179,8 @@ def test_a_robot_that_stops_in_an_aisle_causes_no_lasting_jam(tmp_path, fault, s
 
 
 @pytest.mark.slow
-def test_squads_share_aisles_and_their_bids_count_the_crowd(tmp_path):
-    site = crowded(tmp_path, 1, robots=9, squads=3, tasks=27)
-    ledgers = [robot.coordinator.ledger for robot in site.run.robots.values()]
-    site.until(lambda: all(ledger.crowding > 0.03 for ledger in ledgers), 100)
-    for robot in site.run.robots.values():
-        roadmap = robot.coordinator.config.roadmap
-        rows = [(roadmap.places[f'a{row}'], roadmap.places[f'd{row}']) for row in range(3)]
-        is_eastward = [roadmap.distance(a, d) < roadmap.distance(d, a) for a, d in rows]
-        assert is_eastward == [True, False, True]
+def test_squads_share_aisles(tmp_path):
+    site = crowded(tmp_path, 1, robots=9, squads=3, tasks=27, has_neighbours=False)
     site.until_all_done(400)
 
 

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Schematic drawings of rules: leases, the reservations of aisles, the takeover of a mission."""
+"""Schematic drawings of rules: leases, held floor, the takeover of a mission."""
 
 from __future__ import annotations
 
@@ -48,45 +48,23 @@ def leases() -> Figure:
 
 
 def reservations() -> Figure:
-    """An aisle of three pieces changes its direction."""
-    figure, axes = _canvas((10, 5.2), (-3, 12), (-6.7, 1.1))
+    """Two robots take turns in a corridor."""
+    figure, axes = _canvas((10, 2.9), (-3.6, 12.6), (-2.1, 2.1))
     axes.set_aspect('equal')
-    phases = (
-        (
-            '1. C waits for A. One later request, that of B, may overtake C and follow A.',
-            (1, 1, 1),
-            {'A': (4.0, 0), 'B': (1.2, 0), 'C': (10.3, 0.55)},
-        ),
-        (
-            '2. B releases the slots behind it. D must queue behind C, so the aisle empties.',
-            (0, 0, 1),
-            {'A': (10.6, -0.4), 'B': (7.0, 0), 'C': (10.3, 0.55), 'D': (-1.3, -0.55)},
-        ),
-        (
-            '3. C gets all the westbound slots at once. D goes next.',
-            (-1, -1, -1),
-            {'B': (11.2, -0.4), 'C': (8.2, 0), 'D': (-1.3, -0.55)},
-        ),
+    for side in (-2.0, 0.6):
+        axes.add_patch(Rectangle((0, side), 9, 1.4, color='0.8'))
+    robots = (
+        ('A', BLUE, [(3.0, 0), (6.2, 0)], [(6.2, 0), (12.0, 0)]),
+        ('B', YELLOW, [(10.4, 1.3)] * 2, [(10.4, 1.3), (9.4, 0.12), (-3.0, 0.12)]),
     )
-    for row, (title, slots, robots) in enumerate(phases):
-        y = -2.7 * row - 0.3
-        axes.text(-2.8, y + 1.1, title, weight='bold')
-        for side in (-0.75, 0.45):
-            axes.add_patch(Rectangle((0, y + side), 9, 0.3, color='0.6'))
-        for piece, direction in enumerate(slots):
-            colour = {1: BLUE, -1: YELLOW, 0: 'white'}[direction]
-            axes.add_patch(Rectangle((3 * piece, y - 0.45), 3, 0.9, fc=colour, ec='0.6'))
-            if not direction:
-                axes.text(3 * piece + 1.5, y, 'free', ha='center', va='center', size=9)
-        for name, (x, aside) in robots.items():
-            direction = -1 if name == 'C' else 1
-            colour = YELLOW if direction < 0 else BLUE
-            axes.add_patch(Circle((x, y + aside), 0.3, fc=colour, ec=INK, zorder=3))
-            axes.text(x, y + aside, name, ha='center', va='center', weight='bold')
-            if abs(aside) > 0.5:
-                axes.text(x - 0.85 * direction, y + aside, 'waits', ha='center', va='center')
-            else:
-                _arrow(axes, (x + 0.3 * direction, y + aside), (x + 0.8 * direction, y + aside))
+    for name, colour, held, planned in robots:
+        axes.plot(*zip(*held, strict=True), color=colour, lw=38, alpha=0.5, solid_capstyle='round')
+        axes.plot(*zip(*planned, strict=True), color=INK, lw=1, ls='--')
+        _arrow(axes, (planned[-1][0] * 0.98, planned[-1][1]), planned[-1])
+        axes.add_patch(Circle(held[0], 0.25, fc=colour, ec=INK, zorder=3))
+        axes.text(*held[0], name, ha='center', va='center', weight='bold')
+    axes.text(4.5, -1.3, 'A holds the strip ahead of it. Dashed lines are plans.', ha='center')
+    axes.text(4.5, 1.3, 'B is planned after A, and waits beside the lane.', ha='center')
     return figure
 
 

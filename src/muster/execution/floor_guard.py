@@ -182,9 +182,9 @@ class FloorGuard:
         if not (self.is_waiting and spec is not None):
             return step if share == 1.0 else replace(step, command=self._command)
         grant = self._permit.grant if self._permit and not self._has_lapsed else None
-        awaited = 'traffic control' if grant is None else grant.waits_for
+        awaited = 'the leader' if grant is None else grant.waits_for
         is_said = not awaited or step.activity.startswith('waiting') or step.outcome is not None
-        activity = step.activity if is_said else f'waiting for {awaited}'
+        activity = step.activity if is_said else f'waiting for floor from {awaited}'
         return replace(step, command=self._command, activity=activity)
 
     def _path(self, view: BodyView, wish: Twist2D) -> list[complex]:

@@ -30,6 +30,9 @@ QUEUES_M = 30.0
 """[m] up to which a body that is led to a waiting spot keeps its place in the queue."""
 WAITS_M = 3.0
 """[m] before a zone from which on a body goes and waits, if the zone is not its own."""
+YIELDS_AFTER_S, YIELDS_S, STANDS_M = 20.0, 1.5, 0.3
+"""[s] of standing after which a body returns its zone, [s] for how long, and [m] that is no
+walk."""
 LOOKS_S = 1.5
 """[s] for which a command is taken to go on: a body needs some of it to come to a stop."""
 EDGE_M = 0.15
@@ -51,6 +54,8 @@ class Gate:
         self._zones = zones
         self._guide = Guide(aisles, spots) if aisles else None
         self._spot = ZoneSpot(zones, spots)
+        self._stands = (Pose2D(0.0, 0.0), math.inf)
+        self._yields_until = -math.inf
 
     def conditions(self, known: RouteConditions, here: Pose2D) -> RouteConditions:
         """The conditions under which this body is to plan its routes."""
@@ -82,6 +87,8 @@ class Gate:
             if not zone and view is not None and view.is_led and self.whereabouts.zone:
                 zone, metres = self._zones.ahead(way, QUEUES_M)
                 zone = zone if zone == self.whereabouts.zone else ''
+        if view is not None and self._yields(bool(word.zone) and not is_inside, here, view):
+            zone, metres = '', math.inf
         self.wait_at, demand = None, Demand()
         if zone != self.whereabouts.zone:
             self._spot.forget()
@@ -103,6 +110,16 @@ class Gate:
             return dataclasses.replace(step, command=slower)
         turn = Twist2D(0.0, 0.0, 0.0 if is_inside else step.command.wz)
         return dataclasses.replace(step, command=turn, activity=f'waiting for {entered}')
+
+    def _yields(self, holds_zone: bool, here: Pose2D, view: BodyView) -> bool:
+        """A body that is led and stands before its zone returns it for a moment, because the
+        robot that it waits for may need that zone in order to get out of the way."""
+        now, (at, since) = view.now_s, self._stands
+        if not (holds_zone and view.is_led) or separation(at, here) > STANDS_M:
+            self._stands = (here, now)
+        elif now - since > YIELDS_AFTER_S:
+            self._yields_until = now + YIELDS_S
+        return now < self._yields_until
 
     def _let_into_aisle(
         self, guide: Guide, step: SkillStep, view: BodyView, permit: Permit

@@ -22,7 +22,7 @@ from muster.runtime.costs import load_costs, with_granted
 from muster.runtime.cron import next_cron
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.team_file import Allocation, Coordination, Motion, SkillEntry, Team
-from muster.runtime.files.world_file import PARKING, World
+from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import floor_graph_of, traffic_of
 
 DAY_S = 86400.0
@@ -88,7 +88,7 @@ def coordinator_config(
         floor=floor_graph_of(world, FloorConfig(**team.body.model_dump())),
         aisles=aisles,
         spots=spots,
-        parking=tuple(sorted(n for n, place in world.places.items() if place.kind == PARKING)),
+        starts={name: team.start_pose(name) for name in names},
     )
 
 

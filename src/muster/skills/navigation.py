@@ -229,6 +229,10 @@ class Navigator:
             return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
         self._heed_surroundings(body)
         self._headway_s = self._patience_s = body.now_s
+        if body.wait_at is None:
+            self._looks_at_s = body.now_s + LOOKS_AROUND_S
+        elif body.now_s >= self._looks_at_s:
+            self._look_around(body)
         if not self._route or self._led_at is None or gap(here, self._led_at) > LED_M:
             self._led_at = here
             if not self._plan(body):

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import math
 import random
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
 
 from msgspec.structs import replace
@@ -29,7 +29,7 @@ from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport, F
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
 from muster.core.site.rules import RouteConditions
-from muster.core.types import ProtocolError, RobotId
+from muster.core.types import Pose2D, ProtocolError, RobotId
 
 KINDS = 'floor.'
 """What the kinds of all its messages begin with."""
@@ -45,6 +45,10 @@ IDLE_ROUND_S = 0.5
 BLOCKED_S = 20.0
 """[s] for which a silent robot holds up another before operators are alerted."""
 PROPOSAL = 'floor'
+UNPROTECTED = (
+    'robots do not reserve floor, and can collide, because a member has never been heard or runs '
+    'release 0.2 or older; start or upgrade it, or dismiss it'
+)
 
 
 @dataclass
@@ -65,6 +69,7 @@ class FloorService:
 
     Parameters
     ----------
+    starts : where the team file has the robots.
     top : the robot's replica of the team's ledger, if it has one.
     seats : the robots that may lead the team.
     """
@@ -73,6 +78,7 @@ class FloorService:
         self,
         me: RobotId,
         graph: FloorGraph,
+        starts: Mapping[RobotId, Pose2D],
         rng: random.Random,
         top: Callable[[], Replica | None],
         seats: Callable[[], Collection[RobotId]],
@@ -83,6 +89,7 @@ class FloorService:
         self.due = math.inf
         """Steady time at which `tick` is next needed."""
         self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
+        self._starts = starts
         self._life = 0
         self._request: FloorRequest | None = None
         self._sent: FloorReport | None = None
@@ -93,7 +100,8 @@ class FloorService:
         self._term = -1
         self._clients: dict[RobotId, _Client] = {}
         self._round_at = self._decided_at = -math.inf
-        self._alert = ''
+        self._missing_since = math.inf
+        self._alerts: dict[str, str] = {}
 
     @property
     def peers(self) -> frozenset[RobotId]:
@@ -208,11 +216,13 @@ class FloorService:
             top.is_awake and top.is_settled and top.ledger.all_have(Feature.FLOOR)
         ):
             self.controller, self._clients = None, {}
-            self._warn('')
+            self._warn('floor_blocked', '')
             return None
         if self.controller is None or self._term != top.raft.term:
             self._term, self._clients = top.raft.term, {}
             self.controller = TrafficController(self._graph, top.ledger.floor, now)
+            if not top.ledger.floor:
+                self.controller.expect(self._starts, now)
         return top
 
     def _reported(
@@ -241,6 +251,10 @@ class FloorService:
 
     def _control(self, now: float) -> None:
         top, controller = self._follow_term(now), self.controller
+        known = self._top()
+        is_missing = top is None and known is not None and known.is_settled
+        self._missing_since = min(self._missing_since, now) if is_missing else math.inf
+        self._warn('floor_unprotected', UNPROTECTED * (now - self._missing_since > BLOCKED_S))
         if top is None or controller is None:
             return
         if top.is_under_way(PROPOSAL):
@@ -258,7 +272,7 @@ class FloorService:
                 one.goals or one.path or one.makes_room for one in controller.walkers.values()
             )
             self._round_at = now + (2 * ROUND_S if is_busy else IDLE_ROUND_S)
-            self._warn(_blockage(controller, now))
+            self._warn('floor_blocked', _blockage(controller, now))
             if holds:
                 top.propose(PROPOSAL, SetFloor(holds))
                 self.due = min(self.due, now + 0.02)
@@ -284,10 +298,10 @@ class FloorService:
             client.answer, client.answered_at = grant, now
             self.outbox.send(robot, grant)
 
-    def _warn(self, text: str) -> None:
-        if text != self._alert:
-            self.outbox.warn(Warn('floor_blocked', bool(text), text or self._alert))
-            self._alert = text
+    def _warn(self, code: str, text: str) -> None:
+        if text != (before := self._alerts.get(code, '')):
+            self._alerts[code] = text
+            self.outbox.warn(Warn(code, bool(text), text or before))
 
 
 def _is_news(report: FloorReport, sent: FloorReport) -> bool:

@@ -26,7 +26,7 @@ from muster.core.floor.messages import FloorGrant, FloorReport, FloorRequest, Ho
 from muster.core.floor.timetable import Step, Timetable
 from muster.core.floor.walker import Walker
 from muster.core.site.rules import RouteConditions
-from muster.core.types import RobotId
+from muster.core.types import Pose2D, RobotId
 
 REFILL_M, AHEAD_M = 2.0, 3.0
 """[m] of route ahead below which a robot is granted more, and up to which."""
@@ -55,11 +55,23 @@ class TrafficController:
         self._table = Timetable(graph)
         self.dispatcher = Dispatcher(graph, self._table, self.walkers)
         self._settles_at = -math.inf
+        self._opens_at = -math.inf
         for robot, hold in holds.items():
-            request = FloorRequest(hold.strips[0], -1, is_working=True)
-            walker = Walker(robot, request, now, number=hold.number, granted=hold.strips)
-            self.walkers[robot] = walker
-            self._note_floor(walker)
+            self._admit(robot, hold, now)
+
+    def expect(self, starts: Mapping[RobotId, Pose2D], now: float) -> None:
+        """Begin on a floor of which the ledger knows nothing. No floor is given out until all
+        robots have reported, or some time has passed; those who have not then hold their start."""
+        self._opens_at = now + SILENT_S
+        for robot, at in starts.items():
+            line = [complex(at.x, at.y)]
+            if abs(line[0]) < 1e9:
+                self._admit(robot, Hold(0, (Strip.of(at.level, line, TRACK_M),)), now)
+
+    def _admit(self, robot: RobotId, hold: Hold, now: float) -> None:
+        request = FloorRequest(hold.strips[0], -1, is_working=True)
+        self.walkers[robot] = Walker(robot, request, now, number=hold.number, granted=hold.strips)
+        self._note_floor(self.walkers[robot])
 
     def heard(self, robot: RobotId, report: FloorReport, now: float) -> None:
         """Take a robot's newest report."""
@@ -105,6 +117,8 @@ class TrafficController:
     ) -> dict[RobotId, Hold]:
         """Plan and grant, given the ledger's records. Returns the changes to those, which must be
         committed before this is called again."""
+        if now < self._opens_at and any(x.request.number < 0 for x in self.walkers.values()):
+            return {}
         self.dispatcher.heed(conditions)
         for walker in self.walkers.values():
             if not walker.is_silent and now - walker.heard_at > SILENT_S:

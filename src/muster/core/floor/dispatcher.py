@@ -18,7 +18,7 @@ import numpy as np
 
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats, Segment, is_near, segments
-from muster.core.floor.graph import ON_LANE_S, FloorGraph
+from muster.core.floor.graph import ANY_ZONE, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.search import MOST_VISITS, Query, Search
 from muster.core.floor.timetable import Step, Timetable
 from muster.core.floor.walker import Walker
@@ -209,9 +209,12 @@ class Dispatcher:
             self._drop_if_stale(walker)
             return []
         way = [(step.a, step.b) for step in steps] or [(query.start, query.start)]
-        if blockers := self._blockers(walker, steps):
-            self._make_room(blockers, way)
-            steps = self._search(query)
+        count = next((n for n, x in enumerate(steps, 1) if x.stay_s is not None), 0)
+        wanted = steps
+        for part in (count, len(wanted)) if self._blockers(walker, wanted) else ():
+            self._make_room(self._blockers(walker, wanted[:part]), way[: part or 1])
+            if (steps := self._search(query)) is not None:
+                break
         if steps is None:
             return way
         self._adopt(walker, steps)
@@ -323,11 +326,14 @@ class Dispatcher:
         parks = bool(graph.parking) and walker.can_make_room
 
         def cost(spot: int) -> float:
-            if spot < 0 or spot in in_the_way:
+            if spot < 0 or spot in in_the_way or graph.rest_s[spot] >= NEVER_S:
                 return math.inf
             return graph.rest_s[spot] + NOT_PARKING_S * (parks and spot not in graph.parking)
 
-        steps = self._search(replace(self._rest_query(walker, kept), rest_s=cost))
+        query = replace(self._rest_query(walker, kept), rest_s=cost)
+        steps = self._search(query)
+        if steps is None and walker.can_make_room:  # its errand will queue for the zone
+            steps = self._search(replace(query, metres=self._arc_metres(ANY_ZONE, query.speed)))
         if steps is not None:
             self._table.replace(walker.name, kept, steps)
             walker.makes_room = walker.can_make_room

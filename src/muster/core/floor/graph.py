@@ -46,6 +46,8 @@ TOLERANCE_M = 0.005
 """[m] by which conflicts are overestimated, so that rounding hides none."""
 
 
+ANY_ZONE = '*'
+"""In place of the name of the zone that a robot may walk in."""
 OBSTACLE_M = 0.7
 """[m] that a route keeps from a point of an obstacle."""
 ZONE_EDGE_M = 0.3
@@ -165,7 +167,7 @@ class FloorGraph:
                 elif limit := rules.speed_limits.get(way):
                     metres[arc] = max(metres[arc], lengths[move] * speed / limit)
         for name, moves in self._zone_moves.items():
-            if name != zone:
+            if zone not in (name, ANY_ZONE):
                 metres.reshape(-1, 2)[moves] = np.inf
         return metres
 

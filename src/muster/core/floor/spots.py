@@ -99,14 +99,14 @@ def beside_lanes(pieces: LanePieces, room: Clearance, spacing_m: float, reach_m:
     around = np.exp(0.25j * np.pi * np.arange(8))
     anchors = np.concatenate((anchors, np.repeat(pieces.points[ends], 8)))
     sides = np.concatenate((sides, np.tile(around, len(ends))))
-    out_m = spacing_m + 0.05
+    out_m = spacing_m + 0.15
     chosen = _Thinning()
-    for share in (1.0, 2.0, 0.85, 0.7, 0.55):
+    for share in (1.0, 2.0, 0.9, 0.75, 0.6, 0.48):
         if share * out_m > max(reach_m, out_m):
             continue
         points = rounded(np.asarray(anchors + share * out_m * sides))
         kept = np.flatnonzero(room(points) >= ROOM_M)
-        least_m = spacing_m + 0.01 if share >= 1.0 else 0.5 * spacing_m + 0.01
+        least_m = spacing_m + 0.01 if share >= 0.9 else 0.5 * spacing_m + 0.01
         kept = kept[pieces.near(points[kept])[1][:, 0] >= least_m]
         kept = kept[chosen.could_add(points[kept])]
         kept = kept[least_along(room, anchors[kept], points[kept]) >= 0.3]

@@ -135,7 +135,9 @@ class Host:
         """None for a body that takes up no room."""
         if config.floor is not None:
             dice = random.Random(f'{config.me}/{now.steady}/{now.node}')
-            self.traffic = FloorService(config.me, config.floor, dice, self._top, self._top_seats)
+            self.traffic = FloorService(
+                config.me, config.floor, config.starts, dice, self._top, self._top_seats
+            )
         own = tuple(records.get('', ()))
         if not above:
             self._note_machines(Coordinator(config, own, rng, now, time=self.time))

@@ -1,8 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Traffic in aisles, where robots cannot pass each other: finding them, reserving a passage
-through them, and where to wait for one. docs/traffic.md has the design.
+"""The reservation of aisles, as release 0.2 does it.
 
-May import `muster.core.site` and `muster.core.types`.
+A team uses it only until its last robot is upgraded and `muster.core.floor` takes over.
 """

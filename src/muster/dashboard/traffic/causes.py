@@ -106,6 +106,8 @@ class Classifier:
             return Wait(cause, name, is_stated=True)
         if name == 'an aisle':
             return Wait(Cause.AISLE, is_stated=True)
+        if name.startswith('floor from '):
+            return Wait(Cause.BLOCKED, is_stated=True)
         if name.startswith('a mate at '):
             return Wait(Cause.PARTNERS, is_stated=True)
         return Wait(Cause.OTHER, name, is_stated=True)

@@ -243,7 +243,8 @@ class World(Strict):
     """[m/s] by which routes weigh speed limits and lifts against distance. A team replaces it
     with its own `motion.speed`."""
     passing_m: float = Field(default=1.6, ge=0, le=10)
-    """Free width in which two robots can pass each other. Narrower lanes are aisles; 0: none."""
+    """Free width in which two robots can pass each other. Narrower lanes are aisles; 0: none. It
+    matters only while a robot of release 0.2 is a member."""
 
     @model_validator(mode='before')
     @classmethod

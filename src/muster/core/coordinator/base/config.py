@@ -92,8 +92,6 @@ class CoordinatorConfig:
     """Where robots follow each other in one direction at a time."""
     spots: Spots | None = None
     """Where robots stand without blocking anybody."""
-    parking: tuple[str, ...] = ()
-    """Places of the roadmap for idle robots."""
     next_cron: Callable[[str, str, float], float] = _no_cron
     """See `muster.runtime.cron.next_cron`."""
     learning: bool = False
@@ -104,6 +102,8 @@ class CoordinatorConfig:
     """Robots of one kind share what they learn."""
     floor: FloorGraph | None = None
     """Where bodies can stand and walk; None for bodies that take up no room."""
+    starts: Mapping[RobotId, Pose2D] = field(default_factory=dict)
+    """Where robots are taken to stand until they have reported for the first time."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -1,0 +1,179 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Teams whose robots have only odometry, in virtual time. The referees check I9 and I10."""
+
+import itertools
+
+import pytest
+
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.controller import TrafficController
+from muster.core.types import Pose2D, SetLane, TaskState, separation
+from muster.execution.skills import SkillStep, Twist2D
+from muster.simulation.faults import Partition
+from muster.simulation.run import REAL_SKILLS
+
+from .floors import Site, closet, hall, shelves, two_rooms
+
+
+def blind(tmp_path, world, starts, **more):
+    return Site(tmp_path, world, starts, has_neighbours=False, **more)
+
+
+def run_for(site, seconds):
+    site.run.agenda.run(site.run.agenda.now + seconds)
+
+
+def attempts_failed(site):
+    return sum(len(task.failed_on) for task in site.run.ledger.tasks.values())
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.parametrize('radius_m', [0.25, 0.45])
+def test_robots_that_swap_ends_keep_their_distance(tmp_path, radius_m, squads):
+    site = blind(
+        tmp_path, hall(4, 1), [(0, 0), (6, 0)], squads=squads, body={'radius_m': radius_m}
+    )
+    site.submit('p0_0', 'p3_0')
+    site.submit('p3_0', 'p0_0')
+    site.until(lambda: site.pose('r0').x > site.pose('r1').x, 30)
+    site.until_all_done(30)
+    assert site.run.traffic.crowd.least_gap_m > FloorConfig(radius_m).apart_m
+
+
+def test_a_skill_without_a_path_cannot_walk_into_a_robot_at_work(tmp_path, monkeypatch):
+    class Charger:
+        def __init__(self, spec, world):
+            pass
+
+        def step(self, body):
+            return SkillStep(Twist2D(0.6))
+
+    monkeypatch.setitem(REAL_SKILLS, 'go_to', Charger)
+    site = blind(tmp_path, hall(4, 1), [(0, 0), (6, 0)])
+    site.submit('p3_0', kind='inspect', duration_s=60.0)
+    run_for(site, 2)
+    site.submit('p0_0')
+    run_for(site, 40)
+    assert 0.6 < separation(site.pose('r0'), site.pose('r1')) < 1.5
+
+
+def test_robots_that_start_too_near_each_other_walk_apart(tmp_path):
+    site = blind(tmp_path, hall(3, 2), [(2, 0), (2.6, 0)])
+    site.submit('p0_1')
+    site.submit('p2_1')
+    site.until_all_done(40)
+    assert site.run.traffic.crowd.least_gap_m > 0.55
+
+
+def test_jobs_at_one_station_take_turns_and_use_no_retry(tmp_path):
+    site = blind(tmp_path, hall(3, 3), [(0, 0), (4, 0), (0, 4)])
+    for _ in range(3):
+        site.submit('p1_1', kind='inspect', duration_s=80.0)
+    site.until_all_done(320)
+    assert attempts_failed(site) == 0
+
+
+def test_robots_of_one_task_stop_beside_each_other(tmp_path):
+    site = blind(tmp_path, hall(4, 2), [(0, 0), (0, 2)])
+    site.submit('p3_0', robots=2, kind='inspect', duration_s=20.0)
+    bodies = [robot.body for robot in site.run.robots.values()]
+    site.until(lambda: all(body.last.activity.startswith('looking') for body in bodies), 40)
+    assert all(separation(body.pose, Pose2D(6, 0)) < 2.5 for body in bodies)
+    site.until_all_done(30)
+
+
+@pytest.mark.parametrize('victim', ['leader', 'follower'])
+def test_a_dead_robot_keeps_its_floor_through_elections(tmp_path, victim):
+    starts = [(1, 1.8), (2.3, 1.8), (1, 3.0)]
+    site = blind(tmp_path, shelves(rows=1), starts)
+    leader = site.run.leader
+    name = leader if victim == 'leader' else next(x for x in site.run.robots if x != leader)
+    site.submit('dock_e0', robot=name)
+    site.until(lambda: site.pose(name).x > 8, 40)
+    site.run.robots[name].crash()
+    site.submit('e0')
+    run_for(site, 60)
+    assert site.run.leader not in ('', name)
+    assert all(site.pose(one).x < 6 for one in site.run.robots if one != name)
+    assert site.ended() == site.ended(TaskState.FAILED) == 0
+    site.run.robots[name].boot()
+    site.until_all_done(120)
+
+
+def test_a_robot_that_is_cut_off_stops_and_the_others_go_round_it(tmp_path):
+    site = blind(tmp_path, shelves(rows=2), [(1, 1.8), (2.3, 1.8), (1, 4.2)])
+    site.submit('dock_e0', robot='r1', exclusive=False)
+    site.until(lambda: site.pose('r1').x > 7, 40)
+    site.run.inflict(Partition(at=0.0, lasts_s=70.0, side=('r1',)))
+    run_for(site, 5)
+    stopped_at = site.pose('r1')
+    site.submit('dock_w0', 'e0', robot='r0')
+    site.until(lambda: site.ended() == 1, 60)
+    assert site.run.bites['messages cut by a partition']
+    assert site.pose('r1') == stopped_at
+    site.until_all_done(90)
+
+
+@pytest.mark.parametrize('is_zone', [False, True])
+def test_an_idle_robot_comes_out_of_a_closet_that_another_needs(tmp_path, is_zone):
+    world = closet()
+    world['places']['east']['x'] = 5.0
+    if is_zone:
+        world['walls'][2:] = [
+            {'start': a, 'end': b}
+            for a, b in itertools.pairwise(([4, 2.3], [7, 2.3], [7, 3.7], [4, 3.7]))
+        ]
+        world['places'] |= {'end': {'x': 6.3, 'y': 3}}
+        world['lanes'].append(['east', 'end'])
+        world['zones'] = {'door': {'lanes': [['before', 'east']], 'width': 1.2}}
+    goal = 'end' if is_zone else 'east'
+    site = blind(tmp_path, world, [(1, 1.5), (1, 4.5)])
+    for robot in ('r0', 'r1'):
+        site.submit(goal, robot=robot)
+        site.until_all_done(120)
+    assert attempts_failed(site) == 0
+
+
+@pytest.mark.parametrize('rule', ['one_way', 'closed'])
+def test_planned_routes_obey_the_rules_of_lanes(tmp_path, monkeypatch, rule):
+    monkeypatch.setattr(TrafficController, '_met_on_path', lambda self, walker: walker)
+    world = hall(2, 3)
+    world['places'] = {n: {'x': 2 * at['x'], 'y': at['y']} for n, at in world['places'].items()}
+    world['bounds'][2] = 8
+    world['lanes'].remove(['p0_1', 'p1_1'])
+    world['one_way'] = [['p1_0', 'p0_0']] * (rule == 'one_way')
+    site = blind(tmp_path, world, [(0, 0), (0, 2)])
+    if rule == 'closed':
+        site.run.operators.ask(SetLane('shut', 'p0_0', 'p1_0', True))
+        run_for(site, 2)
+    site.submit('p1_0', robot='r0')
+    site.until(lambda: site.pose('r0').x > 2, 40)
+    assert site.run.robots['r0'].body.executor.guard.is_led
+    assert site.pose('r0').y > 2
+    site.until_all_done(40)
+
+
+@pytest.mark.parametrize('has_neighbours', [True, False])
+def test_robots_that_are_led_into_an_obstacle_take_another_route(
+    tmp_path, monkeypatch, has_neighbours
+):
+    monkeypatch.setattr(TrafficController, '_met_on_path', lambda self, walker: walker)
+    site = Site(tmp_path, shelves(), [(1, 1.8), (1, 4.2)], has_neighbours=has_neighbours)
+    site.run.terrain.put(Pose2D(9, 1.8))
+    site.submit('dock_e0', robot='r0')
+    site.until(lambda: site.pose('r0').x > 7.5, 30)
+    site.until_all_done(90)
+    assert attempts_failed(site) == 0
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize('seed', range(2))
+@pytest.mark.parametrize('world', [two_rooms(), closet()], ids=['rooms', 'closet'])
+def test_a_crowd_shares_a_doorway(tmp_path, world, seed):
+    site = blind(tmp_path, world, [(1, 1.5), (1, 4.5), (2.5, 1.5), (2.5, 4.5)], seed=seed)
+    for _ in range(6):
+        site.submit(*site.rng.sample(['east', 'west'], 2))
+    site.until_all_done(240)
+    assert attempts_failed(site) == 0
