@@ -8,4 +8,4 @@ tasks:
   - {name: look-at-scales, at: 1, kind: inspect, stops: [scales]}
   - {name: across, at: 8, kind: go_to, stops: [middle_west, middle_east]}
 faults:
-  - {at: 12, target: g1_1, failure: blocked_aisle, lane: [south_west, south_east]}
+  - {at: 12, target: g1_1, failure: blocked_aisle, lane: [north_west, north_east]}

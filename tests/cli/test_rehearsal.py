@@ -142,7 +142,8 @@ def test_a_robot_that_starts_low_charges(tmp_path: Path) -> None:
 
 def test_a_killed_robot_stands_mid_lane_and_another_takes_over(tmp_path: Path) -> None:
     kill = {'target': 'random', 'failure': 'process_kill', 'while_working': True}
-    stage = stage_in(tmp_path, [{}] * 3, faults=[kill | {'at': 1, 'restart_after_s': 1}])
+    robots = [{}, {'start': [-2, 0, 0]}, {'start': [-2, 2, 0]}]
+    stage = stage_in(tmp_path, robots, faults=[kill | {'at': 2.5, 'restart_after_s': 1}])
     rehearsal = Rehearsal(stage, 0)
     result = rehearsal.run()
     assert (result.violation, result.handovers) == ('', 1)
@@ -160,7 +161,9 @@ def test_an_obstacle_is_met_and_robots_of_all_squads_learn_of_it(tmp_path: Path)
         'walls': [{'start': [2, 1.1], 'end': [2, 7.5]}],
     }
     robots = [{}, {'squad': 'beta', 'start': [-2, 11, 0]}]
-    rehearsal = Rehearsal(stage_in(tmp_path, robots, world, faults=[block]), 0)
+    rehearsal = Rehearsal(
+        stage_in(tmp_path, robots, world, faults=[block], tasks=[GO | {'at': 3}]), 0
+    )
     result = rehearsal.run()
     assert result.violation == ''
     assert when(result, 'lane_blocked')[0] > when(result, 'task_started')[0] + 6.0

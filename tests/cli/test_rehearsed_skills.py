@@ -91,10 +91,12 @@ def test_a_task_ends_only_when_the_background_work_of_its_skill_has(tmp_path, in
     assert took_s(stage_in(tmp_path, tasks=[POLISH])) == pytest.approx(4 / 0.4 + 3, abs=0.6)
 
 
-def test_a_users_skill_that_walks_into_a_teammate_breaks_i9(tmp_path, install):
+def test_a_users_skill_that_heads_for_a_teammate_waits_until_it_has_made_room(tmp_path, install):
     install('Polish')
     stage = stage_in(tmp_path, [{}, {'start': [2, 0.2, 0]}], tasks=[POLISH | {'robot': 'r1'}])
-    assert played(stage)[0].violation.startswith('I9')
+    result, run = played(stage)
+    assert result.violation == ''
+    assert abs(run.robots['r2'].body.pose.y) > 0.8
 
 
 def test_a_users_skill_is_held_to_a_speed_limit_and_stopped_by_a_wall(tmp_path, install):

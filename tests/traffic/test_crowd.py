@@ -53,8 +53,8 @@ def test_the_referee_finds_a_jam(tmp_path, monkeypatch):
 def test_robots_that_follow_each_other_up_to_an_obstacle_all_back_out(tmp_path):
     site = Site(tmp_path, shelves(), [*WEST, (1, 4.2)], has_old_member=True)
     site.run.terrain.put(Pose2D(11, 1.8))
-    for first in ('dock_w0', 'w0'):
-        site.submit(first, 'dock_e0')
+    for stops in (('dock_w0', 'e0'), ('w0', 'dock_e0')):
+        site.submit(*stops)
     site.until(lambda: sum(site.pose(one).x > 9 for one in inside(site)) == 2, 40)
     site.until(lambda: site.run.ledger.blockers, 20)
     site.until_all_done(120)

@@ -39,8 +39,8 @@ def _example(info: types.Type, depth: int) -> Any:
             return {_example(key, depth - 1): _example(value, depth - 1)} if depth > 0 else {}
         case types.TupleType(item_types=items):
             return [_example(one, depth - 1) for one in items]
-        case types.CollectionType(item_type=item):
-            return [_example(item, depth - 1)] if depth > 0 else []
+        case types.CollectionType(item_type=item, min_length=least):
+            return [_example(item, depth - 1)] * max(int(depth > 0), least or 0)
         case types.EnumType(cls=cls):
             return next(iter(cls)).value
         case types.LiteralType(values=values):

@@ -36,7 +36,7 @@ class Authority:
         self.conditions = RouteConditions()
         """Closed and blocked lanes, as the coordinator last told."""
         self.floor: GrantFloor | None = None
-        """None until the team controls its floor."""
+        """None unless the team controls its floor."""
         self._word = Word()
         self._cleared = ClearZone('', 0)
 
@@ -50,7 +50,7 @@ class Authority:
 
     def grant_floor(self, effect: GrantFloor) -> None:
         """The coordinator passes on the traffic controller's answer."""
-        self.floor = effect
+        self.floor = effect if effect.is_enforced else None
 
     def reroute(self, effect: Reroute) -> None:
         """The coordinator says which lanes are closed or blocked."""

@@ -39,6 +39,8 @@ AHEAD_M, BESIDE_M = 1.0, 0.6
 BLOCKED_S, STUCK_S, FORGET_S = 2.0, 5.0, 15.0
 """[s] until a thing in the way counts as an obstacle, until an unseen one does, and for how
 long."""
+SKILL_STEERS_S = 9.0
+"""[s] for which the skill may then find its own way round, or report that there is none."""
 MOST_OBSTACLES = 12
 
 
@@ -61,7 +63,7 @@ class FloorGuard:
         self._itinerary = Itinerary([], [])
         self._is_enforced = self._has_lapsed = False
         self._command = STANDING
-        self._walked_at = self._held_until = -math.inf
+        self._walked_at = self._held_until = self._skill_steers_until = -math.inf
         self._refused_since = self._blocked_since = math.inf
         self._headway = (0j, math.inf)
         self._obstacles: dict[complex, float] = {}
@@ -105,7 +107,8 @@ class FloorGuard:
         assert held is not None
         before, self._itinerary = self._itinerary.goals, self._reader.read(step, here, zone, now)
         goals, grant = self._itinerary.goals, self._permit.grant if self._permit else None
-        self.is_led = self._is_enforced and bool(goals) and grant is not None and grant.is_led
+        may_lead = self._is_enforced and bool(goals) and now >= self._skill_steers_until
+        self.is_led = may_lead and grant is not None and grant.is_led
         if not self.is_led:
             self._blocked_since, self._headway = math.inf, (0j, math.inf)
             return step
@@ -116,10 +119,13 @@ class FloorGuard:
             stops_at = held.stops_at(here, self._command)
             if geometry.to_line(stops_at, ahead) > TRACK_M or not held.narrow_to(ahead):
                 return replace(step, command=STANDING)
-        line = held.line
+        line, degrees = held.line, grant.onward_deg if grant is not None else None
+        onward = 0j if degrees is None else cmath.rect(1.0, math.radians(degrees))
         if goals[0] in line[1:]:
-            line = line[: line.index(goals[0], 1) + 1]
-        command = steer(here, line, view.top_speed)
+            index = line.index(goals[0], 1)
+            after = line[index + 1] - goals[0] if index + 1 < len(line) else 0j
+            line, onward = line[: index + 1], after / abs(after) if after else 0j
+        command = steer(here, line, view.top_speed, onward)
         obstacle = self._look_ahead(view, line, now)
         if self._blocked_since < math.inf:
             command = STANDING
@@ -152,9 +158,7 @@ class FloorGuard:
         path = self._path(view, wish)
         is_shut_in = zone[1] != zone[0] and bool(self._zones.at(here))
         must_narrow = self.is_led and held.is_wide
-        is_idle = (
-            not path or is_shut_in or self._has_lapsed or self._blocked_since < now - BLOCKED_S
-        )
+        is_idle = not path or is_shut_in or self._has_lapsed
         if (is_idle or must_narrow) and now - self._walked_at > STOPS_S:
             held.shrink(here)
         self._note_refusal(share == 0.0, now)
@@ -163,13 +167,14 @@ class FloorGuard:
         )
         is_coupled = spec is not None and spec.robots_needed > 1 and view.is_holding
         itinerary = self._itinerary
+        must_steer = not itinerary.goals or now < self._skill_steers_until
         self.request = FloorRequest(
             held.strip,
             self._number,
             Strip.of(here.level, itinerary.goals) if itinerary.goals else None,
             Strip.of(here.level, path) if path else None,
             needs_floor=bool(path) and not self.is_led and (share < 0.5 or self._leaves(path)),
-            is_working=spec is not None and (is_coupled or is_shut_in or not itinerary.goals),
+            is_working=spec is not None and (is_coupled or is_shut_in or must_steer),
             waits=bool(itinerary.zone) and itinerary.zone == zone[1] and len(itinerary.goals) == 1,
             stay_s=min(spec.duration_s, 1e9) if spec is not None and itinerary.is_whole else 0.0,
             speed=min(max(view.top_speed, 0.01), 100.0),
@@ -223,6 +228,7 @@ class FloorGuard:
         self._blocked_since = min(self._blocked_since, now) if things else math.inf
         if now - self._blocked_since > BLOCKED_S:
             self._obstacles |= {_coarse(at): now for at in things}
+            self._skill_steers_until = now + SKILL_STEERS_S
         is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
         if not is_pressing or abs(here - self._headway[0]) > 0.1:
             self._headway = (here, now)

@@ -22,25 +22,39 @@ RESTS_M = 0.12
 TURN_GAIN, TURN_LIMIT = 2.0, 0.8
 SIDESTEP_LIMIT, RETREAT_LIMIT = 0.25, 0.35
 """[m/s] that a humanoid manages sideways and backwards."""
+FACES_M, LEADS_RAD = 1.4, 0.4
+"""[m] along the line that the body turns towards, and [rad] by which it may turn ahead of its
+walk."""
 
 
-def steer(here: Pose2D, line: Sequence[complex], top_speed: float) -> Twist2D:
-    """The command that moves a body straight along a line, while it turns to face that way."""
-    at = complex(here.x, here.y)
+def steer(here: Pose2D, line: Sequence[complex], top_speed: float, onward: complex = 0) -> Twist2D:
+    """The command that moves a body straight along a line, while it turns to face that way.
+
+    Parameters
+    ----------
+    onward : the direction in which the body will go on from the end, as a unit vector; or 0.
+    """
+    at, to_body = complex(here.x, here.y), cmath.rect(1.0, -here.yaw)
     if len(line) == 1 and abs(line[0] - at) < RESTS_M:
-        return Twist2D()
+        error = cmath.phase(onward * to_body) if onward else 0.0
+        return Twist2D(0.0, 0.0, _turn(error) if abs(error) > LEADS_RAD / 2 else 0.0)
     for metres in LOOK_AHEAD_M:
         part = geometry.prefix(line, metres)
         if all(geometry.to_segment(x, part[0], part[-1]) <= CUT_M for x in part[1:-1]):
             break
     else:
         part = list(line[:2])
-    offset = (part[-1] - at) * cmath.rect(1.0, -here.yaw)
+    offset = (part[-1] - at) * to_body
     if not offset:
         return Twist2D()
     heading, speed = offset / abs(offset), min(top_speed, LEAST_SPEED + GAIN * abs(offset))
     speed = min(speed, SIDESTEP_LIMIT / max(abs(heading.imag), 1e-9))
     if heading.real < 0:
         speed = min(speed, RETREAT_LIMIT / -heading.real)
-    turn = max(-TURN_LIMIT, min(TURN_LIMIT, TURN_GAIN * cmath.phase(offset)))
-    return Twist2D(speed * heading.real, speed * heading.imag, turn)
+    far = (geometry.prefix([*line, line[-1] + onward], FACES_M)[-1] - at) * to_body
+    lead = max(-LEADS_RAD, min(LEADS_RAD, cmath.phase(far / heading)))
+    return Twist2D(speed * heading.real, speed * heading.imag, _turn(cmath.phase(offset) + lead))
+
+
+def _turn(error: float) -> float:
+    return max(-TURN_LIMIT, min(TURN_LIMIT, TURN_GAIN * error))

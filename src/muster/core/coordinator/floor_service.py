@@ -42,6 +42,8 @@ SEEK_S = 1.5
 ROUND_S = 0.1
 """[s] between two rounds of the controller, and so between its entries in the ledger."""
 IDLE_ROUND_S = 0.5
+ENABLES_S = 3.0
+"""[s] from its first lease for which a robot of a new team expects traffic control to begin."""
 BLOCKED_S = 20.0
 """[s] for which a silent robot holds up another before operators are alerted."""
 PROPOSAL = 'floor'
@@ -90,7 +92,8 @@ class FloorService:
         """Steady time at which `tick` is next needed."""
         self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
         self._starts = starts
-        self._life = 0
+        self._life = rng.getrandbits(31)
+        self._gives_up_at = math.inf
         self._request: FloorRequest | None = None
         self._sent: FloorReport | None = None
         self._grant: FloorGrant | None = None
@@ -159,11 +162,8 @@ class FloorService:
 
     def _report(self, coordinator: Coordinator, now: float) -> None:
         request, sent = self._request, self._sent
-        if request is None or not coordinator.ledger.all_have(Feature.FLOOR):
+        if request is None or not self._is_enabled(coordinator, now):
             return
-        if not self._is_enforced:
-            self._is_enforced, self._life = True, self._rng.getrandbits(31) + 1
-            self.outbox.grant_floor(GrantFloor(None, -math.inf))
         if coordinator.namesake or coordinator.replica.has_left:
             return
         if coordinator.is_making_room:
@@ -178,6 +178,18 @@ class FloorService:
             if contact:
                 self.outbox.send(contact, report)
         self.due = min(self.due, sent.sent_at + period_s)
+
+    def _is_enabled(self, coordinator: Coordinator, now: float) -> bool:
+        """Whether the team controls its floor. A new team's bodies wait a moment for that."""
+        ledger = coordinator.ledger
+        is_enabled = ledger.all_have(Feature.FLOOR)
+        if not is_enabled and coordinator.has_lease(now):
+            self._gives_up_at = min(self._gives_up_at, now + ENABLES_S)
+        is_enforced = is_enabled or not (ledger.enabled or now >= self._gives_up_at)
+        if is_enforced != self._is_enforced:
+            self._is_enforced = is_enforced
+            self.outbox.grant_floor(GrantFloor(None, -math.inf, is_enforced))
+        return is_enabled
 
     def _find_controller(self, now: float) -> RobotId:
         top = self._top()
@@ -316,7 +328,7 @@ def _is_news(report: FloorReport, sent: FloorReport) -> bool:
 
 
 def _gist(grant: FloorGrant) -> tuple[object, ...]:
-    return grant.number, grant.is_led, grant.make_room_at, grant.is_beside
+    return grant.number, grant.is_led, grant.make_room_at, grant.is_beside, grant.onward_deg
 
 
 def _blockage(controller: TrafficController, now: float) -> str:

@@ -15,6 +15,7 @@ Safety rests on this module alone, and on no plan, estimate or clock:
 
 from __future__ import annotations
 
+import cmath
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -96,7 +97,7 @@ class TrafficController:
         goals = graph.line(request.goals) if request.goals else []
         if goals != walker.goals:
             if not goals or goals != walker.goals[-len(goals) :]:
-                walker.wants_since, walker.fails_since = now, math.inf
+                walker.wants_since, walker.fails_since, walker.yielded_s = now, math.inf, 0.0
                 walker.plans_at = walker.checks_at = walker.must_steer_until = -math.inf
                 walker.is_beside, walker.waits_for = False, ''
             walker.goals = goals
@@ -152,7 +153,8 @@ class TrafficController:
         is_fresh : that grant was made by this controller, for this process of the robot.
         """
         walker, level = self.walkers[robot], self.walkers[robot].request.held.level
-        end = self._table.plans[robot][-1].b
+        plan = self._table.plans[robot]
+        end, onward = plan[-1].b, next((x.b - x.a for x in plan if not x.is_held), None)
         return FloorGrant(
             life,
             heard_at,
@@ -162,6 +164,7 @@ class TrafficController:
             self._graph.pose(level, end) if walker.makes_room and walker.can_make_room else None,
             walker.is_beside,
             walker.waits_for,
+            round(math.degrees(cmath.phase(onward))) if onward else None,
         )
 
     # What robots hold

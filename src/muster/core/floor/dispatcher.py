@@ -33,6 +33,10 @@ RETRY_S, REVIEW_S = 0.7, 2.0
 """[s] between attempts for a robot without a route, and between looks for a quicker one."""
 GAIN_S = 1.0
 """[s] of waiting from which a quicker route is looked for, and by which it must be quicker."""
+PAUSES, MOST_PAUSE_S = (0.0, 0.5, 0.2), 20.0
+"""Shares of a robot's wait for which the others are taken to pause, in turn, and the most [s]."""
+YIELDS_S = 40.0
+"""[s] by which a robot may be delayed for the team's gain, on the way to one set of goals."""
 LATE_S = 4.0
 """[s] by which a robot with a new goal may hold up those who were to follow it."""
 HANDOVER_S = 1.0
@@ -165,20 +169,40 @@ class Dispatcher:
     # New plans
 
     def _improve(self, walker: Walker) -> None:
+        """Look for a quicker plan for a robot that is held up, as if the others paused for a
+        while.
+
+        It is kept if it saves the team time, and delays nobody beyond a bound.
+        """
         walker.plans_at = self._now + REVIEW_S
         self._retime()
-        plan, index = self._table.plans[walker.name], self._goal_index(walker) or 0
-        walks_s = sum(step.seconds for step in plan[: index + 1])
-        if plan[index].is_held or plan[index].ends - self._now - walks_s < 2 * GAIN_S:
+        table, index = self._table, self._goal_index(walker) or 0
+        plan, held = table.plans[walker.name], table.held(walker.name)
+        waits_s = plan[index].ends - self._now - sum(step.seconds for step in plan[: index + 1])
+        if index < held or waits_s < 2 * GAIN_S:
             return
-        query = self._query(walker)
-        by = plan[index].ends - GAIN_S
+        walker.reviews += 1
+        pause_s = min(MOST_PAUSE_S, waits_s * PAUSES[walker.reviews % len(PAUSES)])
+        before, times, old = self._arrivals(), table.times(), plan[held:]
+        table.retime(self._now, dict.fromkeys(table.plans.keys() - {walker.name}, pause_s))
+        query, by = self._query(walker), before[walker] - GAIN_S
         steps = self._search(replace(query, by=by), REVIEW_VISITS) if query is not None else None
-        if steps is None:
-            walker.plans_at += REVIEW_S
-        arrives = next((step.ends for step in steps or () if step.stay_s is not None), math.inf)
-        if steps is not None and arrives < by:
-            self._adopt(walker, steps)
+        if steps and any(x.stay_s is not None and x.b == plan[index].b for x in steps):
+            table.replace(walker.name, held, steps)
+            table.retime(self._now, {})
+            losses = {one: at - before[one] for one, at in self._arrivals().items()}
+            is_fair = all(one.yielded_s + loss <= YIELDS_S for one, loss in losses.items())
+            if is_fair and sum(losses.values()) < -GAIN_S:
+                for one, loss in losses.items():
+                    one.yielded_s += max(0.0, loss)
+                return
+            table.replace(walker.name, held, old)
+        table.restore(times)
+
+    def _arrivals(self) -> dict[Walker, float]:
+        """When each robot with a plan through its goals is expected at the last of them."""
+        found = ((one, self._goal_index(one)) for one in self._walkers.values())
+        return {one: self._table.plans[one.name][n].ends for one, n in found if n is not None}
 
     def _plan(self, walker: Walker) -> None:
         walker.plans_at, walker.is_beside = self._now + RETRY_S, False

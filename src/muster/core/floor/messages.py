@@ -114,6 +114,8 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     is_beside: bool = False
     """Its goal is taken by its crew, and it has come as near as it can."""
     waits_for: RobotId = ''
+    onward_deg: Annotated[int, msgspec.Meta(ge=-180, le=180)] | None = None
+    """The direction in which its plan goes on after the floor that it holds."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

@@ -149,6 +149,15 @@ class Timetable:
         for step in last.values():
             step.leaves = math.inf
 
+    def times(self) -> list[tuple[Step, float, float, float]]:
+        """All estimates, for `restore`."""
+        return [(x, x.starts, x.ends, x.leaves) for plan in self.plans.values() for x in plan]
+
+    def restore(self, times: Iterable[tuple[Step, float, float, float]]) -> None:
+        """Go back to earlier estimates of the same steps."""
+        for step, starts, ends, leaves in times:
+            step.starts, step.ends, step.leaves = starts, ends, leaves
+
     def ahead_of(self, step: Step) -> Iterator[Step]:
         """The steps that go before a step and are not held yet."""
         return (x for x in step.conflicts if not x.is_held and x.starts < step.starts)

@@ -48,6 +48,9 @@ class Walker:
     """When it is next checked whether its skill may steer."""
     waits_for_goals: list[complex] = field(default_factory=list)
     """The goals for which its plan leads to a waiting spot."""
+    reviews: int = 0
+    yielded_s: float = 0.0
+    """By how much its present plan has been delayed in favour of others."""
     fails_since: float = math.inf
     busy_since: float = math.inf
     """Since when it could not be moved."""

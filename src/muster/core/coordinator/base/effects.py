@@ -76,12 +76,14 @@ class ClearZone(msgspec.Struct, frozen=True):
 
 
 class GrantFloor(msgspec.Struct, frozen=True):
-    """From the first of these on, the body moves only on floor that it holds."""
+    """The body may move only on floor that it holds."""
 
     grant: FloorGrant | None
     """The traffic controller's newest answer."""
     until: float
     """Steady time at which the body returns the floor ahead, unless another answer has come."""
+    is_enforced: bool = True
+    """False while the team has a member that cannot hold floor."""
 
 
 class Reroute(msgspec.Struct, frozen=True):
