@@ -154,7 +154,7 @@ def test_a_killed_robot_stands_mid_lane_and_another_takes_over(tmp_path: Path) -
 
 
 def test_an_obstacle_is_met_and_robots_of_all_squads_learn_of_it(tmp_path: Path) -> None:
-    block = {'at': 0, 'target': 'r1', 'failure': 'blocked_aisle', 'lane': ['a', 'b']}
+    block = {'at': 3.3, 'target': 'r1', 'failure': 'blocked_aisle', 'lane': ['a', 'b']}
     world = {
         'bounds': [-3, -1.2, 9, 12],
         'places': {name: {'x': x, 'y': 3 * y} for name, (x, y) in PLACES.items()},

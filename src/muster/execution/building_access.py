@@ -214,7 +214,8 @@ class BuildingAccess:
                 continue
             is_there = self.status.lift_open_at.get(name) == here.level
             is_next = any(separation(at, cabin) < 0.1 for at in path[1:])
-            if ride and is_there and separation(ride[0], cabin) < ABOARD_M and distance < ABOARD_M:
+            before = itertools.takewhile(lambda at: at.level == here.level, path)
+            if ride and is_there and all(separation(at, cabin) < ABOARD_M for at in before):
                 self._ride = (name, ride[1].level)
                 return (*self._ride, True)
             is_inside = distance < half_m + DOORWAY_M and name == self.needs.lift

@@ -200,8 +200,8 @@ class SkillExecutor:
                 self._note_obstacle(here, None, site_now)
                 self._use_building(IDLE, here, cleared.zone, site_now)
             if guard is not None:
-                guard.steer(IDLE, view, cleared.zone, now)
-                guard.limit(IDLE, view, None, '', (cleared.zone, self._gate.whereabouts.zone), now)
+                zones = (cleared.zone, self._gate.whereabouts.zone)
+                guard.limit(guard.steer(IDLE, view, zones, now), view, None, '', zones, now)
             return Output(self._keep_lift_clear(IDLE, view), None, self._access.needs, level)
         view = replace(
             view,
@@ -215,7 +215,7 @@ class SkillExecutor:
         )
         step = execution.step(view, now)
         if guard is not None:
-            step = guard.steer(step, view, cleared.zone, now)
+            step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
         step = self._obey_site(step, view, cleared, site_now)
         if guard is not None:
             zones = (cleared.zone, self._gate.whereabouts.zone)
@@ -238,7 +238,7 @@ class SkillExecutor:
         if route and self._zones.ahead((here, *route), math.inf)[0]:
             step = replace(step, path=(*route, *path))
         step = self._gate.let(step, here, cleared, view)
-        if route and self._access:
+        if route and self._access and not self._access.is_in_lift(here):
             step = replace(step, path=(*route, *path))
         step = self._keep_lift_clear(self._use_building(step, here, cleared.zone, now), view)
         if self._limited_roadmap is not None:

@@ -39,8 +39,9 @@ AHEAD_M, BESIDE_M = 1.0, 0.6
 BLOCKED_S, STUCK_S, FORGET_S = 2.0, 5.0, 15.0
 """[s] until a thing in the way counts as an obstacle, until an unseen one does, and for how
 long."""
-SKILL_STEERS_S = 9.0
-"""[s] for which the skill may then find its own way round, or report that there is none."""
+SKILL_STEERS_S, PASSED_M = 15.0, 2.0
+"""[s] and [m] for which the skill may then find its own way round, or report that there is
+none."""
 MOST_OBSTACLES = 12
 
 
@@ -65,6 +66,7 @@ class FloorGuard:
         self._command = STANDING
         self._walked_at = self._held_until = self._skill_steers_until = -math.inf
         self._refused_since = self._blocked_since = math.inf
+        self._blocked_at = 0j
         self._headway = (0j, math.inf)
         self._obstacles: dict[complex, float] = {}
 
@@ -91,7 +93,7 @@ class FloorGuard:
         held = self.held = self.held or HeldFloor(self._config, here)
         self._has_lapsed = permit is None or now >= permit.until
         self._is_enforced = permit is not None and not (self._has_lapsed and view.senses_others)
-        held.follow(here, next(iter(self._itinerary.goals), None))
+        held.follow(here, self._itinerary.next_stop)
         grant = permit.grant if permit is not None else None
         if grant is not None and grant.number > self._number:
             self._number, self._held_until = grant.number, -math.inf
@@ -101,12 +103,16 @@ class FloorGuard:
         if now > self._held_until:
             self._held_until = -math.inf
 
-    def steer(self, step: SkillStep, view: BodyView, zone: str, now: float) -> SkillStep:
+    def steer(
+        self, step: SkillStep, view: BodyView, zone: tuple[str, str], now: float
+    ) -> SkillStep:
         """Replace the skill's command if the body is to follow a planned route."""
         held, here = self.held, view.pose
         assert held is not None
         before, self._itinerary = self._itinerary.goals, self._reader.read(step, here, zone, now)
         goals, grant = self._itinerary.goals, self._permit.grant if self._permit else None
+        if abs(complex(here.x, here.y) - self._blocked_at) > PASSED_M:
+            self._skill_steers_until = -math.inf
         may_lead = self._is_enforced and bool(goals) and now >= self._skill_steers_until
         self.is_led = may_lead and grant is not None and grant.is_led
         if not self.is_led:
@@ -121,7 +127,7 @@ class FloorGuard:
                 return replace(step, command=STANDING)
         line, degrees = held.line, grant.onward_deg if grant is not None else None
         onward = 0j if degrees is None else cmath.rect(1.0, math.radians(degrees))
-        if goals[0] in line[1:]:
+        if self._itinerary.next_stop in line[1:]:
             index = line.index(goals[0], 1)
             after = line[index + 1] - goals[0] if index + 1 < len(line) else 0j
             line, onward = line[: index + 1], after / abs(after) if after else 0j
@@ -175,7 +181,7 @@ class FloorGuard:
             Strip.of(here.level, path) if path else None,
             needs_floor=bool(path) and not self.is_led and (share < 0.5 or self._leaves(path)),
             is_working=spec is not None and (is_coupled or is_shut_in or must_steer),
-            waits=bool(itinerary.zone) and itinerary.zone == zone[1] and len(itinerary.goals) == 1,
+            waits=itinerary.waits,
             stay_s=min(spec.duration_s, 1e9) if spec is not None and itinerary.is_whole else 0.0,
             speed=min(max(view.top_speed, 0.01), 100.0),
             zone=zone[0],
@@ -228,7 +234,7 @@ class FloorGuard:
         self._blocked_since = min(self._blocked_since, now) if things else math.inf
         if now - self._blocked_since > BLOCKED_S:
             self._obstacles |= {_coarse(at): now for at in things}
-            self._skill_steers_until = now + SKILL_STEERS_S
+            self._skill_steers_until, self._blocked_at = now + SKILL_STEERS_S, here
         is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
         if not is_pressing or abs(here - self._headway[0]) > 0.1:
             self._headway = (here, now)

@@ -31,10 +31,15 @@ class Itinerary:
     path: list[complex]
     """From the body on; empty if the skill shows none."""
     goals: list[complex]
-    zone: str = ''
-    """The zone before which it ends."""
+    waits: bool = False
+    """Its only goal is the entrance of a zone that the body queues for."""
     is_whole: bool = True
     """Its last goal is the skill's last."""
+
+    @property
+    def next_stop(self) -> complex | None:
+        """The point that the body must not pass before its skill has seen it there."""
+        return self.goals[0] if self.goals and not self.waits else None
 
 
 class ItineraryReader:
@@ -47,8 +52,9 @@ class ItineraryReader:
         self._next: tuple[str, complex, int] = ('', 0j, 0)
         """The next zone, where to wait for it, and how many stops come before it."""
 
-    def read(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> Itinerary:
-        """The itinerary of a step, for a body that may walk in a zone."""
+    def read(self, step: SkillStep, here: Pose2D, zones: tuple[str, str], now: float) -> Itinerary:
+        """The itinerary of a step, for a body that may walk in one zone and asks for another."""
+        zone, asked = zones
         at = complex(here.x, here.y)
         if not step.path:
             return Itinerary([], [])
@@ -68,9 +74,10 @@ class ItineraryReader:
             if barrier:
                 goals, is_whole = [*goals[:before], refuge], False
         goals = Strip.of('', goals[:MOST_GOALS]).line
-        if len(goals) == 1 and abs(goals[0] - at) < THERE_M and not barrier:
+        waits = len(goals) == 1 and bool(barrier) and barrier == asked
+        if len(goals) == 1 and abs(goals[0] - at) < THERE_M and not waits:
             goals = []
-        return Itinerary(_thinned(path), goals, barrier, is_whole)
+        return Itinerary(_thinned(path), goals, waits, is_whole)
 
     def _next_zone(
         self, poses: list[Pose2D], path: list[complex], goals: list[complex], own: str

@@ -161,7 +161,8 @@ class Navigator:
         if body.is_led:
             return self._be_led(body)
         if self._led_at is not None:
-            self._led_at, self._route = None, ()
+            self._led_at, self._route = None, self._find_way(replace(body, is_led=True))
+            self._best_m = self._remaining(body.pose)
         others, velocities = self._neighbourhood.update(body.now_s, body.neighbours)
         is_close = np.hypot(*(others - (here.x, here.y)).T) < 2 * CROWDED_M
         if (np.hypot(*velocities[is_close].T) > STILL_M_S).any():

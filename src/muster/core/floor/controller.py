@@ -103,7 +103,8 @@ class TrafficController:
             walker.goals = goals
             if walker.is_led and not self.dispatcher.serves_goals(walker):
                 walker.plans_at = -math.inf
-        if goals and request.zone != before.zone and not self.dispatcher.serves_goals(walker):
+        is_changed = (request.zone, request.waits) != (before.zone, before.waits)
+        if goals and is_changed and not self.dispatcher.serves_goals(walker):
             walker.plans_at = -math.inf
         if request.obstacles != before.obstacles or (before.zone and before.zone != request.zone):
             self.dispatcher.drop_plan(walker)
@@ -341,7 +342,7 @@ class TrafficController:
         if metres > REFILL_M or not (is_walking and walker.can_be_led):
             return None
         for before, step in zip(plan[held - 1 :], plan[held:], strict=False):
-            if metres > AHEAD_M or (before.stay_s is not None and walker.goals[-1:] == [before.b]):
+            if metres > AHEAD_M or (before.stay_s is not None and walker.stops[-1:] == [before.b]):
                 break
             first = next(self._table.ahead_of(step), None)
             walker.waits_for = (

@@ -144,7 +144,7 @@ class Dispatcher:
 
     def _goal_index(self, walker: Walker) -> int | None:
         """Which step of its plan ends at the last of a robot's goals that the plan is for."""
-        goals, stage = walker.goals, 0
+        goals, stage = walker.stops, 0
         for index, step in enumerate(self._table.plans[walker.name] if goals else ()):
             if step.b == goals[stage]:
                 if step.stay_s is not None:

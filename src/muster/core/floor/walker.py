@@ -75,5 +75,10 @@ class Walker:
         return is_willing and self.is_on_track and not (self.is_silent or self.request.is_working)
 
     @property
+    def stops(self) -> list[complex]:
+        """The goals that its plan may lead to: none while it queues for a zone."""
+        return [] if self.request.waits else self.goals
+
+    @property
     def stays_long(self) -> bool:
         return self.request.stay_s > LONG_STAY_S
