@@ -24,7 +24,9 @@ from muster.client import (
     OutcomeUnknownError,
     wire,
 )
-from muster.core.ledger.commands import StartRollout
+from muster.core.floor.messages import Hold, Strip
+from muster.core.ledger.commands import EnableFeatures, StartRollout
+from muster.core.ledger.features import SUPPORTED
 from muster.core.model_versions import Phase, RolloutPlan, Stage, Version
 from muster.core.rollout.agent import LadderStatus
 from muster.core.rollout.status import Models
@@ -100,6 +102,18 @@ def test_learning_is_frozen_reset_and_thawed(server, call):
     with Client(server.url, token=server.owner_token) as team:
         team.steer_learning('freeze')
     assert ledger.learned.is_frozen
+
+
+def test_the_floor_of_a_robot_is_cleared(server, call):
+    ledger, observer = server.team.ledger, server.token('eve', Right.OBSERVER)
+    ledger.apply(EnableFeatures(SUPPORTED, 0.0))
+    ledger.floor |= dict.fromkeys(('r1', 'r2'), Hold(1, (Strip('', (0, 0)),)))
+    assert problem(call('POST', '/robots/r1/clear-floor', token=observer)) == (403, 'forbidden')
+    assert call('POST', '/robots/r1/clear-floor').ok
+    assert list(ledger.floor) == ['r2']
+    with Client(server.url, token=server.owner_token) as team:
+        team.clear_floor('r2')
+    assert not ledger.floor
 
 
 def test_a_phase_survives_the_wire():

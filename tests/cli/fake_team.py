@@ -42,6 +42,7 @@ from muster.core.trust.keyring import Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import (
     Amend,
+    ClearFloor,
     Leave,
     Pause,
     Pin,
@@ -174,6 +175,9 @@ class FakeTeam:
         elif isinstance(request, SetHome):
             self._at_home = {request.robot} if request.is_home else set()
             answer = Response(request.request_id, True)
+        elif isinstance(request, ClearFloor):
+            reason = '' if request.robot in ROBOTS else 'it holds no floor'
+            answer = Response(request.request_id, not reason, reason=reason)
         elif isinstance(request, Pin):
             answer = Response(request.request_id, request.name in ROBOTS, reason='no such robot')
         elif isinstance(request, TakeBack):

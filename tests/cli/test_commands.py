@@ -90,6 +90,7 @@ def test_help_needs_no_heavy_import():
         ('take-back', 'task_0001'),
         ('lane', 'close', 'a', 'b'),
         ('lane', 'open', 'a', 'b'),
+        ('floor', 'clear', 'g1_2'),
         ('leave', 'g1_2'),
         ('pause', '--hold'),
         ('resume',),

@@ -242,6 +242,12 @@ def test_robots_are_pinned_to_squads(start):
 
 
 @pytest.mark.slow
+def test_clearing_the_floor_of_a_robot(start):
+    muster = start()
+    assert muster('floor', 'clear', 'g1_2').stdout == 'floor of g1_2 cleared\n'
+    assert 'it holds no floor' in muster('floor', 'clear', 'g1_99').stderr
+
+
 def test_taking_back_and_closing_lanes(start):
     muster = start()
     muster('submit', 'go_to', 'a')

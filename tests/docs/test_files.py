@@ -26,6 +26,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'skills': team_file.SkillEntry,
     'ros': team_file.CallEntry,
     'motion': team_file.Motion,
+    'body': team_file.BodyBounds,
     'coordination': team_file.Coordination,
     'between_squads': team_file.BetweenSquads,
     'allocation': team_file.Allocation,

@@ -30,6 +30,7 @@ from muster.core.ledger.task import Task
 from muster.core.types import (
     Amend,
     Cancel,
+    ClearFloor,
     Leave,
     Pause,
     Pin,
@@ -121,6 +122,7 @@ REQUESTS = st.one_of(
     st.builds(SetLane, TEXT, TEXT, TEXT, st.booleans()),
     st.builds(Leave, TEXT, TEXT),
     st.builds(SetPause, TEXT, st.sampled_from(Pause)),
+    st.builds(ClearFloor, TEXT, TEXT),
     st.builds(SetHome, TEXT, TEXT, st.booleans()),
     st.builds(Pin, TEXT, TEXT, TEXT, st.booleans()),
 )
@@ -194,10 +196,10 @@ def test_what_a_message_does_not_say_is_the_default_of_the_core() -> None:
 
 
 @examples
-@given(st.integers(22, 255))
+@given(st.integers(23, 255))
 def test_an_unknown_operation_is_refused_with_a_reason(operation: int) -> None:
     reason = request_from_msg(ros.TaskRequest(request_id='a', operation=operation))
-    assert reason == f'operation: {operation}, but muster_msgs/TaskRequest knows none above 21'
+    assert reason == f'operation: {operation}, but muster_msgs/TaskRequest knows none above 22'
 
 
 @examples

@@ -13,7 +13,15 @@ import pytest
 from click.testing import CliRunner
 
 from muster.cli.main import cli
-from muster.core.types import Cancel, ConfigurationError, Leave, Pause, Request, SetPause
+from muster.core.types import (
+    Cancel,
+    ClearFloor,
+    ConfigurationError,
+    Leave,
+    Pause,
+    Request,
+    SetPause,
+)
 from muster.doctor.signatures import check_operator_key
 from muster.runtime.access.signers import FRESH_S, Verifier, read_signers
 from muster.runtime.access.signing_key import SigningKey, own_key, own_key_path, request_content
@@ -56,6 +64,14 @@ def test_a_role_includes_those_below_it(file: Path, role: str, allowed: int) -> 
     refusals = [refusal(verifier, request) for request in (CANCEL, PAUSE, LEAVE)]
     assert refusals[:allowed] == [''] * allowed
     assert all(f'alice has the role {role}' in one for one in refusals[allowed:])
+
+
+def test_clearing_floor_needs_an_operator(file: Path) -> None:
+    verifier, request = Verifier(file, 'trio'), ClearFloor('alice/4', 'r1')
+    operators('grant', file, 'alice', own_key().public_key, '--role', 'dispatcher')
+    assert 'alice has the role dispatcher' in refusal(verifier, request)
+    operators('grant', file, 'alice', own_key().public_key, '--role', 'operator')
+    assert refusal(Verifier(file, 'trio'), request) == ''
 
 
 @pytest.mark.parametrize(

@@ -339,6 +339,12 @@ async def dismiss_robot(call: Call, key: str) -> Request:
     return types.Leave(key, call.path['robot'])
 
 
+@_request('POST', '/robots/{robot}/clear-floor')
+async def clear_floor(call: Call, key: str) -> Request:
+    """Free the floor of a robot that was switched off and carried away."""
+    return types.ClearFloor(key, call.path['robot'])
+
+
 @_request('PUT', '/pins/{name}', inputs.PinModel)
 async def set_pin(call: Call, key: str) -> Request:
     """Pin a robot or a squad, or unpin it."""

@@ -291,6 +291,10 @@ class AsyncClient:
         """Undo `close_lane`."""
         return await self.request(types.SetLane(_id(request_id), a, b, False))
 
+    async def clear_floor(self, robot: RobotId, *, request_id: str | None = None) -> Response:
+        """Free the floor of a robot that was switched off and carried away."""
+        return await self.request(types.ClearFloor(_id(request_id), robot))
+
     async def pause(self, *, hold: bool = False, request_id: str | None = None) -> Response:
         """Start no new tasks. With `hold`, also stop the running ones."""
         pause = Pause.HOLDING if hold else Pause.FINISHING

@@ -158,6 +158,7 @@ class Client:
     steer_learning = _blocking(AsyncClient.steer_learning)
     close_lane = _blocking(AsyncClient.close_lane)
     open_lane = _blocking(AsyncClient.open_lane)
+    clear_floor = _blocking(AsyncClient.clear_floor)
     pause = _blocking(AsyncClient.pause)
     resume = _blocking(AsyncClient.resume)
     send_home = _blocking(AsyncClient.send_home)

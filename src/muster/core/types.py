@@ -336,6 +336,13 @@ class SetLane(msgspec.Struct, frozen=True, tag='set_lane'):
     is_closed: bool
 
 
+class ClearFloor(msgspec.Struct, frozen=True, tag='clear_floor'):
+    """A robot has been taken off the floor, so others may walk where it was."""
+
+    request_id: RequestId
+    robot: RobotId
+
+
 class Leave(msgspec.Struct, frozen=True, tag='leave'):
     """A robot is to take no more work, to end or give back what it has, and to leave the team."""
 
@@ -466,6 +473,7 @@ Request: TypeAlias = (
     | StartRollout
     | SteerRollout
     | SteerLearning
+    | ClearFloor
 )
 
 

@@ -41,6 +41,7 @@ TOLD_BY_LEADER = {
     'tasks_traded',
     'lane_closed',
     'lane_opened',
+    'floor_cleared',
     'team_paused',
     'team_resumed',
     'robot_sent_home',

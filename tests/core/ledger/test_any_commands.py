@@ -17,6 +17,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from muster.core.floor.messages import Hold, Strip
 from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import (
     AdmitRobot,
@@ -26,6 +27,7 @@ from muster.core.ledger.commands import (
     AwardTasks,
     BeginTask,
     CancelTask,
+    ClearFloor,
     ClearStep,
     Command,
     ConfirmTask,
@@ -66,6 +68,7 @@ from muster.core.ledger.commands import (
     ReserveResources,
     ReturnTask,
     SetBlockers,
+    SetFloor,
     SetHome,
     SetLane,
     SetModel,
@@ -146,6 +149,8 @@ class Dice:
             TakeBackTask: lambda: TakeBackTask(request, task, at),
             SetLane: lambda: SetLane(request, one(DOCKS), one(DOCKS), one((True, False)), at),
             SetPause: lambda: SetPause(request, one(tuple(Pause)), at),
+            SetFloor: lambda: SetFloor({robot: Hold(attempt, (Strip('', (0, number(0, 9))),))}),
+            ClearFloor: lambda: ClearFloor(request, robot, at),
             SetHome: lambda: SetHome(request, robot, one((True, False)), at),
             FollowDuty: lambda: FollowDuty(Duty(one(tuple(Pause)), (robot,), number(0, 9)), at),
             ConfirmTask: lambda: ConfirmTask(request, task, at),
@@ -297,6 +302,7 @@ def answers_of(ledger: Ledger) -> dict[str, Any]:
         'tasks': dict(ledger.tasks),
         'requests': dict(ledger.requests),
         'roster': dict(ledger.roster),
+        'floor': dict(ledger.floor),
         'members': dict(ledger.members),
         'leaving': ledger.leaving,
         'tickets': dict(ledger.tickets),

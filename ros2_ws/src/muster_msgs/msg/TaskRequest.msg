@@ -23,6 +23,7 @@ uint8 REMOVE_SCHEDULE=18      # the schedule that task_id names makes no more ta
 uint8 CHECK=19                # check spec as a SUBMIT with the request id task_id would, and change nothing
 uint8 ROLLOUT=20              # start or steer the roll-out of the ladder task_id. See docs/rollouts.md
 uint8 LEARNING=21             # freeze, thaw or reset what the team has learned, as task_id says
+uint8 CLEAR_FLOOR=22          # robot has been taken off the floor: others may walk where it was
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
 uint8 operation               # one of the constants
@@ -30,5 +31,5 @@ TaskSpec spec                 # with SUBMIT and AMEND
 string task_id                # with CANCEL, AMEND and TAKE_BACK
 string lane_from              # with CLOSE_LANE and OPEN_LANE: a place of the roadmap
 string lane_to                # with CLOSE_LANE and OPEN_LANE: its neighbour
-string robot                  # with LEAVE, SEND_HOME, CALL_BACK, PIN and UNPIN
+string robot                  # with LEAVE, SEND_HOME, CALL_BACK, PIN, UNPIN and CLEAR_FLOOR
 string squad                  # with PIN: the squad that robot moves to; empty: its present squad

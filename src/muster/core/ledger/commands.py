@@ -212,6 +212,14 @@ class SetFloor(msgspec.Struct, frozen=True, tag='floor'):
     holds: dict[RobotId, Hold]
 
 
+class ClearFloor(msgspec.Struct, frozen=True, tag='clear_floor'):
+    """An operator says that a robot is no longer on the floor that it held."""
+
+    request_id: RequestId
+    robot: RobotId
+    at: float
+
+
 class FollowDuty(msgspec.Struct, frozen=True, tag='follow_duty'):
     """Who is to work, as the group above has it."""
 
@@ -638,6 +646,7 @@ Command: TypeAlias = (
     | SetLane
     | SetBlockers
     | SetFloor
+    | ClearFloor
     | DismissRobot
     | PinMembership
     | SetPause

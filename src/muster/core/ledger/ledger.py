@@ -51,6 +51,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.SetLane: requests.set_lane,
     commands.SetBlockers: blockers.set_blockers,
     commands.SetFloor: floor.set_floor,
+    commands.ClearFloor: floor.clear_floor,
     commands.DismissRobot: requests.dismiss,
     commands.PinMembership: requests.pin,
     commands.SetPause: requests.set_pause,

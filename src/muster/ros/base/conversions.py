@@ -35,6 +35,7 @@ from muster.core.types import (
     Amend,
     Cancel,
     Check,
+    ClearFloor,
     Confirm,
     Interrupt,
     LearningAction,
@@ -128,6 +129,8 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
             return SetLane(request_id, message.lane_from, message.lane_to, True)
         case ros.TaskRequest.OPEN_LANE:
             return SetLane(request_id, message.lane_from, message.lane_to, False)
+        case ros.TaskRequest.CLEAR_FLOOR:
+            return ClearFloor(request_id, message.robot)
         case ros.TaskRequest.LEAVE:
             return Leave(request_id, message.robot)
         case ros.TaskRequest.SEND_HOME:
@@ -140,7 +143,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 21'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 22'
 
 
 def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
@@ -176,6 +179,8 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
                 ros.TaskRequest.CLOSE_LANE if is_closed else ros.TaskRequest.OPEN_LANE
             )
             message.lane_from, message.lane_to = text_to_msg(a), text_to_msg(b)
+        case ClearFloor(robot=robot):
+            message.operation, message.robot = ros.TaskRequest.CLEAR_FLOOR, text_to_msg(robot)
         case Leave(robot=robot):
             message.operation = ros.TaskRequest.LEAVE
             message.robot = text_to_msg(robot)

@@ -22,6 +22,7 @@ from muster.core.types import (
     Amend,
     Cancel,
     Check,
+    ClearFloor,
     ConfigurationError,
     Confirm,
     Interrupt,
@@ -51,7 +52,8 @@ class Role(str, enum.Enum):
     DISPATCHER = 'dispatcher'
     """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
     OPERATOR = 'operator'
-    """Pauses, resumes, closes lanes, sends robots home, steers roll-outs, releases stops."""
+    """Pauses, resumes, closes lanes, clears floor, sends robots home, steers roll-outs, releases
+    stops."""
     ADMIN = 'admin'
     """Retires robots, pins them to squads and starts roll-outs."""
 
@@ -61,6 +63,7 @@ _ROLES: dict[type, Role] = {
     **dict.fromkeys((Submit, Check, Amend, TakeBack, Cancel), Role.DISPATCHER),
     **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
     **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout, SteerLearning), Role.OPERATOR),
+    ClearFloor: Role.OPERATOR,
 }
 """Any other request needs an admin."""
 

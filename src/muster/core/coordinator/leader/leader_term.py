@@ -52,6 +52,7 @@ SEVERITIES = {
     'circle_broken': Severity.WARNING,
     'lane_closed': Severity.WARNING,
     'lane_blocked': Severity.WARNING,
+    'floor_cleared': Severity.WARNING,
     'team_paused': Severity.WARNING,
     'request_refused': Severity.WARNING,
     'robot_lost': Severity.WARNING,

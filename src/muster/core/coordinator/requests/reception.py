@@ -17,6 +17,7 @@ from muster.core.coordinator.requests.job_checks import NOT_UPGRADED, needs_miss
 from muster.core.ledger.commands import (
     AmendTask,
     CancelTask,
+    ClearFloor,
     Command,
     ConfirmTask,
     DismissRobot,
@@ -68,6 +69,10 @@ refuses requests that need them."""
 NO_ROLLOUTS = (
     'roll-outs need every robot of the team to have run a release that knows them: upgrade or '
     'start the others, or have them leave'
+)
+NO_FLOOR = (
+    'the team records no floor until every robot has run a release with traffic control: upgrade '
+    'or start the others, or have them leave'
 )
 NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
 
@@ -181,6 +186,8 @@ class Reception:
             return '' if has(Feature.ROLLOUTS) else NO_ROLLOUTS
         if isinstance(request, types.SteerLearning):
             return '' if has(Feature.LEARNING) else NO_LEARNING
+        if isinstance(request, types.ClearFloor):
+            return '' if has(Feature.FLOOR) else NO_FLOOR
         return NOT_UPGRADED if needs_missions(request) and not has(Feature.MISSIONS) else ''
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
@@ -230,6 +237,8 @@ def _command_for(request: Request, now: Instant) -> Command:
             return PinMembership(request_id, name, squad, is_pinned, now.node)
         case types.SetLane(request_id=request_id, a=a, b=b, is_closed=is_closed):
             return SetLane(request_id, a, b, is_closed, now.node)
+        case types.ClearFloor(request_id=request_id, robot=robot):
+            return ClearFloor(request_id, robot, now.node)
         case types.Confirm(request_id=request_id, task_id=task_id):
             return ConfirmTask(request_id, task_id, now.node)
         case types.Interrupt(request_id=request_id, task_id=task_id, is_interrupted=stops):
