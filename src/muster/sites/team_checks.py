@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Finds robots that cannot start, and tasks that no robot can do."""
+"""Finds robots that cannot start or have no room to wait, and tasks that no robot can do."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import networkx as nx
 
+from muster.core.floor.config import FloorConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, Stop
 from muster.runtime.configure import team_capabilities
@@ -19,17 +20,22 @@ from muster.runtime.files.scenario_file import Arrival, Stage
 from muster.runtime.files.team_file import RobotEntry, Team
 from muster.runtime.files.world_file import World
 from muster.sites.site import listed
+from muster.sites.waiting_room import check_waiting_room
 from muster.sites.world_checks import Finding, Severity
+
+ROUNDING_M = 0.005
+"""[m] by which two starts may be too close without a warning."""
 
 
 def check_team(team: Team, world: World) -> Iterator[Finding]:
-    """Problems with where robots start, and with what skills require."""
-    roadmap = world.roadmap()
+    """Problems with where robots start and wait, and with what skills require."""
+    roadmap, body = world.roadmap(), FloorConfig(**team.body.model_dump())
     starts = {
         robot.name: roadmap.on_level(team.start_pose(robot.name))
         for robot in team.robots
         if not robot.level or robot.level in world.levels
     }
+    usable = {}
     for name, at in starts.items():
         start = f'robot {name}: it starts at ({at.x:g}, {at.y:g}),'
         if not math.isfinite(at.x * at.x + at.y * at.y):
@@ -40,10 +46,22 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
         elif not roadmap.is_reachable(at):
             message = f'{start} with no lane in sight within {world.access_m:g} m; move its start'
             yield Finding(Severity.ERROR, 'start_off_roadmap', message)
+        else:
+            usable[name] = at
     for (one, here), (other, there) in itertools.combinations(starts.items(), 2):
-        if here.level == there.level and math.hypot(here.x - there.x, here.y - there.y) < BODY_M:
+        if here.level != there.level:
+            continue
+        metres = math.hypot(here.x - there.x, here.y - there.y)
+        if metres < BODY_M:
             message = f'robots {one}, {other}: they start within {BODY_M:g} m; move one'
             yield Finding(Severity.ERROR, 'starts_overlap', message)
+        elif metres < body.spacing_m - ROUNDING_M:
+            message = (
+                f'robots {one}, {other}: they start {metres:.2f} m apart, but routes keep '
+                f'{body.spacing_m:g} m from other robots, so one may block the other; move one'
+            )
+            yield Finding(Severity.WARNING, 'starts_close', message)
+    yield from check_waiting_room(world, body, usable)
     capabilities = team_capabilities(team)
     for kind, skill in team.skills.items():
         if not _able(team.robots, capabilities, skill.requires, skill.needs):

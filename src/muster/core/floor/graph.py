@@ -251,6 +251,15 @@ class FloorGraph:
         order = self._tails.argsort(kind='stable')
         return order, np.searchsorted(self._tails[order], np.arange(len(self.spots) + 1))
 
+    @property
+    def arc_ends(self) -> tuple[Ints, Ints]:
+        """By arc, the spot that it leaves and the spot that it leads to."""
+        return self._tails, self._heads
+
+    def zone_spots(self, zone: str) -> set[int]:
+        """The spots at the ends of the moves that touch a zone."""
+        return {spot for move in self._zone_moves.get(zone, ()) for spot in self._ends[move]}
+
     # Construction
 
     def _shift(self, level: str) -> complex:
