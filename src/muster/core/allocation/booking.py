@@ -28,7 +28,15 @@ from muster.core.allocation.tables import (
     WORK_S,
     Tables,
 )
-from muster.core.allocation.timing import CHARGE_S, FINISH, JOULES, WAIT_S, WALKED_M
+from muster.core.allocation.timing import (
+    BEGIN,
+    CHARGE_S,
+    FINISH,
+    JOULES,
+    WAIT_S,
+    WALKED_M,
+    cost_of_queue,
+)
 
 TRAVEL: Final = int(Term.TRAVEL)
 WAIT: Final = int(Term.WAIT)
@@ -77,6 +85,7 @@ def book_task(
     busy = weights[W_SUM] + delay
     terms[row, TRAVEL] += busy * walking
     terms[row, WAIT] += (weights[W_WAIT] + delay) * waiting
+    terms[row, WAIT] += cost_of_queue(tab, r, t, when[t, BEGIN])
     terms[row, WORK] += busy * working
     terms[row, CHARGING] += busy * charging
     terms[row, ENERGY] += weights[W_ENERGY] * when[t, JOULES]

@@ -26,7 +26,7 @@ class Term(IntEnum):
     TRAVEL = 0
     """Walking: to the tasks, within them, and to docks."""
     WAIT = 1
-    """Standing still for a window, a predecessor, a partner or a dock."""
+    """Standing still for a window, a predecessor, a partner, a dock or an occupied place."""
     WORK = 2
     CHARGING = 3
     ENERGY = 4

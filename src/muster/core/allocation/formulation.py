@@ -148,6 +148,8 @@ class Circumstances:
     """Tasks that robots say they cannot do."""
     queues: Mapping[str, tuple[RobotId, ...]] = field(default_factory=dict)
     """Who waits at which dock."""
+    place_free: Mapping[TaskId, float] = field(default_factory=dict)
+    """[s] from then, until other tasks have left the place of a task."""
 
 
 @dataclass(frozen=True)
@@ -401,6 +403,8 @@ def _of_tasks(
     table['earliest'] = np.where(is_awaited, np.maximum(start, 0.0), 0.0)
     table['depart_after'] = np.where(is_awaited, 0.0, np.maximum(start, outside))
     table['deadline'] = table['deadline'] - now.at
+    if now.place_free:
+        table['place_free'] = np.array([now.place_free.get(task_id, 0.0) for task_id, _ in slots])
     return {**table, 'after': after}
 
 

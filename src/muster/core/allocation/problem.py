@@ -72,6 +72,9 @@ class Problem(NamedTuple):
     """(T,) [s] before which nobody sets out for it."""
     earliest: Floats
     """(T,) [s] before which its work does not begin."""
+    place_free: Floats
+    """(T,) [s] until other tasks have left its place. Beginning sooner is charged as a wait, but
+    moves no time of the plan: an estimate must not rule a task out."""
     deadline: Floats
     """(T,) [s] by which it should have finished; ``inf`` for none."""
     is_hard: Bools
@@ -207,7 +210,7 @@ _SHAPES: dict[str, tuple[str, ...]] = {
     'dock_free': ('R', 'D'),
     **dict.fromkeys(('entry', 'exit', 'inner_m', 'work_s', 'work_j', 'depart_after'), _TASK),
     **dict.fromkeys(('earliest', 'deadline', 'is_hard', 'late_rate', 'weight', 'load'), _TASK),
-    **dict.fromkeys(('group', 'holder'), _TASK),
+    **dict.fromkeys(('place_free', 'group', 'holder'), _TASK),
     'pred_start': ('T + 1',),
     **dict.fromkeys(('eligible', 'private'), ('R', 'T')),
 }
@@ -231,6 +234,7 @@ _DEFAULTS: dict[str, ArrayLike] = {
     'work_j': 0.0,
     'depart_after': 0.0,
     'earliest': 0.0,
+    'place_free': 0.0,
     'deadline': np.inf,
     'is_hard': True,
     'late_rate': 1.0,

@@ -50,7 +50,8 @@ WEIGHT: Final = 8
 LOAD: Final = 9
 HOME: Final = 10
 """[m] from the exit to the nearest dock; `FAR` where no way leads to one, 0 without docks."""
-TASK_COLUMNS: Final = 11
+PLACE_FREE: Final = 11
+TASK_COLUMNS: Final = 12
 
 # Columns of `Tables.span`: where in `Tables.tied` what begins, and where all of it ends.
 PREDS: Final = 0
@@ -128,6 +129,7 @@ def tables(problem: Problem) -> Tables:
         WORK_J: p.work_j,
         DEPART_AFTER: p.depart_after,
         EARLIEST: p.earliest,
+        PLACE_FREE: p.place_free,
         LATEST: np.where(p.is_hard, p.deadline, np.inf),
         DUE: np.where(is_soft, p.deadline, np.inf),
         LATE_RATE: np.where(is_soft, p.late_rate, 0.0),

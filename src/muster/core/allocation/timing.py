@@ -43,12 +43,14 @@ from muster.core.allocation.tables import (
     LATEST,
     PACE,
     PARTNERS,
+    PLACE_FREE,
     PREDS,
     READY,
     RESERVE,
     SUCCS,
     W_ENERGY,
     W_LATENCY,
+    W_MAX,
     W_SUM,
     W_WAIT,
     WEIGHT,
@@ -274,6 +276,18 @@ def charge_then_step(
 
 
 @inlined
+def cost_of_queue(tab: Tables, r: int, t: int, begin: float) -> float:
+    """Weighted seconds of standing before a task's place until it is free."""
+    wait_s: float = tab.task[t, PLACE_FREE] - begin
+    if wait_s <= 0.0:
+        return 0.0
+    weights = tab.weights
+    delay = weights[W_LATENCY] * tab.task[t, WEIGHT] + weights[W_MAX]
+    rate: float = weights[W_WAIT] + delay + weights[W_ENERGY] * tab.robot[r, IDLE_W]
+    return rate * wait_s
+
+
+@inlined
 def cost_of_step(tab: Tables, r: int, t: int, done: Step) -> float:
     """Weighted seconds of one step of a path."""
     weights = tab.weights
@@ -285,6 +299,7 @@ def cost_of_step(tab: Tables, r: int, t: int, done: Step) -> float:
         + tab.task[t, LATE_RATE] * max(done[3] - tab.task[t, DUE], 0.0)
         + weights[W_LATENCY] * tab.task[t, WEIGHT] * done[3]
         + tab.own[r, t]
+        + cost_of_queue(tab, r, t, done[2])
     )
 
 

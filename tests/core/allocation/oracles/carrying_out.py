@@ -61,6 +61,10 @@ def cost_of(problem: Problem, routes: Routes) -> float:
             cost += problem.w_sum * (walking + working) + problem.w_wait * waiting
             cost += float(problem.late_rate[task]) * late
             cost += problem.w_latency * float(problem.weight[task]) * finish[task]
+            queueing = max(0.0, float(problem.place_free[task]) - begins)
+            cost += queueing * (problem.w_wait + problem.w_max)
+            cost += queueing * problem.w_latency * float(problem.weight[task])
+            cost += queueing * problem.w_energy * float(problem.idle_w[robot])
             cost += float(problem.private[robot, task])
             if problem.holder[task] not in (-1, robot):
                 cost += problem.stability

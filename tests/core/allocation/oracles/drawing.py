@@ -76,4 +76,6 @@ def anything(random: Generator) -> Problem:
     if maybe(0.3):
         fields['private'] = random.uniform(0, 20, (robots, tasks))
         fields |= {'holder': random.integers(-1, robots, tasks), 'stability': 7.0}
+    if maybe(0.3):
+        fields['place_free'] = random.uniform(0, 150, tasks)
     return in_the_plane(random, robots, tasks, after=after, **fields)

@@ -26,6 +26,9 @@ def _problem(kind: str, seed: int) -> Problem:
         case 'waits':
             earliest = np.where(rng.random(TASKS) < 0.3, rng.uniform(0.0, 900.0, TASKS), 0.0)
             return problem._replace(earliest=earliest, w_wait=2.0)
+        case 'queues':
+            free = np.where(rng.random(TASKS) < 0.3, rng.uniform(0.0, 2000.0, TASKS), 0.0)
+            return problem._replace(place_free=free, w_wait=2.0)
         case 'deadlines':
             is_hard = np.arange(TASKS) >= HELD
             return problem._replace(deadline=rng.uniform(100.0, 1500.0, TASKS), is_hard=is_hard)
@@ -51,7 +54,9 @@ def _costs(problem: Problem) -> list[float]:
         return [one.cost for one in quotes(problem, 0, range(HELD), range(HELD, TASKS))]
 
 
-@pytest.mark.parametrize('kind', ['latency', 'waits', 'deadlines', 'short cuts', 'same places'])
+@pytest.mark.parametrize(
+    'kind', ['latency', 'waits', 'queues', 'deadlines', 'short cuts', 'same places']
+)
 def test_the_price_is_that_of_the_cheapest_position(kind, breadth):
     for seed in range(breadth(8, soak=300)):
         problem = _problem(kind, seed)

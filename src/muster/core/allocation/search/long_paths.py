@@ -24,6 +24,7 @@ from muster.core.allocation.tables import (
     INNER_M,
     PACE,
     PER_M,
+    PLACE_FREE,
     W_LATENCY,
     W_MAX,
     WEIGHT,
@@ -63,7 +64,7 @@ def best_insertion(tab: Tables, st: State, t: int, r: int) -> tuple[float, int]:
         if p >= tasks:
             return best, place
         behind += tab.task[p, WEIGHT]
-        is_rigid = is_rigid and st.when[p, WAIT_S] == 0.0
+        is_rigid = is_rigid and not waits(tab, st, p)
         p = st.prv[p]
 
 
@@ -88,8 +89,14 @@ def likeliest_place(tab: Tables, st: State, t: int, r: int) -> int:
         if st.when[p, DOCK] >= 0.0:
             return -1
         behind += tab.task[p, WEIGHT]
-        is_rigid = is_rigid and st.when[p, WAIT_S] == 0.0
+        is_rigid = is_rigid and not waits(tab, st, p)
         p = st.prv[p]
+
+
+@inlined
+def waits(tab: Tables, st: State, t: int) -> bool:
+    """The robot stands still before task t, so a delay may cost less than its length."""
+    return bool(st.when[t, WAIT_S] != 0.0 or st.when[t, BEGIN] < tab.task[t, PLACE_FREE])
 
 
 @inlined

@@ -70,6 +70,7 @@ def kind_of(problem: Problem, tab: Tables) -> int:
     soonest = p.ready.min(initial=np.inf)
     is_plain = (
         bool((np.maximum(p.earliest, p.depart_after) <= soonest).all())
+        and bool((p.place_free <= soonest).all())
         and not np.isfinite(tab.task[:, LATEST]).any()
         and not np.isfinite(tab.task[:, DUE]).any()
         and p.w_latency == 0.0
@@ -101,6 +102,8 @@ def is_uniform(problem: Problem, per_m: Floats, fixed: Floats) -> bool:
     """Only the length of all ways together counts, whoever walks them."""
     p = problem
     if p.w_max or p.w_wait or p.w_latency or np.any(~p.is_hard & np.isfinite(p.deadline)):
+        return False
+    if p.place_free.any():
         return False
     lowest = np.where(np.isfinite(fixed), fixed, np.inf).min(axis=0, initial=np.inf)
     return bool(
@@ -257,6 +260,7 @@ def _dearest(problem: Problem, tab: Tables) -> float:
     seconds = (longest + float(tab.task[:, INNER_M].sum())) * pace + float(
         tab.task[:, WORK_S].sum()
     )
+    seconds += float(p.place_free.max(initial=0.0))
     weights = p.w_sum + p.w_wait + p.w_max + p.w_latency + 1.0
     return 1e3 * (seconds * weights + own + 1.0)
 

@@ -25,6 +25,7 @@ from muster.core.allocation.foresight import foresee
 from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.messages import Bids, Call, RobotModel
+from muster.core.allocation.place_queues import with_queues
 from muster.core.allocation.priority import urgent_first, with_room
 from muster.core.allocation.search import Plan, construct
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -186,7 +187,9 @@ class Auctioneer:
         if any(self._makes_way(model, top) for model in robots):
             return None
         stated = self._planner.formulate(robots, lots, now.node, {})
-        bids = foresee(self._planner.team, robots, stated, list(map(self._planner.work_of, lots)))
+        works = list(map(self._planner.work_of, lots))
+        as_bid = with_queues(stated, self._planner.circumstances(works, now.node).place_free)
+        bids = foresee(self._planner.team, robots, as_bid, works)
         term = self._replica.raft.term
         for robot, some in bids.items():
             auction.answers[robot] = Bids(

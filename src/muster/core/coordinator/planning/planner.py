@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import math
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 
 import scipy
 
@@ -23,6 +23,13 @@ from muster.core.allocation.formulation import (
 from muster.core.allocation.messages import Bid, RobotModel
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
+from muster.core.allocation.place_queues import (
+    Visit,
+    free_for_all,
+    free_for_each,
+    visit_of,
+    with_queues,
+)
 from muster.core.allocation.priority import interrupted, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
@@ -125,15 +132,56 @@ class Planner:
         declined = {one.id: Bid(refusal=why) for one in known if (why := self.declines(one))}
         known = [task for task in known if task.id not in declined]
         held = [self.work_of(task) for task in schedule]
-        now = Circumstances(at, queues=self._ledger.queues())
         extras = {task.id: self.extra(me, task, at) for task in known}
         team = self.team
         if self.docks != team.docks:
             team = dataclasses.replace(team, docks=self.docks)
         works = [self.work_of(one) for one in known]
+        now = self.circumstances(works, at)
         priced = bidder.price(team, me, held, works, now, extras, self.running(me))
         by_task = dict(zip((task.id for task in known), priced, strict=True)) | declined
         return tuple(by_task.get(one, Bid(refusal='does not know it')) for one in lots)
+
+    def circumstances(self, lots: Sequence[Work], at: float) -> Circumstances:
+        """The queues that bids on these lots count. They follow from the ledger alone."""
+        visits = self._visits(lots, at)
+        held = self._held_visits({lot.task_id for lot in lots}, {}, at) if visits else []
+        place_free = free_for_each(visits, held)
+        return Circumstances(at, queues=self._ledger.queues(), place_free=place_free)
+
+    def _visits(self, works: Iterable[Work], at: float) -> dict[TaskId, Visit]:
+        """Of the tasks that are tied to no other: only for those is the arrival known."""
+        outline = self.team.outlines.of
+        return {
+            work.task_id: visit
+            for work in works
+            if work.is_plain and (visit := visit_of(work.spec, outline(work.spec), at))
+        }
+
+    def _held_visits(
+        self, but: Container[TaskId], ends: Mapping[TaskId, float], at: float
+    ) -> list[Visit]:
+        """Of the tasks that robots hold, except some.
+
+        Parameters
+        ----------
+        ends : [s] until running tasks end, where their robots have told it. The ledger shows only
+            when a robot set out, so the others count as if there had been no walk.
+        """
+        visits = []
+        for task in self._ledger.open_tasks():
+            if task.id in but or not task.is_held:
+                continue
+            visit = visit_of(task.spec, self.team.outlines.of(task.spec), at)
+            if visit is None:
+                continue
+            if task.id in ends:
+                visits.append(visit.under_way(ends[task.id]))
+            elif task.state is TaskState.EXECUTING:
+                visits.append(visit.under_way(task.started_at + visit.work_s - at))
+            elif self.work_of(task).is_plain:
+                visits.append(visit)
+        return visits
 
     def running(self, model: RobotModel) -> TaskSpec | None:
         """The task that a robot is at on its own, if any."""
@@ -220,7 +268,11 @@ class Planner:
         top = max([work.spec.priority for work in works.values()], default=0)
         robots = [interrupted(one) if self.would_interrupt(one, top) else one for one in robots]
         now = Circumstances(at, ends, private, refused, ledger.queues())
-        return formulate(self.team, robots, held, works, now)
+        stated = formulate(self.team, robots, held, works, now)
+        if not stated.problem.work_s.any():
+            return stated
+        visits, others = self._visits(works.values(), at), self._held_visits(works, ends, at)
+        return with_queues(stated, free_for_all(stated, visits, others))
 
     def work_of(self, task: Task) -> Work:
         """`work_of` a task, kept for the next time."""

@@ -151,7 +151,7 @@ class Squad:
         """
         robots = [self._model(robot) for robot in self._roster if self._is_able(robot, now)]
         works = [Work(lot.task_id, lot.spec) for lot in lots]
-        at = Circumstances(now.node, queues=self.replica.ledger.queues())
+        at = self._planner.circumstances(works, now.node)
         offered = {lot.task_id for lot in lots}
         held = {
             robot.robot: [work for work in self._held(robot) if work.task_id not in offered]
