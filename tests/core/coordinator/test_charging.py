@@ -497,7 +497,7 @@ def test_who_waits_for_a_tool_until_its_battery_is_too_low_lets_others_do_its_pa
         team.boot(name)
     team.run(3.0)
     lamp = json.dumps({'tools': ['lamp']})
-    submit(team, 'q1', parameters=lamp, duration_s=60.0)
+    submit(team, 'q1', parameters=lamp, duration_s=60.0, stops=(Stop(pose=Pose2D(11.0, 0.0)),))
     first = submit(team, 'q2', duration_s=200.0, earliest_start_s=team.instant.node + 2.0)
     second = submit(team, 'q3', parameters=lamp, duration_s=200.0, starts_with=(first,))
     team.run_until(lambda: team.task(second).has_set_out)

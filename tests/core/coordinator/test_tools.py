@@ -13,6 +13,7 @@ import pytest
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.status.resources import draw_resources
+from muster.core.types import Pose2D, Stop
 
 from .team import SKILLS, Team
 
@@ -30,7 +31,9 @@ def team_with_tools(count: int = 2) -> Team:
 
 
 def submit(team: Team, request_id: str, *tools: str, **spec: Any) -> str:
-    """A task that takes so long that another robot gets the next one."""
+    """A task at a place of its own, so long that another robot gets the next one."""
+    made = len(team[team.leader].machine.ledger.tasks)
+    spec.setdefault('stops', (Stop(pose=Pose2D(10.0 + made, 0.0)),))
     parameters = json.dumps({'tools': tools}) if tools else ''
     team.submit(request_id, parameters=parameters, duration_s=60.0, **spec)
     team.run(0.5)

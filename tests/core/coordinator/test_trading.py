@@ -15,7 +15,7 @@ from muster.core.allocation.messages import TradeAsk, TradeReply
 from muster.core.coordinator.base.effects import Search
 from muster.core.coordinator.base.events import SkillProgressed
 from muster.core.coordinator.base.wire import PeerMessage, decode_message
-from muster.core.types import RobotReport, Stop, TakeBack, TaskState
+from muster.core.types import Pose2D, RobotReport, Stop, TakeBack, TaskState
 
 from .bodies import Bodies
 from .team import WALL_S, team_at_work
@@ -39,7 +39,8 @@ class Overworked:
         team[self.leader].report = RobotReport(lost_capabilities=('walk',))
         team.run(0.5)
         for number in range(4):
-            team.submit(f'q{number}', stops=(Stop(place='shelf'),), duration_s=30.0)
+            stop = Stop(pose=Pose2D(10.0 + number, 0.0))  # at one place, no robot could help
+            team.submit(f'q{number}', stops=(stop,), duration_s=30.0)
         self.bodies.run(2.5)
         self.tasks = [team.reply(f'q{number}').task_id for number in range(4)]
         assert {team.task(one).robot for one in self.tasks} == {self.busy}
