@@ -14,8 +14,11 @@ from collections import Counter
 import pytest
 
 from core.coordinator.metered_team import ROBOTS, MeteredTeam
+from core.coordinator.team import team_at_work
 from muster.core.allocation import kernel
 from muster.core.allocation.search import warm
+from muster.core.coordinator.base.replica import HOLD_S
+from muster.core.coordinator.base.wire import decode_message
 
 
 @pytest.fixture
@@ -65,8 +68,47 @@ def test_an_award_in_a_burst(team):
     counts = team.meter(burst)
     assert counts['task_awarded'] == 300
     assert not _excess(
-        counts, 300, envelopes=1.25, bytes=560, writes=0.68, calls=1_130, auction_closed=0.1
+        counts, 300, envelopes=1.13, bytes=525, writes=0.62, calls=1_105, auction_closed=0.085
     )
+
+
+def test_an_award_in_a_burst_that_arrives_request_by_request(team):
+    def burst() -> None:
+        for _ in range(6):
+            for _ in range(50):
+                team.submit(1)
+                team.run(0.002)
+            team.run(0.1)
+
+    counts = team.meter(burst)
+    assert counts['task_awarded'] == 300
+    assert not _excess(counts, 300, envelopes=7.1, bytes=1_670, calls=2_000, auction_closed=0.085)
+
+
+def test_an_endless_stream_of_requests_delays_no_award_for_long(team):
+    for _ in range(35):
+        team.submit(1)
+        team.run(0.002)
+    assert team.counts['task_awarded'] >= 20
+
+
+def test_requests_still_travel_together_when_a_commit_is_late():
+    team = team_at_work(3)
+    leader = team.leader
+    follower = team.others(leader)[0]
+    team.loses = lambda sender, recipient, kind: kind == 'raft.append_reply'
+    team.carried.clear()
+    for turn in range(3):
+        for number in range(10):
+            team.submit(f'q{turn} {number}', leader)
+        team.now += 1.1 * HOLD_S
+    team.settle()
+    appends = [
+        decode_message(mail.kind, mail.payload)
+        for _, recipient, mail in team.carried
+        if (recipient, mail.kind) == (follower, 'raft.append')
+    ]
+    assert [len(one.entries) for one in appends] == [1, 10, 10, 9]
 
 
 def test_the_leader_alone_asks_for_kernels_before_the_first_task():

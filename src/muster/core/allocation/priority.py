@@ -17,6 +17,9 @@ from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.messages import RobotModel
 from muster.core.types import Outlook, TaskSpec
 
+HIGH_PRIORITY = 200
+"""From this priority on, a task waits for no batch, and free robots stay available until it has
+begun."""
 STEP = 100.0
 """A task's delay counts this many times that of a task of the next lower priority in the plan."""
 SPREAD = 1e6

@@ -606,6 +606,7 @@ class Replica:
         if not self._proposals:
             return
         proposals, self._proposals = self._proposals, []
+        self._held_since = now
         is_urgent, self._is_urgent = self._is_urgent, False
         if not self.raft.is_leader:
             return

@@ -9,7 +9,7 @@ import math
 from collections.abc import Sequence
 
 from muster.core.allocation.formulation import shortcoming
-from muster.core.allocation.priority import may_interrupt
+from muster.core.allocation.priority import HIGH_PRIORITY, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Running
@@ -29,8 +29,6 @@ from muster.core.types import (
     TaskState,
 )
 
-HIGH_PRIORITY = 200
-"""From this priority on, free robots stay available until a task has begun."""
 STANDBY_S = 10.0
 """[s] for which they do so at most, before each of their own tasks."""
 

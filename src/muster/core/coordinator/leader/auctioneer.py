@@ -26,7 +26,7 @@ from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.messages import Bids, Call, RobotModel
 from muster.core.allocation.place_queues import with_queues
-from muster.core.allocation.priority import urgent_first, with_room
+from muster.core.allocation.priority import HIGH_PRIORITY, urgent_first, with_room
 from muster.core.allocation.search import Plan, construct
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
@@ -37,6 +37,7 @@ from muster.core.coordinator.leader.lots import Lots
 from muster.core.coordinator.leader.recall import displacements, recalls, recalls_for_room
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
+from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.ledger.commands import Award, AwardTasks
 from muster.core.ledger.task import Task
 from muster.core.membership.watch import Watch
@@ -46,6 +47,8 @@ _KEY = 'award'
 PLAIN_BIDS = 8
 """Most that a leader works out itself while kernels are not compiled: an auction must not keep it
 from its heartbeats."""
+GATHER_S = 0.05
+"""Longest that an auction waits for requests that are being committed."""
 
 
 class Auctioneer:
@@ -73,6 +76,8 @@ class Auctioneer:
         self._called_at = 0.0
         self._number = 0
         self._next_at = -math.inf
+        self._gathers_until: float | None = None
+        """Until then the next auction waits for requests that are being committed."""
         self._strays = 0
         """Answers to auctions that were over, or to none."""
         self._lots = Lots(config.auction, replica.ledger)
@@ -107,9 +112,26 @@ class Auctioneer:
             if self._auction.is_over(self._alive(now), now.steady):
                 self._close(self._auction, now)
         elif now.steady >= self._next_at and not self._replica.is_under_way(_KEY):
+            if self._gathers(now):
+                return
+            self._gathers_until = None
             self._open(now)
 
     # The call
+
+    def _gathers(self, now: Instant) -> bool:
+        """Whether more tasks are about to arrive, and the call has room for them. Each auction's
+        entry repeats the winners' schedules, so a burst takes fewer bytes in fewer auctions."""
+        if not self._replica.count_under_way(REQUEST_KEY):
+            return False
+        waiting = self._ledger.waiting_tasks()
+        if not 0 < len(waiting) < self._lots.most_per_call:
+            return False
+        if any(task.spec.priority >= HIGH_PRIORITY for task in waiting):
+            return False
+        if self._gathers_until is None:
+            self._gathers_until = now.steady + GATHER_S
+        return now.steady < self._gathers_until
 
     def _open(self, now: Instant) -> None:
         passed_over = self._passed_over(now)

@@ -31,6 +31,12 @@ class Lots:
         """Placed with nobody when last offered: where a call cannot hold all tasks, the others go
         first."""
 
+    @property
+    def most_per_call(self) -> int:
+        """Tasks in one call, while schedules are short."""
+        most = self._config.tasks_per_call
+        return most if is_compiled() else min(most, FEWEST_PER_CALL)
+
     def declined(self, tasks: Iterable[TaskId]) -> None:
         """Nobody has taken these."""
         self._declined.update(tasks)
@@ -95,9 +101,7 @@ class Lots:
     def _affordable(self, robots: Iterable[RobotId]) -> int:
         """Each task is tried at all places of all paths, and again in each path that has grown;
         what comes after it in the path is timed anew."""
-        most = self._config.tasks_per_call
-        if not is_compiled():
-            return min(most, FEWEST_PER_CALL)
+        most = self.most_per_call
         held = [self._ledger.count_held(robot) for robot in robots]
         places, longest = sum(held), max(held, default=0)
         while (

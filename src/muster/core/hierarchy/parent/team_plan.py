@@ -26,13 +26,12 @@ from muster.core.allocation.formulation import TeamProfile
 from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.mission_profile import kinds_of, skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
-from muster.core.allocation.priority import priority_factors
+from muster.core.allocation.priority import HIGH_PRIORITY, priority_factors
 from muster.core.allocation.problem import Problem, make_problem
 from muster.core.coordinator.base.effects import Search
 from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.execution.backlog import HIGH_PRIORITY
 from muster.core.coordinator.planning.backlog_plan import LONGEST, is_loose
 from muster.core.coordinator.planning.batch import BATCH_TASKS
 from muster.core.hierarchy.parent.attendance import Attendance
