@@ -7,6 +7,7 @@ the operator, who hears everything and records it for the judges of `muster.inva
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import signal
 import subprocess
@@ -164,11 +165,14 @@ class HostedTeam:
     def clear_disk(self, name: str) -> None:
         self.hosts[name].run('rm', str(self.data / name / 'ballast'))
 
-    def moved_since(self, name: str, steady: float) -> bool:
-        """Whether a body has begun to move after a moment."""
+    def moved_since(self, name: str, steady: float, until: float = math.inf) -> bool:
+        """Whether a body has begun to move between two moments."""
         lines = (self.folder / f'{name}_body.log').read_text().splitlines()
         changes = [line.split() for line in lines]
-        return any(float(at) > steady and moving == '1' for at, moving in changes)
+        return any(steady < float(at) < until and moving == '1' for at, moving in changes)
+
+    def farthest_from(self, pose) -> str:
+        return max(PLACES, key=lambda place: abs(PLACES[place] - pose.x))
 
     # Conditions
 

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import math
 import time
 
 import pytest
@@ -74,7 +75,7 @@ def test_a_robot_dies_before_anybody_learns_that_it_has_done_its_work(team: Host
 
 
 def test_a_robot_that_stood_still_for_longer_than_its_lease_lets_go(team: HostedTeam) -> None:
-    """It is paused far from both stops, where it has no reason to make room afterwards."""
+    """After it wakes, it moves only if it is asked to make room."""
     request = team.submit('a', 'e')
     robot = team.performer(request)
     team.until(lambda: team.robots[robot].progress > 0.1, 'a robot on its way')
@@ -86,7 +87,10 @@ def test_a_robot_that_stood_still_for_longer_than_its_lease_lets_go(team: Hosted
         woken_at = time.monotonic()
     team.until(lambda: team.heard('execution_ended', robot, begun), 'the end of its own')
     team.finish(request)
-    assert not team.moved_since(robot, woken_at)
+    errands = team.heard('execution_started', robot, begun)
+    assert all(one.task_id.startswith('make_way@') for one in errands)
+    until = errands[0].at - time.time() + time.monotonic() if errands else math.inf
+    assert not team.moved_since(robot, woken_at, until)
     team.judge()
 
 
@@ -97,7 +101,7 @@ def test_a_computer_goes_down_and_comes_back(team: HostedTeam) -> None:
     team.cut_power(leader)
     others = team.others(leader)
     team.until(lambda: team.leader(others) in others, 'another leader')
-    team.finish(team.submit('b'))
+    team.finish(team.submit(team.farthest_from(before.pose)))  # its body keeps its floor
     team.restore_power(leader)
     team.until(lambda: team.robots[leader].incarnation == before.incarnation + 1, 'its next life')
     team.until(lambda: team.robots[leader].commit_index > before.commit_index, 'what it missed')

@@ -102,6 +102,20 @@ def test_a_dead_robot_keeps_its_floor_through_elections(tmp_path, victim):
     site.until_all_done(120)
 
 
+def test_work_behind_a_task_that_a_dead_robot_bars_goes_to_others(tmp_path):
+    site = blind(tmp_path, hall(6, 2), [(0, 0), (2, 2), (10, 2)])
+    site.run.robots['r0'].crash()
+    site.submit('p0_0', priority=150)
+    run_for(site, 6)
+    site.submit('p1_1')
+    site.until(lambda: site.ended() == 1, 60)
+    assert [task.state for task in site.run.ledger.tasks.values()] == [
+        TaskState.EXECUTING,
+        TaskState.DONE,
+    ]
+    assert attempts_failed(site) == 0
+
+
 def test_a_robot_that_is_cut_off_stops_and_the_others_go_round_it(tmp_path):
     site = blind(tmp_path, shelves(rows=2), [(1, 1.8), (2.3, 1.8), (1, 4.2)])
     site.submit('dock_e0', robot='r1', exclusive=False)

@@ -24,7 +24,8 @@ from muster.execution.held_floor import HeldFloor
 from muster.execution.itinerary import Itinerary, ItineraryReader
 from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
-from muster.execution.skills import SHUT, BodyView, SkillStep, Twist2D
+from muster.execution.route_obstacles import RouteObstacles
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 STOPS_S = 1.0
 """[s] after its last command to walk at which a body stands."""
@@ -34,15 +35,8 @@ BLIND_PATH_M = 2.0
 """[m] in the direction of its command that a skill without a path is taken to want."""
 HELD_S = (1.0, 5.0)
 """[s] without floor after which a skill is told to wait, and for how long at a time."""
-AHEAD_M, BESIDE_M = 1.0, 0.6
-"""[m] along and beside a planned route within which a sensed thing stops the body."""
-BLOCKED_S, STUCK_S, FORGET_S = 2.0, 5.0, 15.0
-"""[s] until a thing in the way counts as an obstacle, until an unseen one does, and for how
-long."""
-SKILL_STEERS_S, PASSED_M = 15.0, 2.0
-"""[s] and [m] for which the skill may then find its own way round, or report that there is
-none."""
-MOST_OBSTACLES = 12
+NARROW_M = 1.0
+"""[m] of its own path that a body keeps when it begins to be led."""
 
 
 class FloorGuard:
@@ -64,11 +58,9 @@ class FloorGuard:
         self._itinerary = Itinerary([], [])
         self._is_enforced = self._has_lapsed = False
         self._command = STANDING
-        self._walked_at = self._held_until = self._skill_steers_until = -math.inf
-        self._refused_since = self._blocked_since = math.inf
-        self._blocked_at = 0j
-        self._headway = (0j, math.inf)
-        self._obstacles: dict[complex, float] = {}
+        self._walked_at = self._held_until = -math.inf
+        self._refused_since = math.inf
+        self._obstacles = RouteObstacles()
 
     @property
     def holds_skill(self) -> bool:
@@ -111,17 +103,15 @@ class FloorGuard:
         assert held is not None
         before, self._itinerary = self._itinerary.goals, self._reader.read(step, here, zone, now)
         goals, grant = self._itinerary.goals, self._permit.grant if self._permit else None
-        if abs(complex(here.x, here.y) - self._blocked_at) > PASSED_M:
-            self._skill_steers_until = -math.inf
-        may_lead = self._is_enforced and bool(goals) and now >= self._skill_steers_until
+        may_lead = self._is_enforced and bool(goals) and not self._obstacles.skill_steers
         self.is_led = may_lead and grant is not None and grant.is_led
         if not self.is_led:
-            self._blocked_since, self._headway = math.inf, (0j, math.inf)
-            return step
+            met = self._obstacles.while_not_led(view, now)
+            return step if met is None else replace(step, obstacle=step.obstacle or met)
         if before and goals != before[-len(goals) :] and not held.is_wide:
             held.shorten(self._config.stopping_m(view.top_speed))
         if held.is_wide:
-            ahead = geometry.prefix(self._itinerary.path, AHEAD_M)
+            ahead = geometry.prefix(self._itinerary.path, NARROW_M)
             stops_at = held.stops_at(here, self._command)
             if geometry.to_line(stops_at, ahead) > TRACK_M or not held.narrow_to(ahead):
                 return replace(step, command=STANDING)
@@ -132,8 +122,11 @@ class FloorGuard:
             after = line[index + 1] - goals[0] if index + 1 < len(line) else 0j
             line, onward = line[: index + 1], after / abs(after) if after else 0j
         command = steer(here, line, view.top_speed, onward)
-        obstacle = self._look_ahead(view, line, now)
-        if self._blocked_since < math.inf:
+        is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
+        obstacle = self._obstacles.while_led(view, line, is_pressing, now)
+        if obstacle is not None:
+            held.shrink(here)
+        if obstacle is not None or self._obstacles.is_blocked:
             command = STANDING
         return replace(step, command=command, obstacle=obstacle)
 
@@ -173,7 +166,7 @@ class FloorGuard:
         )
         is_coupled = spec is not None and spec.robots_needed > 1 and view.is_holding
         itinerary = self._itinerary
-        must_steer = not itinerary.goals or now < self._skill_steers_until
+        must_steer = not itinerary.goals or self._obstacles.skill_steers
         self.request = FloorRequest(
             held.strip,
             self._number,
@@ -188,7 +181,7 @@ class FloorGuard:
             crew=task if spec is not None and spec.robots_needed > 1 else '',
             is_coupled=is_coupled,
             senses_others=view.senses_others,
-            obstacles=self._known_obstacles(view, now) if self.is_led or self._obstacles else None,
+            obstacles=self._obstacles.points(view, self.is_led, now),
         )
         if not (self.is_waiting and spec is not None):
             return step if share == 1.0 else replace(step, command=self._command)
@@ -220,41 +213,3 @@ class FloorGuard:
         self._refused_since = min(self._refused_since, now) if is_refused else math.inf
         if now - self._refused_since > HELD_S[0] and not self.is_led:
             self._held_until = now + HELD_S[1]
-
-    def _look_ahead(self, view: BodyView, line: list[complex], now: float) -> Pose2D | None:
-        """Note what blocks a planned route. Returns an obstacle that only the body's feet
-        found."""
-        here, ahead = complex(view.pose.x, view.pose.y), geometry.prefix(line, AHEAD_M)
-        sensed = (complex(at.x, at.y) for at in view.neighbours) if len(line) > 1 else ()
-        things = [
-            at
-            for at in sensed
-            if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
-        ]
-        self._blocked_since = min(self._blocked_since, now) if things else math.inf
-        if now - self._blocked_since > BLOCKED_S:
-            self._obstacles |= {_coarse(at): now for at in things}
-            self._skill_steers_until, self._blocked_at = now + SKILL_STEERS_S, here
-        is_pressing = math.hypot(self._command.vx, self._command.vy) > 0.1
-        if not is_pressing or abs(here - self._headway[0]) > 0.1:
-            self._headway = (here, now)
-        if now - self._headway[1] <= STUCK_S or self.held is None:
-            return None
-        at, self._headway = geometry.prefix(line, BESIDE_M)[-1], (here, now)
-        self._obstacles[_coarse(at)] = now
-        self.held.shrink(view.pose)
-        return Pose2D(at.real, at.imag, 0.0, view.pose.level)
-
-    def _known_obstacles(self, view: BodyView, now: float) -> Strip | None:
-        self._obstacles = {
-            at: seen for at, seen in self._obstacles.items() if now - seen < FORGET_S
-        }
-        doors = (at for name, at in view.objects.items() if name.startswith(SHUT))
-        shut = [complex(at.x, at.y) for at in doors if at.level in ('', view.pose.level)]
-        points = [*shut, *list(self._obstacles)[-MOST_OBSTACLES:]]
-        return Strip.of(view.pose.level, points) if points else None
-
-
-def _coarse(at: complex) -> complex:
-    """A point on a grid of 0.2 m, so that a thing that sways stays the same obstacle."""
-    return complex(round(5 * at.real) / 5, round(5 * at.imag) / 5)

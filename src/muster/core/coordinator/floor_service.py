@@ -216,7 +216,7 @@ class FloorService:
             return
         self._grant, self._contact, self._seeks_at = grant, sender, now + SEEK_S + STANDING_S
         self.outbox.grant_floor(GrantFloor(grant, grant.heard_at + LAPSE_S))
-        coordinator.make_room_at(grant.make_room_at)
+        coordinator.heed_traffic(grant)
         self.due = -math.inf
 
     # The leader's side
@@ -228,7 +228,7 @@ class FloorService:
             top.is_awake and top.is_settled and top.ledger.all_have(Feature.FLOOR)
         ):
             self.controller, self._clients = None, {}
-            self._warn('floor_blocked', '')
+            self._warn(Warn('floor_blocked', False, ''))
             return None
         if self.controller is None or self._term != top.raft.term:
             self._term, self._clients = top.raft.term, {}
@@ -266,7 +266,7 @@ class FloorService:
         known = self._top()
         is_missing = top is None and known is not None and known.is_settled
         self._missing_since = min(self._missing_since, now) if is_missing else math.inf
-        self._warn('floor_unprotected', UNPROTECTED * (now - self._missing_since > BLOCKED_S))
+        self._warn(Warn('floor_unprotected', now - self._missing_since > BLOCKED_S, UNPROTECTED))
         if top is None or controller is None:
             return
         if top.is_under_way(PROPOSAL):
@@ -284,7 +284,8 @@ class FloorService:
                 one.goals or one.path or one.makes_room for one in controller.walkers.values()
             )
             self._round_at = now + (2 * ROUND_S if is_busy else IDLE_ROUND_S)
-            self._warn('floor_blocked', _blockage(controller, now))
+            text = _blockage(controller, now)
+            self._warn(Warn('floor_blocked', bool(text), text))
             if holds:
                 top.propose(PROPOSAL, SetFloor(holds))
                 self.due = min(self.due, now + 0.02)
@@ -310,10 +311,12 @@ class FloorService:
             client.answer, client.answered_at = grant, now
             self.outbox.send(robot, grant)
 
-    def _warn(self, code: str, text: str) -> None:
-        if text != (before := self._alerts.get(code, '')):
-            self._alerts[code] = text
-            self.outbox.warn(Warn(code, bool(text), text or before))
+    def _warn(self, alert: Warn) -> None:
+        """Raise or clear an alert, if that is news."""
+        before, text = self._alerts.get(alert.code, ''), alert.text if alert.is_active else ''
+        if text != before:
+            self._alerts[alert.code] = text
+            self.outbox.warn(replace(alert, text=text or before))
 
 
 def _is_news(report: FloorReport, sent: FloorReport) -> bool:
@@ -328,7 +331,14 @@ def _is_news(report: FloorReport, sent: FloorReport) -> bool:
 
 
 def _gist(grant: FloorGrant) -> tuple[object, ...]:
-    return grant.number, grant.is_led, grant.make_room_at, grant.is_beside, grant.onward_deg
+    return (
+        grant.number,
+        grant.is_led,
+        grant.make_room_at,
+        grant.is_beside,
+        grant.onward_deg,
+        grant.is_barred,
+    )
 
 
 def _blockage(controller: TrafficController, now: float) -> str:

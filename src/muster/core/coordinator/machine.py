@@ -256,10 +256,12 @@ class Coordinator:
         running = self._performer.state.running
         return running is not None and running.errand is Errand.MAKE_ROOM
 
-    def make_room_at(self, spot: Pose2D | None) -> None:
-        """Take the traffic controller's word on where an idle body is to go."""
-        if spot != self._performer.room.spot:
-            self._performer.room.spot, self._work_due = spot, -math.inf
+    def heed_traffic(self, grant: FloorGrant) -> None:
+        """Take note of where an idle body is to go, and whether a busy one is held up for good."""
+        room, state = self._performer.room, self._performer.state
+        if (grant.make_room_at, grant.is_barred) != (room.spot, state.is_barred):
+            room.spot, state.is_barred = grant.make_room_at, grant.is_barred
+            self._work_due = -math.inf
 
     @property
     def report(self) -> RobotReport:

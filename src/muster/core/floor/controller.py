@@ -38,6 +38,8 @@ CHECK_S = 2.0
 """[s] between checks whether a robot that is led could steer by itself again."""
 OWN_GRANT_S = 0.25
 """[s] between two grants along one skill's path."""
+BARS_S = 10.0
+"""[s] of a robot's silence after which those who wait for it give their other tasks back."""
 SETTLE_S = 0.6
 """[s] for which new plans wait for a robot that has been told to follow one."""
 
@@ -57,6 +59,7 @@ class TrafficController:
         self.dispatcher = Dispatcher(graph, self._table, self.walkers)
         self._settles_at = -math.inf
         self._opens_at = -math.inf
+        self._now = now
         for robot, hold in holds.items():
             self._admit(robot, hold, now)
 
@@ -119,6 +122,7 @@ class TrafficController:
     ) -> dict[RobotId, Hold]:
         """Plan and grant, given the ledger's records. Returns the changes to those, which must be
         committed before this is called again."""
+        self._now = now
         if now < self._opens_at and any(x.request.number < 0 for x in self.walkers.values()):
             return {}
         self.dispatcher.heed(conditions)
@@ -154,7 +158,7 @@ class TrafficController:
         is_fresh : that grant was made by this controller, for this process of the robot.
         """
         walker, level = self.walkers[robot], self.walkers[robot].request.held.level
-        plan = self._table.plans[robot]
+        plan, awaited = self._table.plans[robot], self.walkers.get(walker.waits_for)
         end, onward = plan[-1].b, next((x.b - x.a for x in plan if not x.is_held), None)
         return FloorGrant(
             life,
@@ -166,6 +170,7 @@ class TrafficController:
             walker.is_beside,
             walker.waits_for,
             round(math.degrees(cmath.phase(onward))) if onward else None,
+            bool(walker.goals) and awaited is not None and self._now - awaited.heard_at > BARS_S,
         )
 
     # What robots hold

@@ -116,6 +116,8 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     waits_for: RobotId = ''
     onward_deg: Annotated[int, msgspec.Meta(ge=-180, le=180)] | None = None
     """The direction in which its plan goes on after the floor that it holds."""
+    is_barred: bool = False
+    """It waits for a robot that has long been silent, so its wait has no bound."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

@@ -30,6 +30,7 @@ from muster.core.types import (
 
 LEAVES = 'it is about to leave'
 SENT_HOME = 'an operator has sent it home'
+BARRED = 'a silent robot bars its way'
 LIMPS = 'it is in the health mode LIMP'
 NOT_SENSED = 'nothing has been heard from its body yet'
 
@@ -41,6 +42,8 @@ class WorkState:
         self, config: CoordinatorConfig, replica: Replica, outbox: Outbox, accord: Accord
     ) -> None:
         self.report = RobotReport(is_fit=False, unfit_reason=NOT_SENSED)
+        self.is_barred = False
+        """Its body waits for floor that a silent robot holds."""
         self.running: Running | None = None
         self.schedule: tuple[Task, ...] = ()
         """Awarded tasks that the body is not at, in the order in which they will be done."""
@@ -73,6 +76,8 @@ class WorkState:
             return LEAVES
         if self.report.is_limping:
             return LIMPS
+        if self.is_barred and self.running is not None:
+            return BARRED
         return SENT_HOME if self.way_home.is_wanted else self._accord.trouble
 
     def is_leaving(self) -> bool:

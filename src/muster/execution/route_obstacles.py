@@ -1,0 +1,106 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Notices what blocks a planned route: things that the body senses, and things that stop it."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+
+from muster.core.floor import geometry
+from muster.core.floor.messages import Strip
+from muster.core.types import Pose2D
+from muster.execution.skills import SHUT, BodyView
+
+AHEAD_M, BESIDE_M = 1.0, 0.6
+"""[m] along and beside a route within which a sensed thing stops the body."""
+BLOCKED_S, STUCK_S, FORGET_S = 2.0, 5.0, 30.0
+"""[s] until a sensed thing counts as an obstacle, until an unseen one does, and for how long."""
+SKILL_STEERS_S, PASSED_M = 15.0, 2.0
+"""[s] and [m] for which the skill may then look for its own way round."""
+REPORTS_S = 5.0
+"""[s] of that without getting past, after which the team is told."""
+MOVED_M = 0.1
+MOST_OBSTACLES = 12
+
+
+class RouteObstacles:
+    """Of one body. Times are steady."""
+
+    def __init__(self) -> None:
+        self._seen: dict[complex, float] = {}
+        self._blocked_since = math.inf
+        self._headway = (0j, math.inf)
+        self._met: tuple[complex, complex, float] | None = None
+        """Where the body stopped, before which thing, and when its skill began to steer."""
+
+    @property
+    def is_blocked(self) -> bool:
+        """A sensed thing is on the route just ahead."""
+        return self._blocked_since < math.inf
+
+    @property
+    def skill_steers(self) -> bool:
+        """The skill is to find a way round a thing."""
+        return self._met is not None
+
+    def while_led(
+        self, view: BodyView, line: Sequence[complex], is_pressing: bool, now: float
+    ) -> Pose2D | None:
+        """Look along the route. Returns an unseen obstacle that has stopped the body.
+
+        Parameters
+        ----------
+        is_pressing : the body is commanded to walk.
+        """
+        here, ahead = complex(view.pose.x, view.pose.y), geometry.prefix(line, AHEAD_M)
+        things = [
+            at
+            for at in (_sensed(view) if len(line) > 1 else ())
+            if geometry.to_line(at, ahead) < min(BESIDE_M, abs(at - ahead[0]) - 0.01)
+        ]
+        self._blocked_since = min(self._blocked_since, now) if things else math.inf
+        if now - self._blocked_since > BLOCKED_S:
+            self._seen |= {_coarse(at): now for at in things}
+            self._met = (here, things[0], now)
+        if not is_pressing or abs(here - self._headway[0]) > MOVED_M:
+            self._headway = (here, now)
+        if now - self._headway[1] <= STUCK_S:
+            return None
+        at, self._headway = geometry.prefix(line, BESIDE_M)[-1], (here, now)
+        self._seen[_coarse(at)] = now
+        return Pose2D(at.real, at.imag, 0.0, view.pose.level)
+
+    def while_not_led(self, view: BodyView, now: float) -> Pose2D | None:
+        """Returns a thing that has stayed, and that the skill has not got past."""
+        self._blocked_since, self._headway = math.inf, (0j, math.inf)
+        if self._met is None:
+            return None
+        stood_at, thing, since = self._met
+        metres = abs(complex(view.pose.x, view.pose.y) - stood_at)
+        if metres > PASSED_M or now - since > SKILL_STEERS_S:
+            self._met = None
+        is_there = any(abs(at - thing) < MOVED_M for at in _sensed(view))
+        if is_there and metres < AHEAD_M and now - since > REPORTS_S:
+            return Pose2D(thing.real, thing.imag, 0.0, view.pose.level)
+        return None
+
+    def points(self, view: BodyView, is_led: bool, now: float) -> Strip | None:
+        """What planned routes are to avoid, shut doors among it."""
+        self._seen = {at: when for at, when in self._seen.items() if now - when < FORGET_S}
+        if not (is_led or self._seen):
+            return None
+        doors = (at for name, at in view.objects.items() if name.startswith(SHUT))
+        shut = [complex(at.x, at.y) for at in doors if at.level in ('', view.pose.level)]
+        points = [*shut, *list(self._seen)[-MOST_OBSTACLES:]]
+        return Strip.of(view.pose.level, points) if points else None
+
+
+def _sensed(view: BodyView) -> list[complex]:
+    return [complex(at.x, at.y) for at in view.neighbours]
+
+
+def _coarse(at: complex) -> complex:
+    """A point on a grid of 0.2 m, so that a thing that sways stays the same obstacle."""
+    return complex(round(5 * at.real) / 5, round(5 * at.imag) / 5)
