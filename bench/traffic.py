@@ -60,7 +60,9 @@ def on_warehouse(
     picks, stations = (
         [x for x in floor['places'] if x.startswith(k)] for k in ('pick', 'station')
     )
-    run = TrafficRun(floor, placed, (picks, stations), seed, tier, warm_up_s=warm_up_s)
+    run = TrafficRun(
+        floor, placed, (picks, stations), seed, tier, warm_up_s=warm_up_s, has_neighbours=kills
+    )
     if kills:
         for at_s in range(KILLED_AFTER_S, int(seconds)):
             run.play(at_s)
@@ -95,7 +97,7 @@ def on_floor(
     return {name.removesuffix('_'): value for name, value in figures_of('', runs).items()}
 
 
-def on_site(path: Path, robots: int, seconds: float, seed: int) -> Result:
+def on_site(path: Path, robots: int, seconds: float, seed: int, tier: str) -> Result:
     """Between random places on the first level of an imported site."""
     world = load_site(path).world
     aisles, spots = traffic_of(world)
@@ -110,8 +112,9 @@ def on_site(path: Path, robots: int, seconds: float, seed: int) -> Result:
         if len(placed) == robots:
             break
     floor = world.model_dump(mode='json', exclude_defaults=True)
-    floor['doors'] = [door for door in floor.get('doors', ()) if door.get('automatic')]
-    return TrafficRun(floor, placed, (names, names), seed, warm_up_s=WARM_UP_S).play(seconds)
+    doors = floor.get('doors', ()) if tier == 'kinematic' else ()
+    floor['doors'] = [door for door in doors if door.get('automatic')]
+    return TrafficRun(floor, placed, (names, names), seed, tier, warm_up_s=WARM_UP_S).play(seconds)
 
 
 def figures_of(name: str, runs: list[tuple[Result, float | None]]) -> dict[str, float]:
@@ -126,6 +129,9 @@ def figures_of(name: str, runs: list[tuple[Result, float | None]]) -> dict[str, 
         f'contacts_{name}': sum(one.contacts for one in results),
         **{f'{doing}_share_{name}': shares[doing] / shares.total() for doing in DOINGS},
         f'metres_per_task_{name}': sum(x.metres for x in results) / max(done, 1),
+        f'least_gap_m_{name}': min(one.least_gap_m for one in results),
+        f'falls_{name}': sum(one.falls for one in results),
+        f'busiest_envelopes_s_{name}': max(one.busiest_envelopes_s for one in results),
         f'failed_attempts_{name}': sum(one.failures.total() for one in results),
         f'envelopes_per_robot_s_{name}': statistics.fmean(
             x.envelopes_per_robot_s for x in results
@@ -139,6 +145,9 @@ def main() -> int:
     options.add_argument('--seeds', type=int, default=3, help='by default 3')
     options.add_argument('--only', nargs='*', choices=PARTS, default=PARTS, help='parts to run')
     options.add_argument('--site', type=Path, action='append', default=[], help='with 8 robots')
+    options.add_argument(
+        '--tier', choices=('kinematic', 'dynamic'), default='kinematic', help='of bodies on a site'
+    )
     options.add_argument('--floor', type=Path, help='run this floor instead of the parts')
     options.add_argument(
         '--neighbours', action='store_true', help='robots on that floor sense each other'
@@ -158,7 +167,7 @@ def main() -> int:
         found |= figures_of('dead', [on_warehouse(32, seconds, n, kills=True) for n in seeds])
     if 'walking' in parts:
         runs = [on_warehouse(8, seconds, 0, tier='dynamic')]
-        found |= figures_of('walking_8', runs) | {'falls_walking_8': runs[0][0].falls}
+        found |= figures_of('walking_8', runs)
     if 'zones' in parts:
         runs = [on_warehouse(32, seconds, n, has_zones=True) for n in seeds]
         inside_s = statistics.fmean(one.seconds_in_zones for one, _ in runs)
@@ -173,7 +182,7 @@ def main() -> int:
         fewest, most = (found[f'envelopes_per_robot_s_{one}'] for one in (sizes[0], sizes[-1]))
         found['envelope_growth'] = most / fewest
     for path in chosen.site:
-        sites = [(on_site(path, 8, seconds, seed), None) for seed in seeds]
+        sites = [(on_site(path, 8, seconds, seed, chosen.tier), None) for seed in seeds]
         found |= figures_of(path.name.partition('.')[0], sites)
     if '32' in parts:
         found['longest_standstill_s'] = found['longest_standstill_s_32']

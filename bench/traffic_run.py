@@ -49,6 +49,9 @@ class Result:
     contacts: int = 0
     falls: int = 0
     envelopes_per_robot_s: float = 0.0
+    busiest_envelopes_s: float = 0.0
+    """Sent by the robot that sends most."""
+    least_gap_m: float = 0.0
     metres: float = 0.0
     """Walked by all robots."""
     seconds_in_zones: int = 0
@@ -88,7 +91,7 @@ class TrafficRun:
         tier: str = 'kinematic',
         search_steps: int = SEARCH_STEPS,
         warm_up_s: float = 0.0,
-        has_neighbours: bool = True,
+        has_neighbours: bool = False,
     ) -> None:
         self._counts_from = START_S + warm_up_s
         search.warm()
@@ -131,6 +134,8 @@ class TrafficRun:
         result.envelopes_per_robot_s = (
             sum(one.sent for one in robots) / len(robots) / self.run.agenda.now
         )
+        result.busiest_envelopes_s = max(one.sent for one in robots) / self.run.agenda.now
+        result.least_gap_m = self.run.traffic.crowd.least_gap_m
         result.contacts = self.run.traffic.crowd.contacts
         if self._physics:
             result.falls = int((self._physics.robots.position[:, 2] < 0.4).sum())
@@ -178,7 +183,7 @@ class TrafficRun:
             is_turning = abs(velocity.wz) > TURNING_RAD_S
             doing = 'walking' if speed >= FULL_SPEED else 'turning' if is_turning else 'slow'
             if executor is not None:
-                doing = 'waiting' if executor.wait_at else doing
+                doing = 'waiting' if executor.guard.is_waiting and not speed else doing
                 result.seconds_in_zones += executor.whereabouts.is_inside
             result.shares[doing if has_work else 'idle'] += 1
             if not has_work or separation(body.pose, self._anchors[n][0]) > STILL_M:
