@@ -23,7 +23,7 @@ def first_violation(seeds: range) -> str:
 @pytest.mark.slow
 def test_robots_pass_zones_one_at_a_time_and_all_promises_hold() -> None:
     passages = 0
-    for seed in range(6):
+    for seed in range(8):
         result = TeamRun(seed, 5, 30.0, has_zones=True).run()
         assert result.violation == '', f'seed {seed}'
         passages += result.passages
