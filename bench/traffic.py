@@ -39,7 +39,7 @@ AIMS = {
     'falls_walking_8': Aim(Bound.AT_MOST, 0.0),
     'contacts_walking_8': Aim(Bound.AT_MOST, 0.0),
 }
-PARTS = ('16', '32', 'dead', '64', 'walking', 'zones', 'gap')
+PARTS = ('16', '32', 'dead', '64', '128', 'walking', 'zones', 'gap')
 DOINGS = ('walking', 'turning', 'slow', 'waiting', 'idle')
 KILLED_AFTER_S = 30
 WARM_UP_S = 60.0
@@ -55,7 +55,7 @@ def on_warehouse(
     warm_up_s: float = WARM_UP_S,
 ) -> tuple[Result, float | None]:
     """muster's result, and the peer's tasks per hour."""
-    floor = warehouse(12 if robots > 32 else 6, has_zones)
+    floor = warehouse(6 * max(1, robots // 32), has_zones)
     placed = starts(floor['bounds'][3], robots)
     picks, stations = (
         [x for x in floor['places'] if x.startswith(k)] for k in ('pick', 'station')

@@ -35,7 +35,7 @@ from muster.simulation.referees.crowd import STILL_M
 from muster.skills.go_to import GoTo
 
 START_S = 6.0
-FULL_SPEED, TURNING_RAD_S = 0.5, 0.4
+FULL_SPEED, SWAY_M_S, TURNING_RAD_S = 0.5, 0.1, 0.4
 
 
 @dataclass
@@ -182,8 +182,9 @@ class TrafficRun:
             result.metres += speed * (now > self._counts_from)
             is_turning = abs(velocity.wz) > TURNING_RAD_S
             doing = 'walking' if speed >= FULL_SPEED else 'turning' if is_turning else 'slow'
+            stands = speed <= (SWAY_M_S if self._physics else 0.0)
             if executor is not None:
-                doing = 'waiting' if executor.guard.is_waiting and not speed else doing
+                doing = 'waiting' if executor.guard.is_waiting and stands else doing
                 result.seconds_in_zones += executor.whereabouts.is_inside
             result.shares[doing if has_work else 'idle'] += 1
             if not has_work or separation(body.pose, self._anchors[n][0]) > STILL_M:
