@@ -12,6 +12,7 @@ from click.testing import CliRunner
 
 from muster.cli.commands.simulate import simulate
 from muster.core.types import Pose2D, Stop, Submit, TaskSpec, separation
+from muster.execution.floor_guard import FloorGuard
 from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.faults import Stall
 from muster.simulation.floors.run import draw_case, run_case, shrink_case
@@ -54,6 +55,8 @@ def test_a_robot_alone_does_all_its_work_under_faults(seed):
 def test_a_contact_is_found_and_shrunk_to_the_robots_and_the_task_that_make_it(monkeypatch):
     """The third robot, two of the tasks and the fault have no part in it."""
     monkeypatch.setattr(Avoidance, 'choose', lambda self, here, wanted, around: wanted)
+    for method in ('steer', 'limit'):
+        monkeypatch.setattr(FloorGuard, method, lambda self, step, *rest: step)
     case = draw_case(0, 3, 60.0, True)
     in_the_way = Pose2D(0.0, 0.0, 0.0, 'ground')
     far = max(case.site.starts, key=lambda at: separation(at, in_the_way))

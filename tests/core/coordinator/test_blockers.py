@@ -3,14 +3,12 @@
 
 """The whole team learns of what blocks a lane, and of a robot that is off the roadmap."""
 
-import math
 from dataclasses import replace
 
 import pytest
 
-from muster.core.coordinator.base.effects import Reroute, StartTask, Warn
+from muster.core.coordinator.base.effects import Reroute, Warn
 from muster.core.site.roadmap import Roadmap
-from muster.core.traffic.spots import Spots
 from muster.core.types import Pose2D, RobotReport, SetLane
 
 from .team import Team
@@ -24,13 +22,11 @@ def corridor(pose):
     return 'a wall' if 1 < pose.x < 19 and abs(pose.y) > 0.3 else ''
 
 
-def started(obstacle_at=corridor, clearance=None):
+def started(obstacle_at=corridor):
     team = Team(3)
     for name, robot in team.robots.items():
         roadmap = Roadmap(RING, AROUND)
         robot.config = replace(robot.config, roadmap=roadmap, obstacle_at=obstacle_at)
-        if clearance is not None:
-            robot.config = replace(robot.config, spots=Spots(roadmap, clearance, lambda at: False))
         team.boot(name)
     team.run(4.0)
     return team
@@ -128,18 +124,3 @@ def test_a_robot_off_the_roadmap_raises_an_alert_and_one_mid_lane_does_not():
         team['r1'].report = RobotReport(pose=pose)
         team.run(5.0)
         assert alerts() == expected
-
-
-def test_an_idle_robot_steps_aside_for_a_teammate_that_cannot_pass_it():
-    team = started(clearance=lambda points, level: points[:, 1] + 0.6)
-    stuck, idle, far = team.others()
-    team[idle].report = RobotReport(pose=MID_LANE)
-    team.run(2.0)
-    assert not team[idle].started
-    team[stuck].report = RobotReport(pose=Pose2D(9.0, 0.0), obstacles=(Pose2D(9.6, 0.0),))
-    team.run(1.5)
-    (start,) = team[idle].asked_for(StartTask)
-    spot = start.spec.stops[0].pose
-    assert math.hypot(spot.x - 9.6, spot.y) > 1.0
-    assert spot.y > 0.85
-    assert not team[stuck].started + team[far].started

@@ -56,6 +56,7 @@ def test_all_that_a_team_at_work_says_survives_the_way() -> None:
     rare |= {'learning.update'}  # of teams that learn
     rare |= {'swim.ask', 'swim.nack'}  # about robots that do not answer
     rare |= {kind for kind in KINDS if kind.startswith('unit.')}  # of teams of several squads
+    rare |= {'floor.report', 'floor.grant', 'floor.redirect'}  # of robots with bodies
     assert seen >= set(KINDS) - rare
 
 

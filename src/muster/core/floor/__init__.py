@@ -1,4 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Traffic control: a body moves only on floor that it holds (docs/traffic.md)."""
+"""Traffic control: a body moves only on floor that it holds (docs/traffic.md).
+
+Imports only `core.site` and `core.types`.
+"""

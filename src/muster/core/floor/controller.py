@@ -15,7 +15,6 @@ Safety rests on this module alone, and on no plan, estimate or clock:
 
 from __future__ import annotations
 
-import cmath
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -169,7 +168,7 @@ class TrafficController:
             self._graph.pose(level, end) if walker.makes_room and walker.can_make_room else None,
             walker.is_beside,
             walker.waits_for,
-            round(math.degrees(cmath.phase(onward))) if onward else None,
+            round(math.degrees(math.atan2(onward.imag, onward.real))) if onward else None,
             bool(walker.goals) and awaited is not None and self._now - awaited.heard_at > BARS_S,
         )
 

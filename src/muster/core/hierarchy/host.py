@@ -134,9 +134,8 @@ class Host:
         self.traffic: FloorService | None = None
         """None for a body that takes up no room."""
         if config.floor is not None:
-            dice = random.Random(f'{config.me}/{now.steady}/{now.node}')
             self.traffic = FloorService(
-                config.me, config.floor, config.starts, dice, self._top, self._top_seats
+                config.me, config.floor, config.starts, rng, self._top, self._top_seats
             )
         own = tuple(records.get('', ()))
         if not above:
