@@ -59,6 +59,31 @@ def test_a_skill_without_a_path_cannot_walk_into_a_robot_at_work(tmp_path, monke
     assert 0.6 < separation(site.pose('r0'), site.pose('r1')) < 1.5
 
 
+def test_a_skill_that_pauses_on_its_path_returns_the_floor_ahead(tmp_path, monkeypatch):
+    speed = [0.6]
+
+    class Pauser:
+        def __init__(self, spec, world):
+            pass
+
+        def step(self, body):
+            return SkillStep(Twist2D(speed[0]), path=(Pose2D(10.0, 0.0),))
+
+    monkeypatch.setitem(REAL_SKILLS, 'go_to', Pauser)
+    site = blind(tmp_path, hall(6, 1), [(0, 0)])
+
+    def held_up_to():
+        reported = site.run.robots['r0'].body.executor.guard.request.held
+        return max(at.real for at in reported.line)
+
+    site.submit('p5_0')
+    site.until(lambda: site.pose('r0').x > 1 and held_up_to() > site.pose('r0').x + 3, 20)
+    speed[0] = 0.0
+    site.until(lambda: held_up_to() < site.pose('r0').x + 0.3, 5)
+    speed[0] = 0.6
+    site.until(lambda: site.pose('r0').x > 8, 20)
+
+
 def test_robots_that_start_too_near_each_other_walk_apart(tmp_path):
     site = blind(tmp_path, hall(3, 2), [(2, 0), (2.6, 0)])
     site.submit('p0_1')

@@ -58,7 +58,7 @@ class FloorGuard:
         self._itinerary = Itinerary([], [])
         self._is_enforced = self._has_lapsed = False
         self._command = STANDING
-        self._walked_at = self._held_until = -math.inf
+        self._walked_at = self._wished_at = self._held_until = -math.inf
         self._refused_since = math.inf
         self._obstacles = RouteObstacles()
 
@@ -157,7 +157,11 @@ class FloorGuard:
         path = self._path(view, wish)
         is_shut_in = zone[1] != zone[0] and bool(self._zones.at(here))
         must_narrow = self.is_led and held.is_wide
-        is_idle = not path or is_shut_in or self._has_lapsed
+        if wish != STANDING or self.holds_skill or not path:
+            self._wished_at = now
+        is_pausing = now - self._wished_at > STOPS_S  # for a zone, a door or a reason of its own
+        is_idle = not path or is_pausing or is_shut_in or self._has_lapsed
+        may_ask = bool(path) and not (self.is_led or is_pausing)
         if (is_idle or must_narrow) and now - self._walked_at > STOPS_S:
             held.shrink(here)
         self._note_refusal(share == 0.0, now)
@@ -172,7 +176,7 @@ class FloorGuard:
             self._number,
             Strip.of(here.level, itinerary.goals) if itinerary.goals else None,
             Strip.of(here.level, path) if path else None,
-            needs_floor=bool(path) and not self.is_led and (share < 0.5 or self._leaves(path)),
+            needs_floor=may_ask and (share < 0.5 or self._leaves(path)),
             is_working=spec is not None and (is_coupled or is_shut_in or must_steer),
             waits=itinerary.waits,
             stay_s=min(spec.duration_s, 1e9) if spec is not None and itinerary.is_whole else 0.0,
