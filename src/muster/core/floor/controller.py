@@ -30,6 +30,8 @@ from muster.core.types import Pose2D, RobotId
 
 REFILL_M, AHEAD_M = 2.0, 3.0
 """[m] of route ahead below which a robot is granted more, and up to which."""
+CLOSES_UP_M, PART_M = 1.0, 0.3
+"""[m] of route ahead below which a robot is granted parts of a step, and their least length."""
 OWN_PATH_M = (4.0, 2.5, 1.5, 0.8, 0.4)
 OWN_ROOM_M = (WIDE_M, 0.45)
 """The lengths and rooms that are tried in turn for a robot whose skill steers."""
@@ -353,11 +355,30 @@ class TrafficController:
                 first.robot if first else self._in_the_way(walker, (step.a, step.b), TRACK_M, True)
             )
             if walker.waits_for:
+                if metres < CLOSES_UP_M and (end := self._free_part(walker, step)) is not None:
+                    self._table.split(step, end)
+                    line.append(end)
                 break
             line.append(step.b)
             metres += abs(step.b - step.a)
         level = walker.request.held.level
         return self._graph.strip(level, line, TRACK_M) if len(line) > count else None
+
+    def _free_part(self, walker: Walker, step: Step) -> complex | None:
+        """How far a robot can walk into a step that is not free as a whole."""
+        graph, level, end = self._graph, walker.request.held.level, None
+        parts = int(abs(step.b - step.a) / PART_M)
+        earlier = list(self._table.ahead_of(step))
+        for number in range(1, parts):
+            at = step.a + (step.b - step.a) * number / parts
+            (at,) = graph.line(graph.strip(level, [at], 0.0))
+            reach_m = graph.config.spacing_m + 0.02
+            if any(geometry.is_near(step.a, at, x.a, x.b, reach_m) for x in earlier):
+                break
+            if self._in_the_way(walker, (step.a, at), TRACK_M + 0.02, False):
+                break
+            end = at
+        return end
 
     def _follow_path(self, walker: Walker, now: float) -> Strip | None:
         """As much floor along a skill's own path as nobody else holds."""

@@ -111,6 +111,16 @@ class Timetable:
             step.move = -1
             self._link(step)
 
+    def split(self, step: Step, at: complex) -> None:
+        """Divide a step in two. Both keep its place in the order of steps."""
+        plan, share = self.plans[step.robot], abs(at - step.a) / abs(step.b - step.a)
+        first = Step(step.robot, step.a, at, share * step.seconds, step.starts, leaves=step.starts)
+        self._unlink(step)
+        step.a, step.move, step.seconds = at, -1, step.seconds - first.seconds
+        plan.insert(plan.index(step), first)
+        self._link(first)
+        self._link(step)
+
     def stand(self, robot: RobotId) -> None:
         """Put a step of no length before a plan, for a robot that has returned its first step."""
         plan = self.plans[robot]
