@@ -91,6 +91,7 @@ def test_help_needs_no_heavy_import():
         ('lane', 'close', 'a', 'b'),
         ('lane', 'open', 'a', 'b'),
         ('floor', 'clear', 'g1_2'),
+        ('clock', 'set'),
         ('leave', 'g1_2'),
         ('pause', '--hold'),
         ('resume',),

@@ -40,6 +40,7 @@ from muster.core.types import (
     SetHome,
     SetLane,
     SetPause,
+    SetTime,
     Severity,
     Stop,
     Submit,
@@ -123,6 +124,7 @@ REQUESTS = st.one_of(
     st.builds(Leave, TEXT, TEXT),
     st.builds(SetPause, TEXT, st.sampled_from(Pause)),
     st.builds(ClearFloor, TEXT, TEXT),
+    st.builds(SetTime, TEXT, st.floats(allow_nan=False)),
     st.builds(SetHome, TEXT, TEXT, st.booleans()),
     st.builds(Pin, TEXT, TEXT, TEXT, st.booleans()),
 )
@@ -196,10 +198,10 @@ def test_what_a_message_does_not_say_is_the_default_of_the_core() -> None:
 
 
 @examples
-@given(st.integers(23, 255))
+@given(st.integers(24, 255))
 def test_an_unknown_operation_is_refused_with_a_reason(operation: int) -> None:
     reason = request_from_msg(ros.TaskRequest(request_id='a', operation=operation))
-    assert reason == f'operation: {operation}, but muster_msgs/TaskRequest knows none above 22'
+    assert reason == f'operation: {operation}, but muster_msgs/TaskRequest knows none above 23'
 
 
 @examples

@@ -11,7 +11,7 @@ import msgspec
 from pydantic import BeforeValidator, ConfigDict, Field
 
 from muster.client import wire
-from muster.client.models import Model, Name, Text
+from muster.client.models import Model, Moment, Name, Text
 from muster.client.transport import ANSWER_S
 from muster.core.types import Request
 from muster.runtime.storage.archive import MOST_ROWS
@@ -104,6 +104,13 @@ class HomeModel(Model):
     """A robot that is sent home takes no work."""
 
     is_home: bool
+
+
+class TimeModel(Model):
+    """What the time really is."""
+
+    now: Moment
+    """RFC 3339, or seconds since 1970."""
 
 
 class PinModel(Model):

@@ -345,6 +345,12 @@ async def clear_floor(call: Call, key: str) -> Request:
     return types.ClearFloor(key, call.path['robot'])
 
 
+@_request('PUT', '/time', inputs.TimeModel)
+async def set_time(call: Call, key: str) -> Request:
+    """Correct team time."""
+    return types.SetTime(key, call.body.now)
+
+
 @_request('PUT', '/pins/{name}', inputs.PinModel)
 async def set_pin(call: Call, key: str) -> Request:
     """Pin a robot or a squad, or unpin it."""

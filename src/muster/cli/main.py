@@ -48,6 +48,7 @@ GROUPS = {
         'operators',
         'storage',
         'recover',
+        'clock',
         'completion',
         'version',
     ),

@@ -295,6 +295,10 @@ class AsyncClient:
         """Free the floor of a robot that was switched off and carried away."""
         return await self.request(types.ClearFloor(_id(request_id), robot))
 
+    async def set_time(self, to: float, *, request_id: str | None = None) -> Response:
+        """Correct team time to a moment [s since 1970], such as `time.time()`."""
+        return await self.request(types.SetTime(_id(request_id), to))
+
     async def pause(self, *, hold: bool = False, request_id: str | None = None) -> Response:
         """Start no new tasks. With `hold`, also stop the running ones."""
         pause = Pause.HOLDING if hold else Pause.FINISHING

@@ -159,6 +159,7 @@ class Client:
     close_lane = _blocking(AsyncClient.close_lane)
     open_lane = _blocking(AsyncClient.open_lane)
     clear_floor = _blocking(AsyncClient.clear_floor)
+    set_time = _blocking(AsyncClient.set_time)
     pause = _blocking(AsyncClient.pause)
     resume = _blocking(AsyncClient.resume)
     send_home = _blocking(AsyncClient.send_home)

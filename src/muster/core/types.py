@@ -343,6 +343,14 @@ class ClearFloor(msgspec.Struct, frozen=True, tag='clear_floor'):
     robot: RobotId
 
 
+class SetTime(msgspec.Struct, frozen=True, tag='set_time'):
+    """Team time is wrong, and is to be corrected."""
+
+    request_id: RequestId
+    to: float
+    """[s] since 1970."""
+
+
 class Leave(msgspec.Struct, frozen=True, tag='leave'):
     """A robot is to take no more work, to end or give back what it has, and to leave the team."""
 
@@ -474,6 +482,7 @@ Request: TypeAlias = (
     | SteerRollout
     | SteerLearning
     | ClearFloor
+    | SetTime
 )
 
 

@@ -42,6 +42,7 @@ TOLD_BY_LEADER = {
     'lane_closed',
     'lane_opened',
     'floor_cleared',
+    'time_stepped',
     'team_paused',
     'team_resumed',
     'robot_sent_home',

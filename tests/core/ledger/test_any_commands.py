@@ -74,10 +74,12 @@ from muster.core.ledger.commands import (
     SetModel,
     SetPause,
     SetSchedule,
+    SetTime,
     SplitUnit,
     StartRollout,
     SteerLearning,
     SteerRollout,
+    StepTime,
     SubmitTask,
     TakeBackTask,
     TakeOrders,
@@ -88,6 +90,7 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import LIFE, Task
 from muster.core.model_versions import RolloutPlan, Rollouts, Stage, Version
+from muster.core.time_steps import Cause, TimeStep
 from muster.core.types import (
     Blocker,
     Cargo,
@@ -150,6 +153,10 @@ class Dice:
             SetLane: lambda: SetLane(request, one(DOCKS), one(DOCKS), one((True, False)), at),
             SetPause: lambda: SetPause(request, one(tuple(Pause)), at),
             SetFloor: lambda: SetFloor({robot: Hold(attempt, (Strip('', (0, number(0, 9))),))}),
+            SetTime: lambda: SetTime(request, at + number(-9, 9) * 1e5, at, number(0, 2)),
+            StepTime: lambda: StepTime(
+                TimeStep(number(1, 3), at, at + number(-9, 9), Cause.CLOCKS)
+            ),
             ClearFloor: lambda: ClearFloor(request, robot, at),
             SetHome: lambda: SetHome(request, robot, one((True, False)), at),
             FollowDuty: lambda: FollowDuty(Duty(one(tuple(Pause)), (robot,), number(0, 9)), at),
@@ -303,6 +310,7 @@ def answers_of(ledger: Ledger) -> dict[str, Any]:
         'requests': dict(ledger.requests),
         'roster': dict(ledger.roster),
         'floor': dict(ledger.floor),
+        'time': (ledger.time_steps, ledger.last_stamp),
         'members': dict(ledger.members),
         'leaving': ledger.leaving,
         'tickets': dict(ledger.tickets),

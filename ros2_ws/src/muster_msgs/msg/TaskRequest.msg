@@ -24,6 +24,7 @@ uint8 CHECK=19                # check spec as a SUBMIT with the request id task_
 uint8 ROLLOUT=20              # start or steer the roll-out of the ladder task_id. See docs/rollouts.md
 uint8 LEARNING=21             # freeze, thaw or reset what the team has learned, as task_id says
 uint8 CLEAR_FLOOR=22          # robot has been taken off the floor: others may walk where it was
+uint8 SET_TIME=23             # correct team time to task_id, in seconds since 1970
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
 uint8 operation               # one of the constants

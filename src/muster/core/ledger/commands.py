@@ -13,6 +13,7 @@ import msgspec
 from muster.core.floor.messages import Hold
 from muster.core.learning.model import TeamModel
 from muster.core.model_versions import RolloutAction, RolloutPlan, Rollouts, Stage
+from muster.core.time_steps import TimeStep
 from muster.core.types import (
     UNREADABLE,
     Blocker,
@@ -218,6 +219,22 @@ class ClearFloor(msgspec.Struct, frozen=True, tag='clear_floor'):
     request_id: RequestId
     robot: RobotId
     at: float
+
+
+class SetTime(msgspec.Struct, frozen=True, tag='set_time'):
+    """An operator says what the time is. `at` is the team time that this corrects."""
+
+    request_id: RequestId
+    to: float
+    at: float
+    epoch: int = 0
+    """How many corrections `at` includes."""
+
+
+class StepTime(msgspec.Struct, frozen=True, tag='step_time'):
+    """Team time is corrected by the leader, or has been by the group above."""
+
+    step: TimeStep
 
 
 class FollowDuty(msgspec.Struct, frozen=True, tag='follow_duty'):
@@ -647,6 +664,8 @@ Command: TypeAlias = (
     | SetBlockers
     | SetFloor
     | ClearFloor
+    | SetTime
+    | StepTime
     | DismissRobot
     | PinMembership
     | SetPause

@@ -37,6 +37,8 @@ class Feature(enum.IntFlag):
     """The team's learned model. A robot with `learning: false` does not offer it."""
     FLOOR = enum.auto()
     """The commands `SetFloor` and `ClearFloor`."""
+    TIME_STEPS = enum.auto()
+    """The commands `SetTime` and `StepTime`."""
 
 
 _ALL = sum(Feature)

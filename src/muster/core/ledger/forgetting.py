@@ -15,6 +15,7 @@ from muster.core.ledger.commands import ForgetTasks
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.state import Applied, LedgerState, Outcomes
 from muster.core.ledger.task import Task
+from muster.core.time_steps import time_ago
 from muster.core.types import Response, TaskState
 
 ANSWERS = 10
@@ -41,7 +42,7 @@ def forget(state: LedgerState, command: ForgetTasks) -> Applied:
         if keeps_receipts:
             state.receipts.add(answer, work, command.at)
     if keeps_receipts:
-        state.receipts.expire(command.at - command.remember_s)
+        state.receipts.expire(time_ago(command.at, command.remember_s, state.time_steps))
     return Applied()
 
 

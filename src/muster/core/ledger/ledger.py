@@ -33,8 +33,10 @@ from muster.core.ledger import (
     robots,
     rollouts,
     schedules,
+    time_steps,
     work,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.receipts import work_digest
 from muster.core.ledger.state import Applied, Change, LedgerContents, LedgerState, RosterEntry
 from muster.core.types import UNREADABLE, ProtocolError
@@ -52,6 +54,8 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.SetBlockers: blockers.set_blockers,
     commands.SetFloor: floor.set_floor,
     commands.ClearFloor: floor.clear_floor,
+    commands.SetTime: time_steps.set_time,
+    commands.StepTime: time_steps.step_time,
     commands.DismissRobot: requests.dismiss,
     commands.PinMembership: requests.pin,
     commands.SetPause: requests.set_pause,
@@ -112,6 +116,8 @@ class Ledger(LedgerState):
     def apply(self, command: commands.Command) -> Applied:
         """Change the state by one committed command."""
         answers = len(self.requests)
+        if self.all_have(Feature.TIME_STEPS):
+            self.last_stamp = getattr(command, 'at', 0.0) or self.last_stamp
         result = _EFFECTS[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
             self.work_digests[result.response.request_id] = work_digest(command)

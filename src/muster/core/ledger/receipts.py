@@ -17,7 +17,7 @@ from typing import Any
 
 import msgspec
 
-from muster.core.ledger.commands import Command, RefuseRequest
+from muster.core.ledger.commands import Command, RefuseRequest, SetTime
 from muster.core.types import RequestId, Response, TaskId
 
 MOST_OF_TASKS = 250_000
@@ -40,12 +40,15 @@ def work_digest(command: Command) -> int:
     """Identifies what a decoded command asks for; 0 if that is not known.
 
     Of deadlines and earliest starts only the presence counts: clients compute them from the
-    present time, so a repeated command line has later ones.
+    present time, so a repeated command line has later ones. The same goes for the moment
+    to which team time is set.
     """
     if isinstance(command, RefuseRequest):
         return command.work
     fields: dict[str, Any] = msgspec.to_builtins(command)
     del fields['request_id'], fields['at']
+    if isinstance(command, SetTime):
+        del fields['to'], fields['epoch']
     if spec := fields.get('spec'):
         spec.pop('requester', None)
         if spec.get('steps'):  # the ledger derives these

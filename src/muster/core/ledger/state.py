@@ -27,6 +27,7 @@ from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
+from muster.core.time_steps import TimeStep
 from muster.core.types import (
     Blocker,
     Duty,
@@ -224,6 +225,8 @@ class LedgerContents(msgspec.Struct, frozen=True):
     rollouts: Rollouts | msgspec.UnsetType = msgspec.UNSET
     learned: TeamModel | msgspec.UnsetType = msgspec.UNSET
     floor: dict[RobotId, Hold] | msgspec.UnsetType = msgspec.UNSET
+    time_steps: tuple[TimeStep, ...] | msgspec.UnsetType = msgspec.UNSET
+    last_stamp: float | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -282,6 +285,10 @@ class LedgerState:
         """[robots/m] in the aisles."""
         self.floor: dict[RobotId, Hold] = {}
         """Where each robot may be. Only the ledger of the whole team records this."""
+        self.time_steps: tuple[TimeStep, ...] = ()
+        """The newest corrections of team time, oldest first."""
+        self.last_stamp = 0.0
+        """[s] team time of the newest command that has one; 0 in a ledger of release 0.2."""
         self.schedules: dict[str, ScheduleEntry] = {}
         self.rollouts = Rollouts()
         self.learned = TeamModel()
@@ -336,6 +343,8 @@ class LedgerState:
             rollouts=self.rollouts if self.rollouts.number else msgspec.UNSET,
             learned=self.learned if self.learned.number else msgspec.UNSET,
             floor=dict(self.floor) or msgspec.UNSET,
+            time_steps=self.time_steps or msgspec.UNSET,
+            last_stamp=self.last_stamp or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -355,6 +364,8 @@ class LedgerState:
         self.closed_lanes = frozenset(contents.closed_lanes)
         self.blockers = contents.blockers or ()
         self.floor = dict(contents.floor or {})
+        self.time_steps = contents.time_steps or ()
+        self.last_stamp = contents.last_stamp or 0.0
         self.crowding = contents.crowding or 0.0
         self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
         self.rollouts = contents.rollouts or Rollouts()
@@ -482,6 +493,11 @@ class LedgerState:
             there = [robot for robot in told if robot in mine or robot not in self.roster]
             queues[dock] = (*there, *(robot for robot in mine if robot not in told))
         return queues
+
+    @property
+    def time_epoch(self) -> int:
+        """How many corrections of team time it has recorded."""
+        return self.time_steps[-1].number if self.time_steps else 0
 
     def turn_of(self, wait: Reservation) -> tuple[bool, float, int]:
         """One order for all queues: who waits for nobody before it anywhere is served."""

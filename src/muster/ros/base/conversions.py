@@ -53,6 +53,7 @@ from muster.core.types import (
     SetLane,
     SetPause,
     SetSchedule,
+    SetTime,
     StartRollout,
     SteerLearning,
     SteerRollout,
@@ -131,6 +132,11 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
             return SetLane(request_id, message.lane_from, message.lane_to, False)
         case ros.TaskRequest.CLEAR_FLOOR:
             return ClearFloor(request_id, message.robot)
+        case ros.TaskRequest.SET_TIME:
+            try:
+                return SetTime(request_id, float(message.task_id))
+            except ValueError:
+                return f'task_id: {message.task_id[:64]!r}, but must be seconds since 1970'
         case ros.TaskRequest.LEAVE:
             return Leave(request_id, message.robot)
         case ros.TaskRequest.SEND_HOME:
@@ -143,7 +149,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 22'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 23'
 
 
 def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
@@ -181,6 +187,8 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
             message.lane_from, message.lane_to = text_to_msg(a), text_to_msg(b)
         case ClearFloor(robot=robot):
             message.operation, message.robot = ros.TaskRequest.CLEAR_FLOOR, text_to_msg(robot)
+        case SetTime(to=to):
+            message.operation, message.task_id = ros.TaskRequest.SET_TIME, repr(to)
         case Leave(robot=robot):
             message.operation = ros.TaskRequest.LEAVE
             message.robot = text_to_msg(robot)

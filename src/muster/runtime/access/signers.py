@@ -55,7 +55,7 @@ class Role(str, enum.Enum):
     """Pauses, resumes, closes lanes, clears floor, sends robots home, steers roll-outs, releases
     stops."""
     ADMIN = 'admin'
-    """Retires robots, pins them to squads and starts roll-outs."""
+    """Retires robots, pins them to squads, starts roll-outs and sets team time."""
 
 
 _RANK = {role: rank for rank, role in enumerate(Role)}

@@ -52,6 +52,7 @@ SEVERITIES = {
     'lane_closed': Severity.WARNING,
     'lane_blocked': Severity.WARNING,
     'floor_cleared': Severity.WARNING,
+    'time_stepped': Severity.WARNING,
     'team_paused': Severity.WARNING,
     'request_refused': Severity.WARNING,
     'robot_lost': Severity.WARNING,

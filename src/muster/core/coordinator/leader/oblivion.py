@@ -12,6 +12,7 @@ from muster.core.ledger.commands import ForgetTasks
 from muster.core.ledger.features import Feature
 from muster.core.ledger.forgetting import ANSWERS, long_over
 from muster.core.ledger.ledger import Ledger
+from muster.core.time_steps import time_ago
 from muster.core.types import Instant, TaskId
 
 KEPT = 500
@@ -52,7 +53,7 @@ class Oblivion:
         if not is_large or now.steady < self._looked_at + LOOK_S:
             return None
         self._looked_at = now.steady
-        before = now.node - AGE_S
+        before = time_ago(now.node, AGE_S, ledger.time_steps)
         old = long_over(ledger, KEPT, before)
         if (len(old) < WORTH and not has_surplus) or any(task.id in awaited for task in old):
             return None

@@ -37,12 +37,14 @@ from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.missions import from_step, step_spec
+from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
 from muster.core.types import (
     CONFIRM,
     MISSION,
     Pose2D,
     Request,
     SetSchedule,
+    SetTime,
     Submit,
     TaskSpec,
     TaskState,
@@ -83,6 +85,8 @@ def flaw_in_form(request: Request) -> str:
             f'the request is {size} bytes long, but at most {MAX_REQUEST_BYTES} are allowed; '
             'hand large data to the skill by reference'
         )
+    if isinstance(request, SetTime) and not EARLIEST_DATE <= request.to < LATEST_DATE:
+        return f'to: {request.to}, but must be a moment from 2020 to 2199, in seconds since 1970'
     return ''
 
 

@@ -9,6 +9,8 @@ import math
 from collections.abc import Callable
 from itertools import islice
 
+from msgspec.structs import replace
+
 from muster.core import types
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
@@ -29,6 +31,7 @@ from muster.core.ledger.commands import (
     SetLane,
     SetPause,
     SetSchedule,
+    SetTime,
     StartRollout,
     SteerLearning,
     SteerRollout,
@@ -74,6 +77,10 @@ NO_FLOOR = (
     'the team records no floor until every robot has run a release with traffic control: upgrade '
     'or start the others, or have them leave'
 )
+NO_TIME_STEPS = (
+    'team time cannot be set until every robot has run release 0.3 or later: upgrade or start the '
+    'others, or have them leave'
+)
 NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
 
 
@@ -106,12 +113,12 @@ class Reception:
         """The newest request that ties tasks to each other, by its key. The next must be judged
         with it: together they may take too many robots, or have tasks wait in a circle."""
 
-    def requested(self, request: Request, now: Instant) -> None:
+    def requested(self, request: Request, now: Instant, knows_time: bool = True) -> None:
         """Answer a request, now or when the ledger is known to hold all that was agreed on."""
         flaw = flaw_in_form(request)
         if flaw:
             self._refuse_unrecorded(request.request_id, flaw)
-        elif self._backlog or not self._replica.is_settled:
+        elif self._backlog or not (knows_time and self._replica.is_settled):
             self._backlog.setdefault(request.request_id, request)
         else:
             self._take_up(request, now)
@@ -155,6 +162,8 @@ class Reception:
             command = RefuseRequest(request.request_id, reason, now.node, _work_of(request, now))
         else:
             command = _command_for(request, now)
+        if isinstance(command, SetTime):
+            command = replace(command, epoch=self._replica.ledger.time_epoch)
         if _ties_tasks(request):
             self._joining = key
         self._replica.propose(key, command)
@@ -188,6 +197,8 @@ class Reception:
             return '' if has(Feature.LEARNING) else NO_LEARNING
         if isinstance(request, types.ClearFloor):
             return '' if has(Feature.FLOOR) else NO_FLOOR
+        if isinstance(request, types.SetTime):
+            return '' if has(Feature.TIME_STEPS) else NO_TIME_STEPS
         return NOT_UPGRADED if needs_missions(request) and not has(Feature.MISSIONS) else ''
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
@@ -239,6 +250,8 @@ def _command_for(request: Request, now: Instant) -> Command:
             return SetLane(request_id, a, b, is_closed, now.node)
         case types.ClearFloor(request_id=request_id, robot=robot):
             return ClearFloor(request_id, robot, now.node)
+        case types.SetTime(request_id=request_id, to=to):
+            return SetTime(request_id, to, now.node)
         case types.Confirm(request_id=request_id, task_id=task_id):
             return ConfirmTask(request_id, task_id, now.node)
         case types.Interrupt(request_id=request_id, task_id=task_id, is_interrupted=stops):

@@ -95,7 +95,7 @@ TOLD_AT_THE_TOP = frozenset(
         *('step_started', 'confirmation_needed', 'task_confirmed', 'task_interrupted'),
         *('task_resumed', 'schedule_set', 'schedule_removed', 'schedule_missed'),
         *('rollout_started', 'rollout_steered', 'rollout_advanced', 'rollout_rolled_back'),
-        *('model_learned', 'learning_steered', 'floor_cleared'),
+        *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
     }
 )
 """What concerns operators. That a task is done, its squad has told."""

@@ -1,0 +1,56 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""`muster clock`: show and correct team time."""
+
+from __future__ import annotations
+
+import time
+from datetime import datetime
+from typing import Any
+
+import click
+
+from muster.cli.client.order import order, order_options
+from muster.cli.terminal.output import echo, json_option, print_json
+
+
+@click.group()
+def clock() -> None:
+    """Show or correct team time."""
+
+
+@clock.command()
+@json_option
+def show(as_json: bool) -> None:
+    """Show team time, and how far it is from this computer's clock."""
+    from muster.client import Client
+    from muster.core.time_steps import span
+
+    with Client() as team:
+        now = team.now()
+    ahead_s = now - time.time()
+    if as_json:
+        print_json({'now': now, 'ahead_s': ahead_s})
+    else:
+        side = 'ahead of' if ahead_s > 0 else 'behind'
+        echo(f"team time is {_date(now)}, {span(ahead_s)} {side} this computer's clock")
+
+
+@clock.command('set')
+@click.argument('moment', required=False, type=click.DateTime(['%Y-%m-%dT%H:%M:%S%z']))
+@order_options
+def set_time(moment: datetime | None, **how: Any) -> None:
+    """Set team time to this computer's clock, or to MOMENT, such as 2027-03-01T17:00:00+01:00.
+
+    The team keeps to it, whatever the robots' clocks show, until all robots are off at once. No
+    history is deleted, and no task misses its deadline because of the correction.
+    """
+    from muster.core.types import SetTime
+
+    to = moment.timestamp() if moment else time.time()
+    order(lambda request_id: SetTime(request_id, to), f'team time set to {_date(to)}', **how)
+
+
+def _date(seconds: float) -> str:
+    return datetime.fromtimestamp(seconds).astimezone().isoformat(timespec='seconds')
