@@ -40,6 +40,9 @@ class TimeStep(msgspec.Struct, frozen=True, array_like=True):
 
 def time_ago(now: float, age_s: float, steps: Sequence[TimeStep]) -> float:
     """The team time before which a stamp is certainly older than `age_s`."""
+    for step in steps:
+        if abs(now - step.before) < DAY_S:  # stamped before a step back had reached its author
+            now = min(now, step.after)
     moment = now - age_s
     for step in reversed(steps):
         if moment >= step.after:

@@ -31,6 +31,9 @@ UPGRADED = 0.15
 """Share of the runs that begin with robots of the release before."""
 MISTAKEN = 0.25
 """Share of the runs in which robots get other files, and of those in which an id is reused."""
+MISTIMED = 0.15
+"""Share of the runs in which a robot boots with a wrong wall clock."""
+CLOCK_ERRORS_S = (-1.8e9, -86_400.0, 3600.0, 5e6, 3.2e8)
 FILE_CHANGES = ('skill', 'requirement', 'place', 'tool', 'dock', 'capability', 'cost')
 
 
@@ -217,6 +220,16 @@ class ReusedId(msgspec.Struct, frozen=True, tag='reused_id'):
     lasts_s: float
 
 
+class WrongClock(msgspec.Struct, frozen=True, tag='wrong_clock'):
+    """All robots are restarted, this one with its wall clock off by `by_s`. The clock is set right
+    `lasts_s` later. In a run with this fault, the other wall clocks show a real date."""
+
+    at: float
+    lasts_s: float
+    robot: RobotId
+    by_s: float
+
+
 Fault: TypeAlias = (
     Crash
     | Partition
@@ -237,6 +250,7 @@ Fault: TypeAlias = (
     | OldRelease
     | OtherFiles
     | ReusedId
+    | WrongClock
 )
 
 
@@ -307,6 +321,10 @@ def draw_schedule(
             at = round(rng.uniform(0.1, 0.8) * quiet_from_s, 3)
             faults.append(OldRelease(at, round(0.05 * quiet_from_s, 3), robot))
     faults += _draw_mistakes(rng, robots, quiet_from_s)
+    if len(robots) > 2 and rng.random() < MISTIMED:
+        at = round(rng.uniform(0.3, 0.6) * quiet_from_s, 3)
+        lasts_s = round(0.3 * quiet_from_s, 3)
+        faults.append(WrongClock(at, lasts_s, rng.choice(robots), rng.choice(CLOCK_ERRORS_S)))
     return (*faults, *absences)
 
 

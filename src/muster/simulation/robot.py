@@ -12,7 +12,7 @@ from __future__ import annotations
 import random
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from muster.core.allocation import kernel
@@ -117,6 +117,7 @@ class SimulatedRobot:
     _due: float = 0.0
     """Steady time for which the machine last asked for a tick."""
     _lives: int = 0
+    _wall_set_by_s: float = 0.0
     _backlog: list[Event] = field(default_factory=list)
     _keyring: Keyring | None = None
     _doorkeeper: Doorkeeper | None = None
@@ -148,6 +149,12 @@ class SimulatedRobot:
     def now(self) -> Instant:
         return self.clock.read(self.shared.agenda.now)
 
+    def set_wall_clock(self, by_s: float) -> None:
+        """A process that runs goes on with the time that it read at its start."""
+        self._wall_set_by_s += by_s
+        if self.host is not None:
+            self.host.time.wall_set_by_s = self._wall_set_by_s
+
     # Life and death
 
     def boot(self) -> None:
@@ -155,6 +162,8 @@ class SimulatedRobot:
         if self.host is not None or self.applicant is not None:
             return
         self._lives += 1
+        self.clock = replace(self.clock, skew_s=self.clock.skew_s + self._wall_set_by_s)
+        self._wall_set_by_s = 0.0
         self.sent = self.sent_bytes = 0
         if self._keyring is not None:
             self._doorkeeper = Doorkeeper(self._keyring)

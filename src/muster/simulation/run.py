@@ -78,9 +78,11 @@ from muster.simulation.faults import (
     TeamPause,
     ThinNetwork,
     Visit,
+    WrongClock,
     draw_schedule,
 )
 from muster.simulation.network import Network
+from muster.simulation.operators.clock_setter import ClockSetter
 from muster.simulation.operators.foreman import Foreman
 from muster.simulation.operators.jobs import EVERY_S, JobSystem
 from muster.simulation.operators.locksmith import Locksmith
@@ -257,6 +259,7 @@ class TeamRun:
         self._foreman = Foreman(self.agenda, self.robots, self.bites)
         self._maintenance = Maintenance(self.shared, self.faults)
         self._mistakes = Mistakes(self.shared)
+        self._clocks = ClockSetter(self.shared, self.faults)
         self.progress = self._progress_referees()
         asking = self._stream('operators')
         starts = self._stream('starts')
@@ -337,6 +340,7 @@ class TeamRun:
                 self._give_up_the_hopeless()
         self.referee.check_at_end(self._newest())
         self._maintenance.check_at_end()
+        self._clocks.check_at_end()
         if self._jobs is not None:
             self._jobs.check_at_end(EVERY_S)
         if self._releases is not None:
@@ -538,6 +542,8 @@ class TeamRun:
                 self._later(fault, self._mistakes.edit_files(fault))
             case ReusedId():
                 self._mistakes.reuse_id(fault)
+            case WrongClock():
+                self._clocks.restart(fault)
             case Revocation(robot=robot):
                 assert self._locksmith is not None
                 self._locksmith.shut_out(robot)

@@ -64,6 +64,7 @@ from muster.core.coordinator.execution.position_alert import PositionAlert
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.leader.leadership import Leadership
 from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.peers.clock_reporter import ClockReporter
 from muster.core.coordinator.peers.leader_alert import NO_LEADER_S, LeaderAlert
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.coordinator.peers.name_watch import NameWatch
@@ -87,6 +88,7 @@ from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.ledger.task import Task
 from muster.core.membership.accrual import LinkView
 from muster.core.membership.admission import Farewell, JoinAnswered, JoinAsked, RollCall
+from muster.core.membership.clocks import ClockReport, Reading, TimeTold
 from muster.core.membership.messages import Grant, Heartbeat, Namesake
 from muster.core.membership.swim import Ack, Ask, Nack, Ping
 from muster.core.membership.units import (
@@ -118,7 +120,9 @@ nothing has asked for that."""
 TICK_S = 0.25
 """[s] between ticks at most: failure detection and alerts have no timers of their own."""
 _ABOUT_NAMES = frozenset((Namesake, RollCall, JoinAsked))
-_NOT_ABOUT_WORK = frozenset((Append, AppendReply, Ping, Ask, Ack, Nack, Heartbeat, Grant))
+_NOT_ABOUT_WORK = frozenset(
+    (Append, AppendReply, Ping, Ask, Ack, Nack, Heartbeat, Grant, ClockReport)
+)
 """Regular messages: they concern the robot's own work only if they bring news."""
 
 
@@ -197,6 +201,7 @@ class Coordinator:
             OwnLearning(config, self.ledger, self._outbox) if config.learning else None
         )
         self._position_alert = PositionAlert(roadmap, self._outbox)
+        self._clock = ClockReporter(self._outbox, self.time)
         self._leader_in_way: dict[RobotId, Pose2D] = {}
         """Where the newest leader stood by its last grant, if that blocks a lane."""
         self._lives: dict[RobotId, int] = {}
@@ -293,6 +298,10 @@ class Coordinator:
         """The average of what the squad's robots have learned; None unless this robot leads."""
         return self._leadership.mean_update(now) if self._leadership is not None else None
 
+    def clock_readings(self) -> tuple[Reading, ...]:
+        """The wall clocks of the squad's robots; none unless this robot leads."""
+        return self._leadership.timekeeper.readings() if self._leadership is not None else ()
+
     def lease_remaining_s(self, now: float) -> float:
         """[s] for which the body may still do exclusive work, at a steady time."""
         return self._performer.lease.remaining(now)
@@ -352,6 +361,7 @@ class Coordinator:
         self._leader_alert.tick(self._leader, now.steady)
         if self._leader:
             self.file_check.tick(now.steady)
+            self._clock.tick(self._leader, self.ledger, self._clock.own_reading)
         self._poll_work(now.steady)
         return self._finish()
 
@@ -574,6 +584,12 @@ class Coordinator:
                         self._leader_in_way = {} if at is None else {sender: at}
             case Ping() | Ask() | Ack() | Nack():
                 self._lookout.deliver(sender, incarnation, message, now.steady)
+            case ClockReport():
+                if leadership is not None:
+                    leadership.timekeeper.heard(sender, message)
+            case TimeTold():
+                if sender == self._leader != self.config.me:
+                    self.time.corrected(SQUAD, message)
             case Call():
                 if sender == self._leader:
                     self._performer.bidding.called(message)

@@ -61,6 +61,7 @@ from muster.core.hierarchy.child.squad import Squad
 from muster.core.hierarchy.parent.station import Station
 from muster.core.learning.own_models import Training
 from muster.core.membership.admission import Admission
+from muster.core.membership.clocks import ClockReport, TimeTold
 from muster.core.membership.units import (
     AskThere,
     HomeAsked,
@@ -80,7 +81,7 @@ from muster.core.types import (
     TaskId,
 )
 
-FROM_UNITS = (UnitReport, Prices, HomeAsked)
+FROM_UNITS = (UnitReport, Prices, HomeAsked, ClockReport)
 """What leaders of units say, and their robots: any of them, also one that joined later."""
 POLL_S = 0.05
 """After so long, any event lets the leader of a group above look at its timers."""
@@ -493,6 +494,11 @@ class Host:
                     agent.granted(sender, message, now)
                     if sender != self.config.me:
                         self.time.told(self._level(floor), message.at, message.heard_at)
+            case TimeTold():
+                if agent is not None:
+                    agent.record_steps(message.steps)
+                    if sender != self.config.me:
+                        self.time.corrected(self._level(floor), message)
             case Offer():
                 if agent is not None:
                     agent.offered(sender, message, now)
@@ -598,7 +604,7 @@ class Host:
         if unit is None:
             floor.agent = None
         elif floor.agent is None:
-            floor.agent = Agent(unit, floor.group, floor.outbox)
+            floor.agent = Agent(unit, floor.group, floor.outbox, self.time)
 
 
 def _board(group: GroupId, view: TeamView, replica: Replica, config: CoordinatorConfig) -> Board:

@@ -15,6 +15,7 @@ import msgspec
 
 from muster.core.ledger.state import Applied, LedgerState
 from muster.core.ledger.task import Task
+from muster.core.time_steps import TimeStep
 from muster.core.types import RequestId, RobotId, TaskId, TaskState, asked_by
 
 Position: TypeAlias = tuple[int, int]
@@ -78,6 +79,9 @@ class Archive(msgspec.Struct, frozen=True):
     events: tuple[Event, ...] = ()
     span: tuple[int, int] | None = None
     """`events` are all those of the log entries after the first index, up to the second."""
+    now: float = 0.0
+    """[s] the ledger's newest stamp, from which ages count; 0 to take that of the records."""
+    time_steps: tuple[TimeStep, ...] = ()
 
 
 class HistoryRecorder:
@@ -96,13 +100,17 @@ class HistoryRecorder:
         applied_index : of the replica; after a snapshot, that of the snapshot.
         """
         archive = history_of(ledger, result, is_top)
-        if not is_top:
-            return archive
-        is_snapshot = result.command is None
-        span = (applied_index, applied_index) if is_snapshot else (self._covered, result.entry)
-        events = _events_of(ledger, result)
-        self._covered = span[1]
-        return msgspec.structs.replace(archive or Archive(), events=events, span=span)
+        if is_top:
+            is_snapshot = result.command is None
+            span = (applied_index, applied_index) if is_snapshot else (self._covered, result.entry)
+            events = _events_of(ledger, result)
+            self._covered = span[1]
+            archive = msgspec.structs.replace(archive or Archive(), events=events, span=span)
+        if archive is None:
+            return None
+        return msgspec.structs.replace(
+            archive, now=ledger.last_stamp, time_steps=ledger.time_steps
+        )
 
 
 def _events_of(ledger: LedgerState, result: Applied) -> tuple[Event, ...]:

@@ -255,6 +255,7 @@ class Driver:
             self._perform(wanted)
         if now.steady >= self._peers_due:
             self._peers_due = now.steady + PEERS_PERIOD_S
+            machine.time.wall_set_by_s = self._node_now() - self.now().node
             if machine.peers != self._peers:
                 self._peers = machine.peers
                 self._mail.serve(self._peers)

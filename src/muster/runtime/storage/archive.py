@@ -20,6 +20,7 @@ import msgspec
 from muster.core.ledger.history import WHOLE_ENTRY, Action, Archive, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task, first_attempt
+from muster.core.time_steps import time_ago
 from muster.core.types import RobotId, StorageError, TaskId, TaskState
 
 FILE_NAME = 'archive.sqlite3'
@@ -172,7 +173,8 @@ class ArchiveFile:
                 times += (task.ended_at for task in batch.tasks)
                 times += (action.at for action in batch.actions)
             if times:
-                self._expire(max(times) - self._keep_s)
+                last = batches[-1]
+                self._expire(time_ago(last.now or max(times), self._keep_s, last.time_steps))
         self._head = head
 
     def _with_robots(self, task: Task) -> Task:

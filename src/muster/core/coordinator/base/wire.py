@@ -26,6 +26,7 @@ from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport
 from muster.core.learning.model import Update
 from muster.core.ledger.commands import Claim
 from muster.core.membership.admission import Farewell, JoinAnswered, JoinAsked, RollCall
+from muster.core.membership.clocks import ClockReport, TimeTold
 from muster.core.membership.messages import Grant, Heartbeat, Namesake
 from muster.core.membership.swim import Ack, Ask, Nack, Ping, SwimMessage
 from muster.core.membership.units import (
@@ -98,6 +99,8 @@ PeerMessage: TypeAlias = (
     | FloorReport
     | FloorGrant
     | FloorRedirect
+    | ClockReport
+    | TimeTold
 )
 
 Letter: TypeAlias = tuple[str, bytes]
@@ -147,6 +150,8 @@ KINDS: dict[str, type[PeerMessage]] = {
     'team.roll_call': RollCall,
     'team.farewell': Farewell,
     NAMESAKE: Namesake,
+    'time.report': ClockReport,
+    'time.told': TimeTold,
     'floor.report': FloorReport,
     'floor.grant': FloorGrant,
     'floor.redirect': FloorRedirect,

@@ -20,6 +20,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.oblivion import Oblivion
+from muster.core.coordinator.leader.timekeeper import Timekeeper
 from muster.core.coordinator.planning.hopeless import hopeless
 from muster.core.coordinator.requests.reception import Reception
 from muster.core.coordinator.requests.rescue import STAND_BY, Rescue
@@ -88,7 +89,8 @@ class LeaderTerm(abc.ABC):
         self._outbox = outbox
         self._time = time
         self._is_top = is_top
-        self._knows_time = False
+        self.timekeeper = Timekeeper(replica, outbox, time, is_top)
+        self._has_caught_up = False
         self._reception = Reception(
             replica, outbox, self._reason_to_refuse, Spelling(config).corrected
         )
@@ -103,7 +105,7 @@ class LeaderTerm(abc.ABC):
 
     def requested(self, request: Request, now: Instant) -> None:
         """Answer an operator."""
-        self._reception.requested(request, now)
+        self._reception.requested(request, now, self.timekeeper.is_ready)
 
     def heard_update(
         self, member: str, update: Update, now: Instant, most_robots: int = MAX_ROBOTS
@@ -149,16 +151,19 @@ class LeaderTerm(abc.ABC):
         """See to everything that depends on time or on what has just been committed."""
         if not self._replica.is_settled:
             return
-        if not self._knows_time:
+        if not self._has_caught_up:
             if self._replica.applied_index < self._replica.raft.commit_index:
                 return
-            self._knows_time = True
-            now = self._time.not_before(self._ledger.tasks.values())
+            self._has_caught_up = True
+        self.timekeeper.tick(self._count_robots)
+        if not self.timekeeper.is_ready:
+            return
+        now = self._time.now
         self._reception.tick(now)
         if now.steady - self._house_kept_at >= self.HOUSEKEEPING_S:
             self._house_kept_at = now.steady
             self._check_members(now)
-            for one in hopeless(self._ledger, now.node):
+            for one in hopeless(self._ledger, now.node) if self._time.fits(self._ledger) else ():
                 self._replica.propose(f'fail {one.task_id} {one.attempt}', one)
             if self._is_top:
                 self._keep_house_for_the_team(now)
@@ -198,6 +203,10 @@ class LeaderTerm(abc.ABC):
     @abc.abstractmethod
     def common_features(self) -> int:
         """The ledger features that all the group's robots have, by the roster."""
+
+    @abc.abstractmethod
+    def _count_robots(self) -> int:
+        """How many robots belong to the group, or to those beneath it."""
 
     @abc.abstractmethod
     def fallen(self, now: Instant) -> Mapping[RobotId, Pose2D]:

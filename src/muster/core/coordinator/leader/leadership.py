@@ -201,7 +201,7 @@ class Leadership(LeaderTerm):
         """A robot says what became of its attempt; whether it still counts is for the ledger to
         say."""
         is_own = claim.robot == robot or isinstance(claim, CreditTask)
-        if not is_own or not self._replica.is_settled:
+        if not (is_own and self._replica.is_settled and self.timekeeper.is_ready):
             return
         claim = msgspec.structs.replace(claim, at=now.node)
         match claim:
@@ -235,6 +235,9 @@ class Leadership(LeaderTerm):
 
     def common_features(self) -> int:
         return self._roster.common_features()
+
+    def _count_robots(self) -> int:
+        return len(self._roster)
 
     def fallen(self, now: Instant) -> dict[RobotId, Pose2D]:
         return fallen_among(self._roster, self.watch, now)
@@ -287,6 +290,7 @@ class Leadership(LeaderTerm):
         """Whether the robot may rely on the ledger for another lease (invariants I1 and I6)."""
         return (
             self._replica.is_settled
+            and self.timekeeper.is_ready
             and self._has_authority(now.steady)
             and self._registrar.is_at_work(robot, incarnation)
             and self._accord.may_grant(robot, self._raft.membership.voters)

@@ -11,6 +11,7 @@ from typing import Protocol
 from muster.core.allocation.messages import Lot
 from muster.core.coordinator.base.replica import Replica
 from muster.core.learning.model import Update
+from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, Summary
 from muster.core.model_versions import ModelReport
 from muster.core.types import Blocker, GroupId, Instant, Pose2D, RobotId, RobotProfile
@@ -49,6 +50,9 @@ class Unit(Protocol):
 
     def mean_update(self, now: Instant) -> Update | None:
         """The average of what the robots beneath have learned."""
+
+    def clock_readings(self) -> tuple[Reading, ...]:
+        """What the wall clocks of the robots beneath show."""
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Robots beneath that are not heard."""

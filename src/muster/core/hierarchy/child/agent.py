@@ -22,7 +22,9 @@ import msgspec
 
 from muster.core.allocation.messages import Offer, Prices
 from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.oblivion import Oblivion
+from muster.core.coordinator.peers.clock_reporter import ClockReporter
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.unit import Unit
 from muster.core.hierarchy.child.wishes import Wishes
@@ -41,6 +43,7 @@ from muster.core.ledger.commands import (
     ReturnTask,
     SetBlockers,
     SetModel,
+    StepTime,
     TakeOrders,
 )
 from muster.core.ledger.features import Feature
@@ -59,6 +62,7 @@ from muster.core.membership.units import (
     fingerprint_of_blockers,
     fingerprint_of_crews,
 )
+from muster.core.time_steps import TimeStep
 from muster.core.types import Instant, Outcome, Progress, RobotId, TaskId, TaskState
 
 PATIENCE_S = 3.0
@@ -73,8 +77,9 @@ _ORDERS = 'orders'
 class Agent:
     """For one group, in one term of its leader."""
 
-    def __init__(self, unit: Unit, above: UpperGroup, outbox: Outbox) -> None:
+    def __init__(self, unit: Unit, above: UpperGroup, outbox: Outbox, time: TeamTime) -> None:
         self.unit = unit
+        self._clocks = ClockReporter(outbox, time)
         self._above = above
         self._outbox = outbox
         self._round = -1
@@ -192,6 +197,11 @@ class Agent:
             if task is not None and task.progress != progress:
                 self.unit.replica.propose(key, ClearStep(task_id, progress))
         self._looked_at = -math.inf
+
+    def record_steps(self, steps: tuple[TimeStep, ...]) -> None:
+        """Write corrections of team time into the group's ledger."""
+        for step in steps:
+            self.unit.replica.propose(f'time step {step.number}', StepTime(step))
 
     def sent_elsewhere(self, hint: AskThere, now: Instant) -> None:
         """Another robot leads the group above."""
@@ -332,6 +342,7 @@ class Agent:
         if ledger.all_have(Feature.LEARNING):
             report = self._with_learning(report, now)
         self._outbox.send(self.contact, report)
+        self._clocks.tick(self.contact, ledger, self.unit.clock_readings)
 
     def _with_learning(self, report: UnitReport, now: Instant) -> LearningReport:
         """The unit's average goes up once in a round, after its robots' updates have come."""

@@ -25,6 +25,7 @@ from muster.core.hierarchy.base.summary import merge
 from muster.core.learning.model import Update
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
+from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, RobotSchedule, Summary
 from muster.core.membership.watch import Watch
 from muster.core.model_versions import ModelReport
@@ -124,6 +125,9 @@ class Squad:
     def mean_update(self, now: Instant) -> Update | None:
         """The average of what the robots beneath have learned."""
         return self._coordinator.mean_update(now)
+
+    def clock_readings(self) -> tuple[Reading, ...]:
+        return self._coordinator.clock_readings()
 
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """Who of it is not heard."""

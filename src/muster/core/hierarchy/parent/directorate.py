@@ -48,6 +48,7 @@ from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo, NoteStep
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.ledger.state import Homes
+from muster.core.membership.clocks import Reading
 from muster.core.membership.units import (
     LearningGrant,
     LearningReport,
@@ -218,6 +219,9 @@ class Directorate(LeaderTerm):
         """What the robots beneath that are heard say of roll-outs."""
         return tuple(one for unit in self._heard(now) for one in self._reports[unit].models)
 
+    def clock_readings(self) -> tuple[Reading, ...]:
+        return self.timekeeper.readings()
+
     def silent(self, now: Instant) -> tuple[RobotId, ...]:
         """As the units told last, and all robots of units that tell nothing."""
         heard = self._heard(now)
@@ -251,7 +255,7 @@ class Directorate(LeaderTerm):
             return
         if not self.attendance.heard(sender, report, now):
             return
-        if not self._replica.is_settled:
+        if not (self._replica.is_settled and self.timekeeper.is_ready):
             return
         for task_id, cargo in report.cargo if self._ledger.all_have(Feature.CARGO) else ():
             if is_news(self._ledger.tasks.get(task_id), cargo):
@@ -340,6 +344,10 @@ class Directorate(LeaderTerm):
         crews = [self._crews.get(unit, {}) for unit in self._heard(now)]
         known = {robot for squads in crews for crew in squads.values() for robot in crew}
         return known - set(self.silent(now))
+
+    def _count_robots(self) -> int:
+        known = sum(len(crew) for squads in self._crews.values() for crew in squads.values())
+        return max(known, len(self._group.robots))
 
     def _lease_for(self, unit: GroupId, now: Instant) -> float:
         if not (self.attendance.may_be_granted(unit) and self._has_authority(now.steady)):

@@ -30,6 +30,7 @@ from muster.core.hierarchy.parent.directorate import Directorate
 from muster.core.hierarchy.parent.portrait import draw_units
 from muster.core.ledger.history import HistoryRecorder
 from muster.core.ledger.ledger import Applied, Ledger
+from muster.core.membership.clocks import ClockReport
 from muster.core.membership.units import AskThere, HomeAsked, UnitReport
 from muster.core.types import Instant, Request, RobotId, TaskId
 
@@ -122,6 +123,9 @@ class Station:
                     self.directorate.adoption.asked(sender, message, now)
                 else:
                     self._outbox.send(sender, AskThere(self.replica.leader))
+            case ClockReport():
+                if self.directorate is not None:
+                    self.directorate.timekeeper.heard(sender, message)
             case Prices():
                 if self.directorate is not None:
                     self.directorate.priced(message)

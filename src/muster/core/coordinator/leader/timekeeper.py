@@ -1,0 +1,173 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Keeps a leader's time: finds it when the team is switched on, and corrects it by the wall
+clocks of most robots.
+
+A correction takes effect only after the team's ledger has recorded it, so every later leader knows
+of it, and no deadline or retention period is judged across it (docs/architecture.md).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.ledger.commands import StepTime
+from muster.core.ledger.ledger import Ledger
+from muster.core.membership.clocks import TOLERANCE_S, ClockReport, Reading, TimeTold
+from muster.core.time_steps import DAY_S, EARLIEST_DATE, LATEST_DATE, YEAR_S, Cause, TimeStep
+from muster.core.types import RobotId
+
+WAIT_ALL_S, WAIT_MOST_S = 0.5, 3.0
+"""[s] for which a leader that does not know the time waits for all clocks, and for most."""
+LOOK_S = 2.0
+"""[s] between two comparisons of team time with the clocks."""
+STALE_S = 20.0
+MOST_READINGS = 16
+PROPOSAL = 'time'
+
+
+class Timekeeper:
+    """Of one leader in one term.
+
+    Parameters
+    ----------
+    is_top : the group is the whole team. Others take their time from the group above.
+    """
+
+    def __init__(self, replica: Replica, outbox: Outbox, time: TeamTime, is_top: bool) -> None:
+        self._replica, self._ledger, self._outbox = replica, replica.ledger, outbox
+        self._time, self._is_top = time, is_top
+        self._reports: dict[RobotId, tuple[float, ClockReport]] = {}
+        """By sender, with the steady time of arrival."""
+        self._has_begun = False
+        self._looks_at = time.now.steady + LOOK_S
+        self._began_at = time.now.steady
+
+    @property
+    def is_ready(self) -> bool:
+        """The leader may stamp commands and grant leases."""
+        if not self._has_begun or self._replica.is_under_way(PROPOSAL):
+            return False
+        return not self._is_top or self._time.fits(self._ledger)
+
+    def heard(self, sender: RobotId, report: ClockReport) -> None:
+        """Note a member's clocks, and tell it the time if it has another."""
+        time, now = self._time, self._time.now
+        self._reports[sender] = (now.steady, report)
+        if time.epoch is None and report.epoch is not None:  # the team was at work all along
+            time.set(report.at, report.epoch)
+        if time.epoch is None or not self.is_ready:
+            return
+        steps = tuple(one for one in self._ledger.time_steps if one.number > report.recorded)
+        if steps or report.epoch != time.epoch or abs(report.at - now.node) > TOLERANCE_S / 2:
+            self._outbox.send(sender, TimeTold(report.sent_at, now.node, time.epoch, steps))
+
+    def readings(self) -> tuple[Reading, ...]:
+        """The wall clocks of the robots beneath, as groups that agree; the largest first."""
+        now = self._time.now.steady
+        return _grouped(
+            (wall + now - heard_at, count)
+            for heard_at, report in self._reports.values()
+            if now - heard_at < STALE_S
+            for wall, count in report.readings
+        )[:MOST_READINGS]
+
+    def tick(self, robots: Callable[[], int]) -> None:
+        """See to the time, once the ledger has all that was committed.
+
+        Parameters
+        ----------
+        robots : how many belong to the group, or to the groups beneath it.
+        """
+        time, ledger = self._time, self._ledger
+        if not self._has_begun:
+            self._has_begun = time.epoch is not None or self._find_time(robots())
+        if not (self._has_begun and self._is_top):
+            return
+        if time.epoch is None:  # the team has only now begun to compare its clocks
+            if self._reports or time.is_checked(ledger):
+                time.epoch = ledger.time_epoch
+        elif time.epoch != ledger.time_epoch:
+            steps = (one for one in ledger.time_steps if one.number > time.epoch)
+            by_s = sum(one.after - one.before for one in steps)
+            time.set(time.now.node + by_s, ledger.time_epoch)
+        if time.now.steady >= self._looks_at and time.epoch is not None:
+            self._looks_at = time.now.steady + LOOK_S
+            self._follow_clocks(robots())
+
+    def _find_time(self, robots: int) -> bool:
+        """Choose the time when no member knows it. Returns False while clocks are awaited."""
+        time, ledger, readings = self._time, self._ledger, self.readings()
+        last = ledger.last_stamp or _newest_task_stamp(ledger)
+        if not time.is_checked(ledger):
+            time.set(max(time.now.node, last), None)
+            return True
+        heard, waited_s = sum(count for _, count in readings), time.now.steady - self._began_at
+        if heard < robots and waited_s < (WAIT_ALL_S if 2 * heard > robots else WAIT_MOST_S):
+            return False
+        later = [wall for wall, _ in readings if wall >= last and _is_plausible(wall, last)]
+        at = _majority(readings, last, robots) or min(later, default=last)
+        if not self._is_top:
+            time.set(at, None)
+        elif at < last - TOLERANCE_S or last < EARLIEST_DATE <= at:
+            time.set(last, ledger.time_epoch)
+            self._propose(at, Cause.CLOCKS)
+        elif at > last + DAY_S or self._is_set_by_operator:
+            time.set(last, ledger.time_epoch)
+            self._propose(max(at, last), Cause.POWER_OFF)
+        else:
+            time.set(max(at, last), ledger.time_epoch)
+        return True
+
+    def _follow_clocks(self, robots: int) -> None:
+        time, readings = self._time, self.readings()
+        now = time.now.node
+        at = _majority(readings, now, robots if now >= EARLIEST_DATE else 0)
+        if at is None:
+            return
+        differs = abs(at - now) > TOLERANCE_S
+        if differs != self._is_set_by_operator:  # clocks count again once they agree with it
+            self._propose(at if differs else now, Cause.CLOCKS)
+
+    @property
+    def _is_set_by_operator(self) -> bool:
+        return any(one.cause is Cause.OPERATOR for one in self._ledger.time_steps[-1:])
+
+    def _propose(self, to: float, cause: Cause) -> None:
+        step = TimeStep(self._ledger.time_epoch + 1, self._time.now.node, to, cause)
+        self._replica.propose(PROPOSAL, StepTime(step))
+
+
+def _grouped(readings: Iterable[Reading]) -> tuple[Reading, ...]:
+    """Each group of agreeing clocks as its median."""
+    groups: list[list[Reading]] = []
+    for reading in sorted(readings):
+        if not groups or reading[0] - groups[-1][0][0] > TOLERANCE_S:
+            groups.append([])
+        groups[-1].append(reading)
+    merged = [(group[len(group) // 2][0], sum(n for _, n in group)) for group in groups]
+    return tuple(sorted(merged, key=lambda one: -one[1]))
+
+
+def _is_plausible(wall: float, known: float) -> bool:
+    """Whether a clock can be right, given a time that the team has had."""
+    return EARLIEST_DATE <= wall < (known + YEAR_S if known >= EARLIEST_DATE else LATEST_DATE)
+
+
+def _majority(readings: tuple[Reading, ...], known: float, robots: int) -> float | None:
+    """The time of more than half of the robots, leaving out those whose clocks cannot be right."""
+    voters = [one for one in readings if _is_plausible(one[0], known)]
+    unheard = max(0, robots - sum(count for _, count in readings))
+    total = unheard + sum(count for _, count in voters)
+    return next((wall for wall, count in voters if 2 * count > total), None)
+
+
+def _newest_task_stamp(ledger: Ledger) -> float:
+    tasks = ledger.tasks.values()
+    return max(
+        (max(x.submitted_at, x.awarded_at, x.started_at, x.ended_at) for x in tasks), default=0.0
+    )
