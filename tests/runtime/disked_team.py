@@ -48,6 +48,14 @@ class DiskedTeam(Team):
         self._awaited[name] = 0
         super().boot(name)
 
+    def _apply(self, name, effects):
+        """An admitted robot begins its log in its folder."""
+        applicant = self[name].applicant
+        if applicant is not None and applicant.beginning:
+            with WriteAheadLog(self.folder / name, f'tests/{name}') as log:
+                log.append(applicant.beginning)
+        super()._apply(name, effects)
+
     def kill(self, name: str) -> None:
         super().kill(name)
         self._writers[name].stop(PATIENCE_S)

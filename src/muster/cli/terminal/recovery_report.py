@@ -69,6 +69,6 @@ def _loss(survivor: Survivor, names: tuple[RobotId, ...]) -> Iterator[str]:
 def _never_again(survivor: Survivor) -> Iterator[str]:
     if survivor.lost:
         yield (
-            f'Delete the data folders of {", ".join(survivor.lost)}: if they ever started again '
-            'with them, the team would have two histories.'
+            f'Bring {", ".join(survivor.lost)} back only with --join. If they start without it, '
+            'they stop when they hear this team, but may work as a second team until then.'
         )

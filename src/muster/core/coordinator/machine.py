@@ -316,7 +316,11 @@ class Coordinator:
         basis = (self._revision, self.replica.raft.membership)
         if basis != self._peers_basis:
             self._peers_basis = basis
-            self._peers = frozenset((*self._roster, *basis[1].everyone)) - {self.config.me}
+            # Robots that were given up must be answered before they can elect a leader.
+            former = self.ledger.roster if self.replica.recovery is not None else ()
+            self._peers = frozenset((*self._roster, *basis[1].everyone, *former)) - {
+                self.config.me
+            }
         return self._peers
 
     def start(self) -> tuple[Effect, ...]:
@@ -499,6 +503,8 @@ class Coordinator:
                 return
         if not self.replica.is_awake:
             return
+        if self.replica.turns_away(event.sender, event.incarnation, messages):
+            return
         if not self._is_peer(event.sender):
             self._doubt(event.sender, messages)
             return
@@ -630,6 +636,7 @@ class Coordinator:
                 goes_on = message.newest_life and self.replica.may_succeed(message.newest_life)
                 if message.incarnation == self.incarnation and not goes_on:
                     self.replica.part(message.reason, message.was_member)
+                    self._performer.lease.give_up(now.steady)
             case JoinAsked() | JoinAnswered() | RollCall():
                 pass  # for robots that do not belong to the group
             case Namesake():

@@ -60,7 +60,7 @@ from muster.core.hierarchy.child.residence import Residence, squad_configs
 from muster.core.hierarchy.child.squad import Squad
 from muster.core.hierarchy.parent.station import Station
 from muster.core.learning.own_models import Training
-from muster.core.membership.admission import Admission
+from muster.core.membership.admission import Admission, Farewell
 from muster.core.membership.clocks import ClockReport, TimeTold
 from muster.core.membership.units import (
     AskThere,
@@ -471,6 +471,9 @@ class Host:
         messages = list(starmap(decode_message, letters))
         if event.sender == self.config.me:
             raise ProtocolError(f'{event.sender!r} is this robot itself')
+        replica = floor.station.replica if floor.station is not None else None
+        if replica is not None and replica.turns_away(event.sender, event.incarnation, messages):
+            return
         if (
             event.sender not in floor.group.robots
             and not all(isinstance(message, FROM_UNITS) for message in messages)
@@ -507,6 +510,9 @@ class Host:
                     agent.sent_elsewhere(message, now)
                 if floor is self._floors[0]:
                     self._residence.orphan.sent_elsewhere(message, self.coordinator, now)
+            case Farewell(incarnation=incarnation, reason=reason):
+                if floor.station is not None and incarnation == self.coordinator.incarnation:
+                    floor.station.replica.part(reason)
             case HomeGiven():
                 self._residence.orphan.given(message, self.coordinator, now)
             case HomeAsked() if floor.station is None:

@@ -45,6 +45,11 @@ class AuthorityLease:
                 self._expires_at = max(self._expires_at, grant.heard_at + grant.lease_s)
         self._waiting = still_waiting[-MAX_WAITING:]
 
+    def give_up(self, now: float) -> None:
+        """End the lease at once."""
+        self._expires_at = min(self._expires_at, now)
+        self._waiting.clear()
+
     def remaining(self, now: float) -> float:
         """[s] of authority left; 0 when it has lapsed."""
         return max(0.0, self._expires_at - now)

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import itertools
 import random
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from typing import TypeAlias
 
@@ -29,11 +29,13 @@ from muster.core.coordinator.base.log_identity import (
     draw_mark,
 )
 from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.recovery import farewell_to, recovery_in
 from muster.core.coordinator.base.wire import RaftMessage
 from muster.core.ledger.commands import (
     Command,
     CreditTask,
     RecordLog,
+    RecoverTeam,
     decode_command,
     encode_command,
 )
@@ -256,6 +258,7 @@ class Replica:
         for boot in (*boots, self._boot_record()):
             self.identities.booted(boot.incarnation, boot.mark)
         self.identities.scan(stored)
+        self._stored_recovery = recovery_in(stored)
         self.doubt: Doubt | None = None
         self.is_catching_up = False
         """This process has found its log wiped or outdated, and has no vote yet."""
@@ -334,10 +337,10 @@ class Replica:
         self.has_left = self.has_parted = True
         self.is_awake = False
         again = ' again' if was_member else ''
-        self.left_because = (
-            f'{reason}; start it with --join and the name of another robot to have it take part'
-            f'{again}'
-        )
+        remedy = f'start it with --join and the name of another robot to have it take part{again}'
+        if self.ledger.is_of_units:
+            remedy = "it goes on in its squad, without a vote on the team's ledger"
+        self.left_because = f'{reason}; {remedy}'
         self._outbox.warn(Warn('left_team', True, self.left_because))
 
     def leave(self, code: str, reason: str) -> None:
@@ -356,6 +359,22 @@ class Replica:
         self.raft.step(sender, message, now)
         if isinstance(message, AppendReply) and message.own is not None:
             self._record_log(sender, message.own)
+
+    @property
+    def recovery(self) -> RecoverTeam | None:
+        """The newest time that people had the group go on without a majority."""
+        known = (*self.ledger.recoveries[-1:], self._stored_recovery)
+        return max(filter(None, known), key=lambda one: one.at, default=None)
+
+    def turns_away(self, sender: RobotId, incarnation: int, messages: Sequence[object]) -> bool:
+        """Answer an envelope if it is of the history before a recovery; ask before `step`."""
+        if not (self.ledger.recoveries or self._stored_recovery) or self.recovery is None:
+            return False
+        members = self.raft.membership.everyone
+        farewell = farewell_to(sender, incarnation, messages, self.recovery, members)
+        if farewell is not None:
+            self._outbox.send(sender, farewell)
+        return farewell is not None
 
     # Log identity
 

@@ -116,7 +116,7 @@ class Leadership(LeaderTerm):
         self._review_due = -math.inf
         self.slowdown = 1.0
         """By which its robots find that the network has too much to carry."""
-        self._recoveries_told = 0
+        self._reminded_of = ''
         self._doubters: dict[RobotId, tuple[float, float]] = {}
         """By robot: the start of the process that has another log, and when it first asked."""
 
@@ -263,7 +263,7 @@ class Leadership(LeaderTerm):
         )
 
     def _check_members(self, now: Instant) -> None:
-        if len(self._ledger.recoveries) > self._recoveries_told:
+        if self._ledger.recoveries:
             self._remind_of_recovery()
         self._registrar.tick(now)
         is_changing = len(self._roster) != len(self._raft.membership.everyone)
@@ -308,16 +308,17 @@ class Leadership(LeaderTerm):
         return statistics.median_low(told) if told else 1.0
 
     def _remind_of_recovery(self) -> None:
-        """Robots that were given up must not come back with what they remember."""
-        self._recoveries_told = len(self._ledger.recoveries)
+        """Alert for as long as the team file names robots that were given up."""
         recovery = self._ledger.recoveries[-1]
-        lost = ', '.join(sorted(set(self._config.founders) - set(recovery.survivors)))
-        if lost:
+        lost = ', '.join(sorted(self._config.founders.keys() - self._roster.staying().keys()))
+        if lost != self._reminded_of:
             text = (
-                f'{recovery.decided_by or "somebody"} had the team go on without {lost}: delete '
-                'their data folders, and take them out of the team file'
+                f'{recovery.decided_by or "somebody"} had the team go on without '
+                f'{lost or self._reminded_of}: take them out of the team file, or start them '
+                'with --join'
             )
-            self._outbox.warn(Warn('team_recovered', True, text))
+            self._reminded_of = lost
+            self._outbox.warn(Warn('team_recovered', bool(lost), text))
 
     # Succession
 
