@@ -52,6 +52,19 @@ def test_a_robot_alone_does_all_its_work_under_faults(seed):
     assert case.faults and result.bites
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize('part', range(4))
+def test_teams_with_only_odometry_do_all_their_work_under_faults(breadth, part):
+    """CI has time for the small teams of the first seeds."""
+    cases = [draw_case(seed, None, 60.0, False) for seed in range(part, breadth(20, soak=40), 4)]
+    cases = [case for case in cases if len(case.robots) <= breadth(8, soak=16)]
+    assert cases
+    for case in cases:
+        result = run_case(case)
+        assert (result.violation, result.tasks) == ('', {'DONE': len(case.tasks)}), case.seed
+        assert result.bites or not case.faults
+
+
 def test_a_contact_is_found_and_shrunk_to_the_robots_and_the_task_that_make_it(monkeypatch):
     """The third robot, two of the tasks and the fault have no part in it."""
     monkeypatch.setattr(Avoidance, 'choose', lambda self, here, wanted, around: wanted)
