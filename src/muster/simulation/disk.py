@@ -42,6 +42,8 @@ class Disk(Generic[Record]):
         """How often a checkpoint has taken the place of all records."""
         self.is_broken = False
         """Refuses every write."""
+        self.has_refused = False
+        """It has refused a write since it broke, so its robot can know."""
         self.sync_s = 0.0
         """Extra time of a sync, while the disk is slow."""
         self.held_until = 0.0
@@ -99,6 +101,7 @@ class Disk(Generic[Record]):
     ) -> None:
         if self.is_broken:
             self._bites['writes refused'] += 1
+            self.has_refused = True
             on_refused()
         elif self._writing and self._writing[0] is effect:
             self._keep(effect, self._writing.pop(0).records)

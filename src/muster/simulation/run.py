@@ -568,7 +568,7 @@ class TeamRun:
 
     def _break_disks(self, robot: RobotId, is_broken: bool) -> None:
         for disk in self.robots[robot].disks.values():
-            disk.is_broken = is_broken
+            disk.is_broken, disk.has_refused = is_broken, disk.has_refused and is_broken
 
     def _mend(self, robot: SimulatedRobot) -> None:
         self._break_disks(robot.name, False)

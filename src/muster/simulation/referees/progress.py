@@ -109,6 +109,8 @@ class ProgressReferee:
         is_slow = any(disk.sync_s for robot in robots for disk in robot.disks.values())
         if not network.is_calm or network.deaf_links or is_slow or self._shared.edited_files:
             return []
+        if any(map(_has_unnoticed_disk_fault, robots)):
+            return []
         if not network.partitions:
             everybody = [robot for robot in robots if robot.takes_part]
             return [everybody] if everybody else []
@@ -188,6 +190,13 @@ class ProgressReferee:
     def _capabilities(self, robot: RobotId, ledger: Ledger) -> tuple[str, ...]:
         lost = self._shared.robots[robot].body.lost_capabilities
         return tuple(one for one in ledger.members[robot].capabilities if one not in lost)
+
+
+def _has_unnoticed_disk_fault(robot: SimulatedRobot) -> bool:
+    """It has had nothing to write yet, so it rightly keeps its work, but cannot vote."""
+    disks = robot.disks.values()
+    is_broken = any(disk.is_broken for disk in disks)
+    return robot.is_up and is_broken and not any(disk.has_refused for disk in disks)
 
 
 def _has_brought_its_clock(robot: SimulatedRobot) -> bool:
