@@ -64,3 +64,28 @@ def test_another_thread_may_do_the_listening(session: RosSession) -> None:
     session.node.create_subscription(String, 'news', heard.append, qos.STATE)
     with ThreadPoolExecutor(1) as thread:
         assert thread.submit(session.spin_until, lambda: bool(heard), PATIENCE_S).result()
+
+
+def test_a_busy_topic_does_not_starve_a_later_one(session: RosSession) -> None:
+    busy = session.node.create_publisher(String, 'busy', qos.STATE)
+    session.node.create_subscription(String, 'busy', busy.publish, qos.STATE)
+    busy.publish(String())
+    heard: list[String] = []
+    session.node.create_subscription(String, 'news', heard.append, qos.STATE)
+    assert any(session.spin_until(lambda: bool(heard), 0.04) for _ in range(250))
+
+
+def test_a_subscription_may_be_replaced_in_the_middle_of_a_burst(session: RosSession) -> None:
+    node, heard = session.node, []
+    publisher = node.create_publisher(String, 'burst', qos.EVENTS)
+    words = [str(number) for number in range(200)]
+    for word in words:
+        publisher.publish(String(data=word))
+
+    def replace(_: String) -> None:
+        node.destroy_subscription(first)
+        node.create_subscription(String, 'burst', lambda one: heard.append(one.data), qos.EVENTS)
+
+    first = node.create_subscription(String, 'burst', replace, qos.EVENTS)
+    assert session.spin_until(lambda: len(heard) >= len(words), PATIENCE_S)
+    assert heard == words

@@ -4,8 +4,7 @@
 """One ROS node for a program that is not a robot: opened, spun for as long as something is
 awaited, closed.
 
-The context is its own, not rclpy's global one. The executor's `spin()` delivers nothing in some
-builds of rclpy, hence `spin_once` in a loop, which also is what a wait with a deadline needs.
+The context is its own, not rclpy's global one.
 
 Ctrl-C stays with the program, but waits until the executor has returned: rclpy turns it into a
 RuntimeError while it unpacks a message, and logs it as fatal, with a traceback, in a callback.
@@ -25,8 +24,8 @@ from rclpy.node import Node
 from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 
+from muster.client.ros.executor import ClientExecutor
 from muster.core.types import ConfigurationError
-from muster.ros.base.executors import new_executor
 from muster.ros.base.nodes import BaseNode
 from muster.runtime.processes.stop_signals import ctrl_c_deferred
 
@@ -66,7 +65,7 @@ class RosSession:
             start_parameter_services=False,
             parameter_overrides=[Parameter('use_sim_time', value=self._use_sim_time)],
         )
-        self._executor = new_executor(context=self._context)
+        self._executor = ClientExecutor(self._context)
         self._executor.add_node(self.node)
         return self
 
@@ -112,7 +111,7 @@ class RosSession:
                 left = deadline - time.monotonic()
                 if left <= 0:
                     return False
-                self._executor.spin_once(timeout_sec=min(SLICE_S, left))
+                self._executor.serve(min(SLICE_S, left))
                 ctrl_c.check()
         return True
 
