@@ -325,16 +325,34 @@ class FakeTeam:
         )
 
 
+class SecondTeam:
+    """Two more robots of the same team, which follow a leader of their own in an older term."""
+
+    def __init__(self, node: Node, first: FakeTeam) -> None:
+        robots, team = ('g1_3', 'g1_4'), first._view()
+        rows = tuple(msgspec.structs.replace(team.robots[0], robot=one) for one in robots)
+        team = msgspec.structs.replace(team, leader='g1_3', term=TERM - 1, robots=rows)
+        publisher = node.create_publisher(ros.TeamStatus, names.TEAM_STATUS, qos.STATE)
+        node.create_timer(0.13, partial(publisher.publish, team_view_to_msg(team, time_to_msg(1))))
+        for robot in robots:
+            view = msgspec.structs.replace(first._robot(robot), leader='g1_3', groups=())
+            status = node.create_publisher(ros.RobotStatus, f'/{robot}/{names.STATUS}', qos.STATE)
+            node.create_timer(0.1, partial(status.publish, robot_view_to_msg(view)))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument('--deaf', type=int, default=0, help='requests that go unheard at first')
     parser.add_argument('--ends-as', default='DONE')
     parser.add_argument('--explains', default=' '.join(ROBOTS), help='robots that do')
     parser.add_argument('--now', type=float, default=0.0, help="[s] the team's time, if its own")
+    parser.add_argument('--second-team', action='store_true')
     arguments = parser.parse_args()
     with RosSession('fake_team', {}) as session:
         ends_as = TaskState[arguments.ends_as]
-        FakeTeam(session.node, arguments.deaf, ends_as, arguments.explains, arguments.now)
+        team = FakeTeam(session.node, arguments.deaf, ends_as, arguments.explains, arguments.now)
+        if arguments.second_team:
+            SecondTeam(session.node, team)
         session.spin(120.0)
 
 

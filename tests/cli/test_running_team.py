@@ -337,6 +337,15 @@ def test_status_has_the_alerts_that_have_not_ended(start):
     ]
 
 
+def test_status_shows_two_teams(start):
+    muster = start('--second-team')
+    deadline = time.monotonic() + 60.0  # on a busy machine the others may be found late
+    while 'two_teams' not in (shown := ' '.join(muster('status').stdout.split())):
+        assert time.monotonic() < deadline, shown
+    assert 'g1_1 leads g1_1, g1_2; g1_3 leads g1_3, g1_4' in shown
+    assert 'given up by `muster recover`, and start them with `--join`' in shown
+
+
 def test_tasks_and_status_for_people_and_for_programs(start):
     muster = start()
     assert muster('tasks').stdout == 'no tasks\n'

@@ -160,6 +160,13 @@ def test_kinds_of_tasks_make_a_bounded_number_of_series(watched: Watched) -> Non
     assert (len(counts), sum(counts)) == (MOST_KINDS + 1, 200)
 
 
+def test_an_alert_has_a_series_while_it_is_active(watched: Watched) -> None:
+    watched.metrics.alerts = (('g1_1', 'no_leader'),)
+    assert watched.values('alert', robot='g1_1', code='no_leader') == [1]
+    watched.metrics.alerts = ()
+    assert watched.values('alert') == []
+
+
 def test_the_manual_lists_every_metric_and_promtool_finds_no_fault(watched: Watched) -> None:
     watched.team.tasks = (task(started_at=watched.team.now),)
     watched.run_model(1)

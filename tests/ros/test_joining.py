@@ -11,6 +11,8 @@ import pytest
 from muster_msgs.msg import TaskRequest
 from wire import RobotProcesses, Wire
 
+from muster.client.ros.observer import TeamObserver
+
 pytestmark = [pytest.mark.ros, pytest.mark.team]
 
 
@@ -41,6 +43,7 @@ def dismiss(wire: Wire, robot: str) -> None:
 
 @pytest.mark.slow
 def test_a_robot_that_no_file_names_comes_and_goes(robots: RobotProcesses, wire: Wire) -> None:
+    connected = TeamObserver(wire.node)
     alone = without(robots.team_file, 'r1', 'r2')
     robots.team_file = without(robots.team_file, 'r3')
     robots.start('r1')
@@ -63,3 +66,4 @@ def test_a_robot_that_no_file_names_comes_and_goes(robots: RobotProcesses, wire:
     robots.start('r3', join=('r2',))
     wire.until(lambda: present(wire) == {'r1', 'r2', 'r3'}, 'it is back again')
     assert (robots.data / 'r3' / 'log-left-2').is_dir()
+    wire.until(lambda: not any(key[0] == 'r3' for key in connected.alerts), 'its alerts end')

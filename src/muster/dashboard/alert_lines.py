@@ -22,4 +22,5 @@ def alert_lines(alerts: Iterable[Record]) -> list[Text]:
 def _line(alert: Record) -> Text:
     is_critical = alert.data['level'] >= Alert.CRITICAL
     style = 'bold red' if is_critical else 'yellow'
-    return Text.assemble((f'{alert.robot} {alert.data["code"]}', style), f'  {alert.detail}')
+    name = f'{alert.robot} {alert.data["code"]}'.lstrip()
+    return Text.assemble((name, style), f'  {alert.detail}')

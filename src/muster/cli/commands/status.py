@@ -23,6 +23,8 @@ FRESH_S = 1.0
 MEASURED_S = 4.0
 LATCHED_S = 0.3
 """[s] in which alerts arrive from robots that are heard: nobody says how many there are."""
+TWO_LEADERS_S = 30.0
+"""[s] for which the command waits at most to tell two teams from a change of leader."""
 
 
 @click.command()
@@ -57,6 +59,8 @@ def status(is_about_talk: bool, as_json: bool) -> None:
         # Their own words come at 2 Hz; those of a robot that is gone never come.
         link.session.spin_until(lambda: link.has_heard_all, 1.5)
         link.session.spin(LATCHED_S)
+        observer.check_alerts()
+        link.session.spin_until(lambda: not observer.two_teams.is_undecided, TWO_LEADERS_S)
         team = observer.team
         robots = dict(observer.robots)
         rates = _rates(link) if is_about_talk else {}

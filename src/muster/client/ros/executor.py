@@ -4,7 +4,8 @@
 """The executor of clients: rclpy's standard one, made fair to all topics and quick in bursts.
 
 Clients do not use `EventsExecutor`. It has the middleware's threads call into it for every
-endpoint, and clients, which create and destroy endpoints as they run, have crashed in such threads.
+endpoint, and clients, which create and destroy endpoints as they run, have crashed in native
+threads.
 """
 
 from __future__ import annotations

@@ -20,6 +20,7 @@ from rclpy.node import Node
 from rclpy.qos import QoSProfile
 from std_msgs.msg import String
 
+from muster.client.ros.alerts import ActiveAlerts
 from muster.client.ros.model_observer import ModelObserver
 from muster.client.ros.readings import (
     on_level,
@@ -31,12 +32,17 @@ from muster.client.ros.readings import (
 )
 from muster.client.ros.squads import squads_in, with_crews, with_robots
 from muster.client.ros.told_tasks import ToldTasks
+from muster.client.ros.two_teams import TwoTeams
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import UNREADABLE, GroupId, Response, RobotId, ScheduleStatus
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
-from muster.ros.base.conversions import response_from_msg
+from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg
+from muster.ros.base.steady_timer import steady_timer
+
+CHECK_S = 0.5
+"""[s] between checks of the alerts that depend on time."""
 
 
 class _Schedules(msgspec.Struct):
@@ -51,7 +57,8 @@ class TeamObserver:
     Parameters
     ----------
     node : the subscriptions are made on it; its callbacks must be spun by the caller.
-    robots : robots to listen to from the start; others are added when the leader names them.
+    robots : robots to listen to from the start; others are added when a leader names them, or
+        they publish an alert, as each does when it starts.
     hears_past : also the events that robots told before they found this node; for whoever judges
         a run from its beginning.
     is_lean : subscribe to events only when `hear_records` is called.
@@ -74,8 +81,15 @@ class TeamObserver:
         """[s] own steady clock of each robot's newest status."""
         self.team_heard_at = 0.0
         """[s] own steady clock of the newest team status."""
-        self.alerts: dict[tuple[RobotId, str], Record] = {}
+        self._alerts = ActiveAlerts(self._tell, self._is_running)
+        self.alerts = self._alerts.active
         """That have not ended, by robot and code."""
+        self.two_teams = TwoTeams()
+        self._members = set(robots)
+        self._others: dict[RobotId, tuple[RobotView, float]] = {}
+        """Robots that no leader has named, with the steady time of their newest status."""
+        self._stamp = 0.0
+        """[s] team time of the newest status of any robot."""
         self.schedules: tuple[ScheduleStatus, ...] = ()
         self.schedules_version = (-1, -1)
         """Term and log index of `schedules`."""
@@ -96,7 +110,7 @@ class TeamObserver:
         topics: tuple[tuple[type, str, Callable[[Any], None], QoSProfile], ...] = (
             (ros.TeamStatus, names.TEAM_STATUS, self._hear_team, qos.STATE),
             (String, names.TEAM_SCHEDULES, self._hear_schedules, qos.STATE),
-            (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.ALERTS),
+            (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.EVENTS),
             (ros.TaskResponse, names.TASK_RESPONSES, self._hear_response, qos.REQUESTS),
         )
         for kind, topic, callback, quality in topics:
@@ -104,8 +118,9 @@ class TeamObserver:
         if not is_lean:
             self._listen_to_events()
         self.follow_tasks(True)
-        for robot in robots:
+        for robot in sorted(self._members):
             self._listen_to(robot)
+        steady_timer(node, CHECK_S, self.check_alerts)
 
     @cached_property
     def models(self) -> ModelObserver:
@@ -117,6 +132,11 @@ class TeamObserver:
         """The leader was heard twice in one term, so it is not the latched word of a former
         one."""
         return self._same_leader > 1
+
+    @property
+    def heard(self) -> list[RobotId]:
+        """The robots that have been heard lately, whether or not anybody leads them."""
+        return self._alerts.heard
 
     @property
     def tasks_are_current(self) -> bool:
@@ -185,7 +205,11 @@ class TeamObserver:
             self.robots[robot] = on_level(self.robots[robot], message.data)
 
     def _hear_team(self, message: ros.TeamStatus) -> None:
+        self.two_teams.team_names[message.leader] = message.team
         if self.team is not None and message.term < self.team.term:
+            for row in message.robots:  # it may be the leader of a second team
+                if row.robot:
+                    self._listen_to(row.robot)
             return
         is_same = self.team is not None and message.term == self.team.term
         self._same_leader = self._same_leader + 1 if is_same else 1
@@ -207,6 +231,7 @@ class TeamObserver:
             self._listen_to_squad(squad)
         if self._told is not None:
             self.team = with_robots(self._told, self._squads)
+            self._sort_out_members(self.team)
             for robot in self.team.robots:
                 self._listen_to(robot.robot)
 
@@ -242,31 +267,45 @@ class TeamObserver:
         self.tasks = with_crews(self._told_tasks.by_id.values(), squads)
 
     def _hear_robot(self, message: ros.RobotStatus) -> None:
-        known = self.robots.get(message.robot)
-        if known is not None and message.incarnation > known.incarnation:
-            self._end_alerts_of_files(message.robot)
-        if known is None or message.incarnation >= known.incarnation:
-            self.robots[message.robot] = on_level(
-                robot_of(message), self._levels.get(message.robot, '')
-            )
-            self.heard_at[message.robot] = time.monotonic()
+        robot, steady = message.robot, time.monotonic()
+        view = on_level(robot_of(message), self._levels.get(robot, ''))
+        self._stamp = seconds(message.stamp)
+        self._alerts.hear_status(robot, (message.host, message.process_id), self._stamp, steady)
+        self.two_teams.hear(view, steady)
+        known = self.robots.get(robot)
+        if self.team is not None and robot not in self._members:
+            self._others[robot] = view, steady
+        elif known is None or view.incarnation >= known.incarnation:
+            self.robots[robot], self.heard_at[robot] = view, steady
 
-    def _end_alerts_of_files(self, robot: RobotId) -> None:
-        """A restarted robot has read its files anew, and knows nothing of its earlier alerts."""
-        for code in ('files_differ', 'unknown_work', 'other_constants'):
-            alert = self.alerts.get((robot, code))
-            if alert is not None and alert.steady <= self.heard_at[robot]:
-                del self.alerts[robot, code]
+    def _sort_out_members(self, team: TeamView) -> None:
+        """Once there is a leader, `robots` has only those that a leader has named."""
+        self._members.update(row.robot for row in team.robots)
+        for robot in self.robots.keys() - self._members:
+            self._others[robot] = self.robots.pop(robot), self.heard_at.pop(robot)
+        for robot in self._others.keys() & self._members:
+            view, self.heard_at[robot] = self._others.pop(robot)
+            self.robots[robot] = on_level(view, self._levels.get(robot, ''))
+
+    def _is_running(self, robot: RobotId) -> bool:
+        topic = names.of_team(self._node, f'/{robot}/{names.STATUS}')
+        return robot in self._listening and bool(self._node.count_publishers(topic))
+
+    def check_alerts(self) -> None:
+        """Raise and end the alerts that depend on time; a timer calls it too."""
+        steady = time.monotonic()
+        self._alerts.tick(steady)
+        if (warning := self.two_teams.check(steady)) is not None:
+            message = warning_to_msg(warning, '', time_to_msg(self._stamp))
+            self._alerts.show(record_of_alert(message, steady))
 
     def _hear_event(self, message: ros.Event) -> None:
         self._tell(record_of_event(message, time.monotonic()))
 
     def _hear_alert(self, message: ros.Alert) -> None:
-        record = record_of_alert(message, time.monotonic())
-        self.alerts.pop((message.robot, message.code), None)
-        if message.is_active:
-            self.alerts[message.robot, message.code] = record
-        self._tell(record)
+        self._alerts.hear(record_of_alert(message, time.monotonic()))
+        if names.ROBOT_NAME.fullmatch(message.robot):
+            self._listen_to(message.robot)
 
     def _tell(self, record: Record) -> None:
         for listener in self._on_record:

@@ -155,9 +155,9 @@ class TeamLink:
         observer = self.observer
         if not is_led:
             heard = (
-                f'robots are there ({", ".join(sorted(observer.robots))}), but none leads: '
-                'too few of them can talk to each other'
-                if observer.robots or observer.team
+                f'the team has no majority: robots are there ({", ".join(observer.heard)}), but '
+                'none leads, because too few of them can talk to each other'
+                if observer.heard
                 else f'no robot was heard within {timeout:g} s; is the team running, and in this '
                 'domain?'
             )

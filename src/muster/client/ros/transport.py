@@ -236,7 +236,7 @@ class RosTransport:
         if link.observer.team is not None:
             return link.silence > LOST_S and not link.is_stopping
         try:
-            return not link.observer.robots and self._find() != environment
+            return not link.observer.heard and self._find() != environment
         except NoTeamError:
             return True
 

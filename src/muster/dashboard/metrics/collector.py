@@ -53,6 +53,8 @@ class TeamMetrics:
     def begin(self) -> None:
         """With a new connection: its team may be another."""
         self.models = Models()
+        self.alerts: tuple[tuple[RobotId, str], ...] = ()
+        """The robot and the code of each active alert."""
         self._histograms.begin()
         self._snapshot: _Snapshot | None = None
         self._ended = dict.fromkeys(('done', 'failed', 'cancelled'), 0)
@@ -116,6 +118,7 @@ class TeamMetrics:
         seen = self._snapshot
         is_led = seen is not None and seen.is_led
         yield _gauge('team_up', 'Whether a leader is heard.', '', [((), is_led)])
+        yield _gauge('alert', 'An active alert.', 'robot code', [(key, 1) for key in self.alerts])
         if seen is None:
             return
         yield _gauge('team_info', 'The name of the team.', 'team', [((seen.team.team,), 1)])

@@ -86,7 +86,7 @@ class Historian:
         match message:
             case ros.Event():
                 self._records.append(record_of_event(message, steady))
-            case ros.Alert():
+            case ros.Alert() if message.code:
                 self._records.append(record_of_alert(message, steady))
             case ros.RobotStatus():
                 view = on_level(robot_of(message), self._levels.get(message.robot, ''))

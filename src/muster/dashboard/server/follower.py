@@ -124,12 +124,13 @@ class Follower:
             )
 
     def not_found(self, reason: str) -> None:
-        """A team that has ended stays on the page as it was last seen."""
+        """A team that has ended stays on the page as it was last seen, but without its alerts."""
         if self._last:
             sight = {**self._last['sight'], 'state': 'silent', 'advice': reason}
         else:
             sight = {'state': 'nobody', 'advice': reason}
-        self._show({**self._last, 'sight': sight})
+        self._metrics.alerts = ()
+        self._show({**self._last, 'sight': sight, 'alerts': {}})
 
     def _show(self, document: Document) -> None:
         self._loop.call_soon_threadsafe(self._audience.show, document)
@@ -152,6 +153,7 @@ class Follower:
         shown = document.write(heard, link.now, steady, survey.queues)
         # A former leader's latched status would set the counters back.
         self._was_led |= heard.is_current
+        self._metrics.alerts = tuple(heard.alerts)
         if self._was_led:
             self._metrics.update(heard, link.now, steady, document.waited_s, document.capacities)
         self._parcels.listen_to(document.parcel_watchers() if self._audience.size else [])

@@ -6,12 +6,15 @@ log of its process, too: who looks there may hear no topic.
 
 Both nodes of a robot tell events, on two threads, and a reader must be able to see that it has
 missed one: so there is one publisher, and number and publication are one step.
+
+An alert without a code lists the codes that are active, and so ends all others of this robot. A
+process begins with an empty list, which ends the alerts of its predecessor.
 """
 
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 from muster_msgs.msg import Alert, Event
 from rclpy.node import Node
@@ -48,6 +51,9 @@ class EventLog:
         self._lock = threading.Lock()
         self._sequence = 0
         self._incarnation = 0
+        self._active: dict[str, Alert] = {}
+        self._since_list = 0
+        self._list_alerts()
 
     def begin(self, incarnation: int) -> None:
         """A life of the robot begins, and with it the numbers; call it before the first event."""
@@ -75,4 +81,25 @@ class EventLog:
         else:
             logger.warning(f'{warning.code}: {warning.text}')
         stamp = time_to_msg(self.team_now())
-        qos.try_publish(self._alerts, warning_to_msg(warning, self._robot, stamp))
+        message = warning_to_msg(warning, self._robot, stamp)
+        with self._lock:
+            self._active.pop(warning.code, None)
+            if warning.is_active:
+                self._active[warning.code] = message
+            qos.try_publish(self._alerts, message)
+            self._since_list += 1
+            if self._since_list + len(self._active) >= qos.ALERTS.depth // 2:
+                self._list_alerts()
+
+    def end(self, codes: Iterable[str], why: str) -> None:
+        """Clear those of these alerts that are active."""
+        for code in sorted(codes):
+            if code in self._active:
+                self.warn(Warn(code, False, why))
+
+    def _list_alerts(self) -> None:
+        """Publish the list and the active alerts again, before the latched history loses them."""
+        self._since_list = 0
+        stamp, codes = time_to_msg(self.team_now()), ' '.join(self._active)
+        for message in (Alert(stamp=stamp, robot=self._robot, text=codes), *self._active.values()):
+            qos.try_publish(self._alerts, message)

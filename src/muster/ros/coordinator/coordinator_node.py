@@ -203,6 +203,7 @@ class CoordinatorNode(BaseLifecycleNode):
             self.roster = machine.peers | {self._config.me} if is_linked else frozenset()
         if self._contacts and machine.coordinator.is_outdated:
             self._driver.destroy()
+            self._driver.end_alerts()
             self._open()
             self._driver.is_listening = True
 

@@ -61,6 +61,10 @@ PEERS_PERIOD_S = 1.0
 WARM_AFTER_S = (5.0, 12.0)
 """[s] range of the delay before a follower loads the search: robots on one computer take turns.
 A leader needs it for its auctions, and loads it as soon as its team has gathered."""
+OF_THE_FLOOR = frozenset({'floor_blocked', 'floor_unprotected'})
+"""Alerts of the one machine that outlasts a change of squad."""
+OF_THE_DRIVER = frozenset({'archive_failed', 'keys_unreadable', 'too_many_requests'})
+"""Alerts that the driver's own parts raise."""
 
 
 class Driver:
@@ -114,6 +118,9 @@ class Driver:
         self._config = config
         self._event_log = event_log
         event_log.team_now = self._team_now
+        self._raised: set[str] = set()
+        """Codes of the alerts that the machines have raised."""
+        self._coordinator: object = None
         self._fuse = fuse
         self._contacts = contacts
         self._groups = groups
@@ -162,7 +169,7 @@ class Driver:
             Archive: self._archive.submit,
             effects.Reply: self._desk.reply,
             effects.Report: event_log.tell,
-            effects.Warn: event_log.warn,
+            effects.Warn: self._warn,
             effects.Note: lambda note: node.get_logger().info(note.text),
         }
 
@@ -241,11 +248,29 @@ class Driver:
     def _note_life(self, machine: Host) -> None:
         """A robot that another squad takes in begins a new life without a new process."""
         self._mail.version = version_to_send(machine.coordinator.ledger.enabled)
+        if machine.coordinator is not self._coordinator:
+            self._coordinator = machine.coordinator
+            self._event_log.end(self._raised - OF_THE_FLOOR, 'the robot has joined a squad')
         life = machine.coordinator.incarnation
         if life != self._life:
             self._life = life
             self._mail.begin_life(life, machine.squad)
             self._event_log.begin(life)
+
+    def _warn(self, warning: effects.Warn) -> None:
+        self._raised.add(warning.code)
+        self._event_log.warn(warning)
+
+    def end_alerts(self) -> None:
+        """Clear the alerts of this driver's parts, which its successor would not know of."""
+        self._event_log.end(self._raised | OF_THE_DRIVER, 'the robot begins anew')
+
+    def _end_alerts_of_former_roles(self, machine: Host, now: Instant) -> None:
+        """A leader and an applicant are dropped without notice, and cannot clear their alerts."""
+        if machine.coordinator.watch is None:
+            self._event_log.end(['team_recovered'], 'the robot no longer leads')
+        if machine.coordinator.has_lease(now.steady):
+            self._event_log.end(['not_admitted'], 'the robot stays in its squad')
 
     def tick(self, machine: Host, now: Instant) -> None:
         """Let time pass, and publish what is due."""
@@ -255,6 +280,7 @@ class Driver:
             self._perform(wanted)
         if now.steady >= self._peers_due:
             self._peers_due = now.steady + PEERS_PERIOD_S
+            self._end_alerts_of_former_roles(machine, now)
             if machine.peers != self._peers:
                 self._peers = machine.peers
                 self._mail.serve(self._peers)

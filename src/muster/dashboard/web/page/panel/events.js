@@ -85,7 +85,7 @@ export function eventsView(team, choose) {
           `div.alert.${alert.severity}`,
           {},
           icon(alert.severity),
-          element('p', {}, element('b', {}, `${alert.robot}: ${plain(alert.kind)}. `), alert.detail ?? ''),
+          element('p', {}, element('b', {}, `${alert.robot || 'team'}: ${plain(alert.kind)}. `), alert.detail ?? ''),
         ),
       ),
     );
