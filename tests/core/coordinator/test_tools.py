@@ -81,6 +81,22 @@ def test_who_waits_for_a_tool_does_what_needs_none() -> None:
     assert at_work(team)[waiting] == second
 
 
+def test_a_long_wait_for_one_tool_does_not_hold_up_a_task_that_needs_another() -> None:
+    team = team_with_tools(3)
+    submit(team, 'q1', DRILL, robot='r1')
+    waiting = submit(team, 'q2', DRILL, robot='r2')
+    team.are_searches_slow = True  # no trade moves the task
+    team.kill('r3')
+    team.submit('q3', robot='r1', duration_s=600.0)
+    team.run(6.0)
+    blocked = submit(team, 'q4', LAMP)
+    team.run_until(lambda: team.task(blocked).robot == 'r2')
+    team.boot('r3')
+    team.run_until(lambda: at_work(team).get('r3') == blocked, within_s=30.0)
+    assert team.task(blocked).failures == 0
+    assert (team.task(waiting).robot, team.task(waiting).attempt) == ('r2', 1)
+
+
 def test_tools_of_a_kind_of_task_and_of_the_task_itself_come_together() -> None:
     team = team_with_tools()
     holding = submit(team, 'q1', DRILL)

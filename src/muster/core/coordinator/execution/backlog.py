@@ -9,6 +9,7 @@ import math
 from collections.abc import Sequence
 
 from muster.core.allocation.formulation import shortcoming
+from muster.core.allocation.messages import RobotModel
 from muster.core.allocation.priority import HIGH_PRIORITY, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
@@ -25,6 +26,8 @@ from muster.core.ledger.task import Task
 from muster.core.types import (
     Instant,
     Outcome,
+    Outlook,
+    RobotReport,
     TaskId,
     TaskState,
 )
@@ -167,6 +170,7 @@ class Backlog:
         is_nominal = not (
             retires
             or rests
+            or self._state.hold_up.is_any
             or report.lost_capabilities
             or report.limits
             or self._state.charging.has_tasks_beyond_battery
@@ -176,6 +180,7 @@ class Backlog:
             self._sound.clear()
         for task in [one for one in schedule if self._sound.get(one.id) is not one]:
             reason = task.trouble or self._reason_to_drop(task, retires, now.node)
+            reason = reason or self._reason_to_hand_on(task)
             if reason:
                 self.give_back(task, Outcome.STOPPED, reason, now)
                 continue
@@ -201,6 +206,26 @@ class Backlog:
             if state in (TaskState.FAILED, TaskState.CANCELLED):
                 return f'its predecessor {one} is {state.name}'
         return ''
+
+    def _reason_to_hand_on(self, task: Task) -> str:
+        """Why a robot that is held up gives a task back; empty when it keeps it.
+
+        It keeps what only it can do, unless partners would wait for it. A robot does not know the
+        members of other squads, so it assumes that they can do any task that names no robot.
+        """
+        reason = self._state.reason_to_pass(task.id)
+        if not reason or task.sets_out_together:
+            return reason
+        if task.spec.robot:
+            return ''
+        team, ledger = self._state.planner.team, self._replica.ledger
+        others = (
+            RobotModel(robot=robot, report=RobotReport(), outlook=Outlook())
+            for robot in team.robots
+            if robot != self._config.me and ledger.is_present(robot)
+        )
+        is_for_others = any(not shortcoming(team, other, task.spec, 0) for other in others)
+        return reason if is_for_others or self._config.levels else ''
 
     def give_back(self, task: Task, outcome: Outcome, reason: str, now: Instant) -> None:
         if not task.trouble:

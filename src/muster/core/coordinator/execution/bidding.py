@@ -67,11 +67,15 @@ class Bidding:
         bids = self._state.planner.bids(
             self._state.model(), self._state.schedule, call.lots, call.at
         )
-        refusals = [self._state.returns.reason(task_id, now.steady) for task_id in call.lots]
+        refusals = [self._reason_to_refuse(task_id, now) for task_id in call.lots]
         return tuple(
             Bid(refusal=refusal) if refusal else bid
             for refusal, bid in zip(refusals, bids, strict=True)
         )
+
+    def _reason_to_refuse(self, task_id: TaskId, now: Instant) -> str:
+        state = self._state
+        return state.reason_to_pass(task_id) or state.returns.reason(task_id, now.steady)
 
     def _answer_asks(self, now: Instant) -> None:
         replica = self._replica
@@ -91,7 +95,7 @@ class Bidding:
             for task_id, _ in ask.takes
         }
         for task_id, _ in ask.takes:
-            refusal = refusal or self._state.returns.reason(task_id, now.steady)
+            refusal = refusal or self._reason_to_refuse(task_id, now)
         for task_id, assumed in ask.takes:
             if not refusal and private[task_id] > assumed + self._config.auction.stability_s:
                 refusal = f'{task_id} costs it {private[task_id]:.0f} more than the leader knows'

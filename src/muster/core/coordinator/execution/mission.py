@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import msgspec
 
+from muster.core.allocation.mission_profile import CONFIRMATION
 from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
@@ -67,12 +68,17 @@ class MissionRun:
             self._is_body_busy = True
             spec = step_spec(running.spec, step, self._index)
             self._outbox.start(StartTask(running.task_id, running.attempt, spec))
-        elif step.kind == CONFIRM and step.timeout_s:
+        elif step.kind == CONFIRM:
             self._waits_since = now if self._waits_since is None else self._waits_since
-            if now - self._waits_since > step.timeout_s:
+            if step.timeout_s and now - self._waits_since > step.timeout_s:
                 detail = f'{self._words()}: not confirmed within {step.timeout_s:g} s'
                 return self._end(Outcome.TASK_FAILED, detail, is_impossible=True)
         return None
+
+    def is_unconfirmed(self, now: float) -> bool:
+        """Whether the mission has waited for a confirmation for longer than was planned."""
+        planned_s = self._steps[self._index].duration_s or CONFIRMATION.duration_s
+        return self._waits_since is not None and now - self._waits_since > planned_s
 
     def progressed(self, event: SkillProgressed) -> None:
         """Show a step's progress as that of the whole."""

@@ -47,7 +47,7 @@ from muster.core.ledger.commands import (
     NoteCargo,
     ReadyForTask,
 )
-from muster.core.ledger.state import DOCK
+from muster.core.ledger.state import DOCK, TOOL
 from muster.core.ledger.task import Task
 from muster.core.membership.lease import AuthorityLease
 from muster.core.membership.messages import Grant
@@ -238,6 +238,7 @@ class Performer:
         self.state.pledges.applied(self._replica.applied_index, self._replica.applied_term)
         self._note_lease(now)
         self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
+        self._note_hold_up(now.steady)
         self._see_to_the_body(now)
         if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
             self._end_mission(self._mission, end, now.steady)
@@ -285,6 +286,22 @@ class Performer:
         )
 
     # The body
+
+    def _note_hold_up(self, now: float) -> None:
+        state, before = self.state, self.state.hold_up.reason
+        if self._config.tools:
+            state.hold_up.note_tools(
+                self._replica.ledger.reservation_of(self._config.me, TOOL), now
+            )
+        state.hold_up.tick(
+            state.running,
+            lambda: state.outlook().free_in_s,
+            now,
+            is_barred=state.is_barred,
+            is_unconfirmed=self._mission is not None and self._mission.is_unconfirmed(now),
+        )
+        if state.hold_up.reason != before:
+            self.heartbeats.hurry()
 
     def _see_to_the_body(self, now: Instant) -> None:
         mine = self.state.mine()

@@ -12,11 +12,13 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.execution.charging import Charging
+from muster.core.coordinator.execution.hold_up import LACKS_TOOL, HoldUp
 from muster.core.coordinator.execution.pledges import Pledges
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.coordinator.execution.returns import Returns
 from muster.core.coordinator.execution.way_home import WayHome
 from muster.core.coordinator.peers.accord import Accord
+from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.task import Task
@@ -30,7 +32,6 @@ from muster.core.types import (
 
 LEAVES = 'it is about to leave'
 SENT_HOME = 'an operator has sent it home'
-BARRED = 'a silent robot bars its way'
 LIMPS = 'it is in the health mode LIMP'
 NOT_SENSED = 'nothing has been heard from its body yet'
 
@@ -53,6 +54,7 @@ class WorkState:
         self.planner = Planner(config, replica.ledger, OwnCosts(config, outbox))
         self.charging = Charging(config, replica.ledger, self.claims, self.planner, outbox)
         self.way_home = WayHome(config, replica.ledger, replica.incarnation)
+        self.hold_up = HoldUp()
         self.pledges = Pledges()
         self.rest = Rest()
         self.returns = Returns()
@@ -76,9 +78,22 @@ class WorkState:
             return LEAVES
         if self.report.is_limping:
             return LIMPS
-        if self.is_barred and self.running is not None:
-            return BARRED
         return SENT_HOME if self.way_home.is_wanted else self._accord.trouble
+
+    def reason_to_pass(self, task_id: TaskId) -> str:
+        """Why a robot that is held up leaves a task to others; empty when it does not."""
+        task = self._replica.ledger.tasks.get(task_id)
+        if not self.hold_up.is_any or task is None or task.has_set_out:
+            return ''
+        wait = self.hold_up.long_wait
+        if wait is not None and not self.hold_up.reason:
+            # A robot has one reservation at a time, and joins no coalition while it waits.
+            needed = set(tools_for(task.spec, self._config.skills))
+            is_blocked = needed.isdisjoint(wait.names) and (needed or task.sets_out_together)
+            return LACKS_TOOL if is_blocked else ''
+        if self.planner.would_interrupt(self.model(), task.spec.priority):
+            return ''
+        return self.hold_up.reason
 
     def is_leaving(self) -> bool:
         """It is about to leave the team, or belongs to it no more."""
