@@ -159,6 +159,7 @@ def test_a_real_robot_without_a_majority_and_its_restart(
     connected = TeamObserver(wire.node)
     robots.start('r1')
     wire.until(lambda: ('r1', 'archive_failed') in connected.alerts, 'the alert')
+    wire.until(lambda: 'r1' in connected.robots, 'its status')
     with TeamLink({}) as link:
         assert link.session.spin_until(lambda: 'r1' in link.observer.robots, 60.0)
         with pytest.raises(NoTeamError, match=r'no majority: robots are there \(r1\)'):
