@@ -635,6 +635,8 @@ class Outlook(msgspec.Struct, frozen=True, array_like=True):
     """[0..1] then."""
     task_id: TaskId = ''
     """What its body is at; the ledger may not show yet that it has begun."""
+    is_held_up: bool = False
+    """That overruns, or waits without a bound: `free_in_s` is only the least that it takes."""
 
 
 class Severity(enum.IntEnum):

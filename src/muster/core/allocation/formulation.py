@@ -450,6 +450,7 @@ def _of_pairs(
         dtype=bool,
     ).reshape(len(robots), len(kinds))
     eligible = able[:, kind_of]
+    eligible[[model.outlook.is_held_up for model in robots]] = False
     row_of = {model.robot: row for row, model in enumerate(robots)}
     is_held = np.array([role < len(works[task_id].crew) for task_id, role in slots], dtype=bool)
     eligible[:, is_held & (holder < 0)] = False

@@ -247,6 +247,11 @@ class Coordinator:
         return self._performer.state.running is not None
 
     @property
+    def is_held_up(self) -> bool:
+        """Its work overruns or waits without a bound, so it leaves tasks to others."""
+        return self._performer.state.hold_up.is_any
+
+    @property
     def can_make_room(self) -> bool:
         """The body has no work, and would walk away for a teammate."""
         return self._performer.can_make_room

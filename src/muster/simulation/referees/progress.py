@@ -167,6 +167,7 @@ class ProgressReferee:
             if sum(task.state is TaskState.AWARDED for task in ledger.held_by(robot))
             < config.auction.schedule_capacity
             and self._shared.robots[robot].body.battery.level > CHARGED_ENOUGH
+            and not _is_held_up(self._shared.robots[robot])
             and not (len(parts) > 1 and _is_promised(robot, ledger))
         ]
         able = [
@@ -199,6 +200,10 @@ def _has_brought_its_clock(robot: SimulatedRobot) -> bool:
         and machine.replica.is_leader
         and machine.time.of(robot.now()) == robot.now()
     )
+
+
+def _is_held_up(robot: SimulatedRobot) -> bool:
+    return robot.coordinator is not None and robot.coordinator.is_held_up
 
 
 def _has_earliest_start(task: Task, ledger: Ledger) -> bool:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import msgspec
+
 from muster.core.allocation.messages import RobotModel
 from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -122,6 +124,12 @@ class WorkState:
         return '' if self.report.is_fit else f'robot is unfit: {self.report.unfit_reason}'
 
     def outlook(self) -> Outlook:
+        outlook = self._estimate()
+        return (
+            msgspec.structs.replace(outlook, is_held_up=True) if self.hold_up.reason else outlook
+        )
+
+    def _estimate(self) -> Outlook:
         if self.running is not None and self.running.is_charging:
             return self.charging.outlook(self.report)
         # A robot on its way ahead can do something else at any moment.

@@ -228,7 +228,9 @@ class Squad:
         )
 
     def _summary_of(self, model: RobotModel, to_come: list[Task]) -> Summary:
-        report = model.report
+        report, running = model.report, self._planner.running(model)
+        if model.outlook.is_held_up and not self._planner.would_interrupt(model, 255):
+            return Summary(robots=1, capacity=len(to_come) + bool(running), at=report.pose)
         has = self._roster[model.robot]
         left = [name for name in has.capabilities if name not in report.lost_capabilities]
         amounts = dict(has.quantities)
