@@ -32,6 +32,7 @@ from muster.core.types import (
     Cancel,
     ClearFloor,
     Leave,
+    Patch,
     Pause,
     Pin,
     Pose2D,
@@ -119,6 +120,10 @@ REQUESTS = st.one_of(
     st.builds(Submit, TEXT, specs(TEXT, REAL, U8)),
     st.builds(Cancel, TEXT, TEXT),
     st.builds(Amend, TEXT, TEXT, specs(TEXT, REAL, U8)),
+    st.builds(Submit, TEXT, specs(TEXT, REAL, U8), TEXT),
+    st.builds(
+        Patch, TEXT, TEXT, specs(TEXT, REAL, U8), st.tuples(TEXT), st.booleans(), times=TEXT
+    ),
     st.builds(TakeBack, TEXT, TEXT),
     st.builds(SetLane, TEXT, TEXT, TEXT, st.booleans()),
     st.builds(Leave, TEXT, TEXT),

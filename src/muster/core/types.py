@@ -298,11 +298,14 @@ class ScheduleStatus(_Sparse, frozen=True, kw_only=True):
     tasks_made: int = 0
 
 
-class Submit(msgspec.Struct, frozen=True, tag='submit'):
+class Submit(msgspec.Struct, frozen=True, tag='submit', omit_defaults=True):
     """An operator asks for a task."""
 
     request_id: RequestId
     spec: TaskSpec
+    times: str = ''
+    """The deadline and earliest start as they were stated, such as `deadline_s=+600`. A repeated
+    request must state the same, although the team times in its `spec` are later."""
 
 
 class Cancel(msgspec.Struct, frozen=True, tag='cancel'):
@@ -313,11 +316,29 @@ class Cancel(msgspec.Struct, frozen=True, tag='cancel'):
 
 
 class Amend(msgspec.Struct, frozen=True, tag='amend'):
-    """An operator changes a task. Robots that have it stop, and it is awarded anew."""
+    """An operator replaces all fields of a task. `Patch` changes only some."""
 
     request_id: RequestId
     task_id: TaskId
     spec: TaskSpec
+
+
+class Patch(msgspec.Struct, frozen=True, tag='patch', omit_defaults=True):
+    """An operator changes some fields of a task. The others keep the values that they have when
+    the ledger applies the change."""
+
+    request_id: RequestId
+    task_id: TaskId
+    spec: TaskSpec
+    """Holds the new values. Its other fields are at their defaults, and its `kind` is empty."""
+    fields: tuple[str, ...]
+    """The names of the fields that change."""
+    keeps_labels: bool = False
+    """The labels are added to those of the task, and do not replace them."""
+    if_match: tuple[str, ...] = ()
+    """The change is refused unless the task has one of these revisions; empty: any."""
+    times: str = ''
+    """As in `Submit`."""
 
 
 class TakeBack(msgspec.Struct, frozen=True, tag='take_back'):
@@ -397,7 +418,7 @@ class SetHome(msgspec.Struct, frozen=True, tag='set_home'):
     is_home: bool
 
 
-class Check(msgspec.Struct, frozen=True, tag='check'):
+class Check(msgspec.Struct, frozen=True, tag='check', omit_defaults=True):
     """Asks how a `Submit` would be answered. Nothing is changed or recorded.
 
     The answer has a task id only if `submit_id` has made that task already.
@@ -407,6 +428,8 @@ class Check(msgspec.Struct, frozen=True, tag='check'):
     spec: TaskSpec
     submit_id: RequestId = ''
     """Without the operator's name, where requests are signed; empty: a new one."""
+    times: str = ''
+    """As in `Submit`."""
 
 
 class Confirm(msgspec.Struct, frozen=True, tag='confirm'):
@@ -467,6 +490,7 @@ Request: TypeAlias = (
     Submit
     | Cancel
     | Amend
+    | Patch
     | TakeBack
     | SetLane
     | Leave
@@ -487,8 +511,16 @@ Request: TypeAlias = (
 
 
 def asked_by(request_id: RequestId) -> str:
-    """Who asked: `alice/5f3a` is a request of alice's; empty where the id names nobody."""
-    return request_id.rpartition('/')[0]
+    """Who asked: `alice/5f3a` and `alice//PO/17` are requests of alice's; empty where the id names
+    nobody."""
+    name, mark, _ = request_id.partition('//')
+    return name if mark else request_id.rpartition('/')[0]
+
+
+def request_id_of(operator: str, key: str) -> RequestId:
+    """The id of an operator's request. Two slashes precede a key that has a slash itself, because
+    `alice/bob/17` names bob, who asked through a server that signs as alice."""
+    return f'{operator}//{key}' if '/' in key else f'{operator}/{key}'
 
 
 class Response(msgspec.Struct, frozen=True):

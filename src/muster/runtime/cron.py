@@ -12,6 +12,8 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from cronsim import CronSim, CronSimError
 
+from muster.core.cron_forms import MACROS, plain_cron
+
 FIELDS = 'minute, hour, day of month, month and day of week, such as "30 6 * * mon-fri"'
 
 
@@ -33,12 +35,13 @@ def next_cron(expression: str, time_zone: str, after: float) -> float:
         raise ValueError(
             f'time_zone: there is no {time_zone!r}; give an IANA name, such as Europe/Berlin'
         ) from error
-    if len(expression.split()) != 5:
+    plain = plain_cron(expression)
+    if plain.lstrip().startswith('@'):
+        raise ValueError(f'cron: {expression!r} is none of {", ".join(MACROS)}; or give {FIELDS}')
+    if len(plain.split()) != 5:
         raise ValueError(f'cron: {expression!r} must have five fields: {FIELDS}')
     try:
-        times = (
-            one.timestamp() for one in CronSim(expression, datetime.fromtimestamp(after, zone))
-        )
+        times = (one.timestamp() for one in CronSim(plain, datetime.fromtimestamp(after, zone)))
         return next((one for one in times if one > after), math.inf)
     except (CronSimError, ValueError, OverflowError) as error:
         raise ValueError(f'cron: {expression!r}: {str(error).lower()}; give {FIELDS}') from error

@@ -148,7 +148,9 @@ class Dice:
         kinds: dict[type, Callable[[], Command]] = {
             SubmitTask: lambda: SubmitTask(request, self.spec(), at),
             CancelTask: lambda: CancelTask(request, task, at),
-            AmendTask: lambda: AmendTask(request, task, self.spec(), at),
+            AmendTask: lambda: AmendTask(
+                request, task, self.spec(), at, ((), ('priority',))[attempt % 2]
+            ),
             TakeBackTask: lambda: TakeBackTask(request, task, at),
             SetLane: lambda: SetLane(request, one(DOCKS), one(DOCKS), one((True, False)), at),
             SetPause: lambda: SetPause(request, one(tuple(Pause)), at),

@@ -37,10 +37,11 @@ from muster.core.types import (
 # Requests of operators
 
 
-class SubmitTask(msgspec.Struct, frozen=True, tag='submit'):
+class SubmitTask(msgspec.Struct, frozen=True, tag='submit', omit_defaults=True):
     request_id: RequestId
     spec: TaskSpec
     at: float
+    times: str = ''
 
 
 class CancelTask(msgspec.Struct, frozen=True, tag='cancel'):
@@ -49,13 +50,18 @@ class CancelTask(msgspec.Struct, frozen=True, tag='cancel'):
     at: float
 
 
-class AmendTask(msgspec.Struct, frozen=True, tag='amend'):
-    """The task becomes another; robots that have it stop, and it is awarded anew."""
+class AmendTask(msgspec.Struct, frozen=True, tag='amend', omit_defaults=True):
+    """The task is changed. The fields after `at` are those of `muster.core.types.Patch`."""
 
     request_id: RequestId
     task_id: TaskId
     spec: TaskSpec
     at: float
+    fields: tuple[str, ...] = ()
+    """Empty: all of them."""
+    keeps_labels: bool = False
+    if_match: tuple[str, ...] = ()
+    times: str = ''
 
 
 class TakeBackTask(msgspec.Struct, frozen=True, tag='take_back'):

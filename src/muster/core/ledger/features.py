@@ -39,6 +39,9 @@ class Feature(enum.IntFlag):
     """The commands `SetFloor` and `ClearFloor`."""
     TIME_STEPS = enum.auto()
     """The commands `SetTime` and `StepTime`."""
+    PATCHES = enum.auto()
+    """`AmendTask.fields`, changes that stop no robot, stated times of requests, and the cron forms
+    of `muster.core.cron_forms`."""
 
 
 _ALL = sum(Feature)

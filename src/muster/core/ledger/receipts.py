@@ -40,8 +40,8 @@ def work_digest(command: Command) -> int:
     """Identifies what a decoded command asks for; 0 if that is not known.
 
     Of deadlines and earliest starts only the presence counts: clients compute them from the
-    present time, so a repeated command line has later ones. The same goes for the moment
-    to which team time is set.
+    present time, so a repeated command line has later ones. The command's `times` tells
+    whether the same were asked for. The moment to which team time is set does not count.
     """
     if isinstance(command, RefuseRequest):
         return command.work

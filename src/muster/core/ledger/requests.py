@@ -24,9 +24,12 @@ from muster.core.ledger.commands import (
     SubmitTask,
     TakeBackTask,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.missions import awaits_confirmation, cleared, next_attempt
 from muster.core.ledger.state import Applied, Change, LedgerState, lane
+from muster.core.ledger.task import Task
 from muster.core.missions import step_in_words
+from muster.core.patches import DESCRIPTIVE, UNOBTRUSIVE, differences, patched, reason_if_stale
 from muster.core.types import (
     Pause,
     RequestId,
@@ -92,15 +95,21 @@ def cancel(state: LedgerState, command: CancelTask) -> Applied:
 
 
 def amend(state: LedgerState, command: AmendTask) -> Applied:
-    """Change a task: at once if nobody has it, else when those who have it have stopped."""
+    """Change a task: at once if nobody has to stop for that, else when its robots have stopped."""
     refusal = _refusal(state, command)
     if refusal is not None:
         return refusal
     task = state.tasks[command.task_id]
-    if lost := _forgotten(state, command.spec):
-        return reject(state, command.request_id, lost, task.id)
-    spec = _without_dropped(state, command.spec)
-    if task.is_held:
+    spec, old = command.spec, task.amended or task.spec
+    if command.fields:
+        spec = patched(old, spec, command.fields, command.keeps_labels)
+    if reason := reason_if_stale(task.id, old, command.if_match) or _forgotten(state, spec):
+        return reject(state, command.request_id, reason, task.id)
+    goes_on = state.all_have(Feature.PATCHES) and _goes_on(task, spec)
+    spec = _without_dropped(state, spec)
+    if goes_on:
+        state.move(task, task.state, spec=patched(old, spec, tuple(UNOBTRUSIVE), False))
+    elif task.is_held:
         trouble = task.trouble or 'an operator has changed the task'
         state.move(task, task.state, amended=spec, trouble=trouble)
     else:
@@ -110,6 +119,13 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
         state.move(task, task.state, spec=spec, progress=progress, attempt=attempt, backup='')
     change = Change('task_amended', task.id, task.attempt, task.robot)
     return accept(state, command.request_id, task.id, change)
+
+
+def _goes_on(task: Task, spec: TaskSpec) -> bool:
+    """The robots that have a task keep it despite this change. A task that has not begun is
+    awarded anew for a new priority, which decides its place in the plan."""
+    harmless = UNOBTRUSIVE if task.state is TaskState.EXECUTING else DESCRIPTIVE
+    return task.is_held and task.amended is None and differences(task.spec, spec) <= harmless
 
 
 def take_back(state: LedgerState, command: TakeBackTask) -> Applied:

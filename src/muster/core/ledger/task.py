@@ -9,6 +9,7 @@ import zlib
 
 import msgspec
 
+from muster.core.patches import revision_of
 from muster.core.types import (
     CARGO_MARK,
     Cargo,
@@ -116,6 +117,11 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """Of a mission that a robot has begun."""
     is_interrupted: bool = False
     """An operator has stopped it: it is not awarded until it is resumed."""
+
+    @property
+    def revision(self) -> str:
+        """Identifies what is asked for, including a change that waits for robots to stop."""
+        return revision_of(self.amended or self.spec)
 
     @property
     def newest_auction(self) -> bytes:

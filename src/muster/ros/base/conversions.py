@@ -40,6 +40,7 @@ from muster.core.types import (
     Interrupt,
     LearningAction,
     Leave,
+    Patch,
     Pause,
     Pin,
     Pose2D,
@@ -63,7 +64,15 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
-from muster.ros.base.spec_extras import Extras, Recurrence, extras_of, split_extras, with_extras
+from muster.ros.base.spec_extras import (
+    TIMES_MARK,
+    Extras,
+    Recurrence,
+    Selection,
+    extras_of,
+    split_extras,
+    with_extras,
+)
 
 _U8, _U32, _U64 = 0xFF, 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
 _PAUSES = {
@@ -97,9 +106,10 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
         extras = split_extras(message.spec.parameters)[1]
     except ValueError as error:
         return str(error)
+    times = message.squad.removeprefix(TIMES_MARK) if message.squad.startswith(TIMES_MARK) else ''
     match message.operation:
         case ros.TaskRequest.CHECK:
-            return Check(request_id, spec_from_msg(message.spec), message.task_id)
+            return Check(request_id, spec_from_msg(message.spec), message.task_id, times)
         case ros.TaskRequest.CONFIRM:
             return Confirm(request_id, message.task_id)
         case ros.TaskRequest.INTERRUPT | ros.TaskRequest.RESUME_TASK:
@@ -119,9 +129,13 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
             except UNREADABLE:
                 return f'task_id: {message.task_id[:64]!r}, but must be freeze, thaw or reset'
         case ros.TaskRequest.SUBMIT:
-            return Submit(request_id, spec_from_msg(message.spec))
+            return Submit(request_id, spec_from_msg(message.spec), times)
         case ros.TaskRequest.CANCEL:
             return Cancel(request_id, message.task_id)
+        case ros.TaskRequest.AMEND if extras.patch is not None:
+            how = msgspec.structs.asdict(extras.patch)
+            spec = spec_from_msg(message.spec)
+            return Patch(request_id, message.task_id, spec, times=times, **how)
         case ros.TaskRequest.AMEND:
             return Amend(request_id, message.task_id, spec_from_msg(message.spec))
         case ros.TaskRequest.TAKE_BACK:
@@ -166,6 +180,8 @@ def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
 
 def request_to_msg(request: Request) -> ros.TaskRequest:
     message = ros.TaskRequest(request_id=text_to_msg(request.request_id))
+    if isinstance(request, Submit | Check | Patch) and request.times:
+        message.squad = text_to_msg(TIMES_MARK + request.times)
     match request:
         case Submit(spec=spec):
             message.operation = ros.TaskRequest.SUBMIT
@@ -177,6 +193,10 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
             message.operation = ros.TaskRequest.AMEND
             message.task_id = text_to_msg(task_id)
             message.spec = spec_to_msg(spec)
+        case Patch(task_id=task_id, spec=spec):
+            message.operation, message.task_id = ros.TaskRequest.AMEND, text_to_msg(task_id)
+            selection = Selection(request.fields, request.keeps_labels, request.if_match)
+            message.spec = spec_to_msg(spec, Extras(patch=selection))
         case TakeBack(task_id=task_id):
             message.operation = ros.TaskRequest.TAKE_BACK
             message.task_id = text_to_msg(task_id)

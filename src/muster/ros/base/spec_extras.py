@@ -16,6 +16,9 @@ import msgspec
 from muster.core.types import UNREADABLE, Progress, RobotId, Step, TaskSpec
 
 KEY = '_muster'
+TIMES_MARK = 'times:'
+"""Precedes a request's stated times in its field `squad`, which earlier releases ignore in
+requests about tasks. They would refuse a new member of `Extras`."""
 
 
 class Recurrence(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -25,6 +28,14 @@ class Recurrence(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     cron: str = ''
     time_zone: str = 'UTC'
     skips_missed: bool = False
+
+
+class Selection(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
+    """The fields of a `Patch` that say what changes. Release 0.2.0 refuses a request with it."""
+
+    fields: tuple[str, ...]
+    keeps_labels: bool = False
+    if_match: tuple[str, ...] = ()
 
 
 class Extras(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
@@ -40,6 +51,7 @@ class Extras(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fie
     progress: Progress | None = None
     is_interrupted: bool = False
     schedule: Recurrence | None = None
+    patch: Selection | None = None
     parameters: str | None = None
     """The skill's parameters as they were written, where they cannot share the object."""
 

@@ -26,6 +26,7 @@ from muster.core.types import (
     ConfigurationError,
     Confirm,
     Interrupt,
+    Patch,
     RemoveSchedule,
     Request,
     RequestId,
@@ -60,7 +61,7 @@ class Role(str, enum.Enum):
 
 _RANK = {role: rank for rank, role in enumerate(Role)}
 _ROLES: dict[type, Role] = {
-    **dict.fromkeys((Submit, Check, Amend, TakeBack, Cancel), Role.DISPATCHER),
+    **dict.fromkeys((Submit, Check, Amend, Patch, TakeBack, Cancel), Role.DISPATCHER),
     **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
     **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout, SteerLearning), Role.OPERATOR),
     ClearFloor: Role.OPERATOR,

@@ -9,12 +9,58 @@ come to wait for itself, and the tasks that set out with one another are a compa
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.requests.company import Robots, all_before, company_of, count_missing
+from muster.core.coordinator.requests.job_checks import label_flaws
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Amend
+from muster.core.patches import (
+    CHANGEABLE,
+    NO_FIELDS,
+    UNOBTRUSIVE,
+    differences,
+    patched,
+    reason_if_stale,
+)
+from muster.core.types import Amend, Patch
+
+
+def as_amendment(patch: Patch, ledger: Ledger) -> Amend:
+    """The replacement that a patch amounts to at present."""
+    task, spec = ledger.tasks.get(patch.task_id), patch.spec
+    if task is not None:
+        spec = patched(task.amended or task.spec, spec, patch.fields, patch.keeps_labels)
+    return Amend(patch.request_id, patch.task_id, spec)
+
+
+def patch_flaws(patch: Patch, ledger: Ledger) -> Iterator[str]:
+    """Why a patch is refused, whatever the team can do."""
+    if not patch.fields:
+        yield 'nothing to change: give at least one field'
+    for name in sorted(set(patch.fields) - CHANGEABLE):
+        yield f'fields: a task has no field {name[:64]!r} that can be changed'
+    for name in sorted(differences(NO_FIELDS, patch.spec) - set(patch.fields)):
+        if name != 'stops' or patch.spec.stops:
+            yield f'{name}: has a value, but is not named in fields; add it there, or leave it out'
+    task = ledger.tasks.get(patch.task_id)
+    if task is None or task.state.is_final:
+        return
+    if stale := reason_if_stale(task.id, task.amended or task.spec, patch.if_match):
+        yield stale
+    spec = as_amendment(patch, ledger).spec
+    if 'stops' in patch.fields and spec.steps:
+        yield f'stops: {task.id} is a mission, whose stops are those of its steps; change those'
+    if not 0 <= spec.priority <= 255:
+        yield f'priority: {spec.priority}, but must be within 0 to 255'
+    yield from label_flaws(spec)
+
+
+def needs_review(patch: Patch, ledger: Ledger) -> bool:
+    """The patched task must pass the checks of a new one. A task whose deadline has passed can
+    still get a label, and the ledger itself refuses changes of a task that is over."""
+    task = ledger.tasks.get(patch.task_id)
+    return task is not None and not task.state.is_final and not set(patch.fields) <= UNOBTRUSIVE
 
 
 def reason_to_refuse_change(

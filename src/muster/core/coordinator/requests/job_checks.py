@@ -17,6 +17,7 @@ from muster.core.types import (
     Check,
     Confirm,
     Interrupt,
+    Patch,
     RemoveSchedule,
     Request,
     Schedule,
@@ -38,7 +39,7 @@ NOT_UPGRADED = (
 
 def needs_missions(request: Request) -> bool:
     """Whether a robot without `Feature.MISSIONS` would misread a request."""
-    if isinstance(request, Submit | Amend | Check):
+    if isinstance(request, Submit | Amend | Patch | Check):
         spec = request.spec
         return bool(spec.steps or spec.robot or spec.labels or spec.is_interruptible)
     return isinstance(request, Confirm | Interrupt | SetSchedule | RemoveSchedule)

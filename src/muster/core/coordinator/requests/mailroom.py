@@ -21,7 +21,7 @@ from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.requests.job_checks import needs_missions
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Check, Request, RequestId, RobotId
+from muster.core.types import Check, Patch, Request, RequestId, RobotId
 
 CAPACITY = 2048
 FIRST_FORWARD_S = 0.3
@@ -60,6 +60,8 @@ class Mailroom:
             return
         if needs_missions(request) and not ledger.all_have(Feature.MISSIONS):
             return  # a leader of an earlier release would misread it; the operator repeats it
+        if isinstance(request, Patch) and not ledger.all_have(Feature.PATCHES):
+            return  # such a leader could not decode it
         while len(self._letters) >= CAPACITY:
             del self._letters[next(iter(self._letters))]
         letter = self._letters[request.request_id] = _Letter(request, now, now + FIRST_FORWARD_S)

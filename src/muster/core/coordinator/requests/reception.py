@@ -14,8 +14,10 @@ from msgspec.structs import replace
 from muster.core import types
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.requests.amendment import as_amendment, needs_review, patch_flaws
 from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.requests.job_checks import NOT_UPGRADED, needs_missions
+from muster.core.cron_forms import plain_cron
 from muster.core.ledger.commands import (
     AmendTask,
     CancelTask,
@@ -49,6 +51,7 @@ from muster.core.types import (
     Check,
     Instant,
     Leave,
+    Patch,
     Pin,
     Request,
     RequestId,
@@ -141,12 +144,12 @@ class Reception:
             return  # the operator repeats it
         if isinstance(request, Check):
             self._outbox.reply(self._checked(request, now))
-        elif (known := self._replica.ledger.recall_request(request.request_id)) is not None:
+        elif (known := self._recall(request.request_id)) is not None:
             answer, work = known
-            if work and work != _work_of(request, now):
+            if not self._is_repeat(request, work, now):
                 self._refuse_unrecorded(request.request_id, refusal_of_reuse(answer).reason)
             else:
-                self._outbox.reply(answer)
+                self._outbox.reply(replace(answer, request_id=request.request_id))
         elif _ties_tasks(request) and self._replica.is_under_way(self._joining):
             self._waiting.setdefault(request.request_id, request)
         else:
@@ -160,6 +163,8 @@ class Reception:
         command: Command
         if reason:
             command = RefuseRequest(request.request_id, reason, now.node, _work_of(request, now))
+        elif not self._replica.ledger.all_have(Feature.PATCHES):
+            command = _command_for(self._without_patches(request), now)
         else:
             command = _command_for(request, now)
         if isinstance(command, SetTime):
@@ -168,22 +173,54 @@ class Reception:
             self._joining = key
         self._replica.propose(key, command)
 
+    def _recall(self, request_id: RequestId) -> tuple[Response, int] | None:
+        """The answer to a request and its digest. Servers of release 0.2.0 put one slash before
+        every key, and a request may be repeated at a server of another release."""
+        ids = [request_id]
+        if request_id.count('/') > 1:
+            parts = request_id.replace('//', '/', 1).split('/')
+            ids.append('/'.join(parts))
+            ids += ('/'.join((*parts[:names], '', *parts[names:])) for names in (1, 2))
+        return next(filter(None, map(self._replica.ledger.recall_request, ids)), None)
+
+    def _without_patches(self, request: Request) -> Request:
+        """A request as a team without `Feature.PATCHES` records it."""
+        match request:
+            case Submit():
+                return replace(request, times='')
+            case Patch():
+                return as_amendment(request, self._replica.ledger)
+            case types.SetSchedule(schedule=one):
+                return replace(request, schedule=replace(one, cron=plain_cron(one.cron)))
+        return request
+
+    def _is_repeat(self, request: Request, work: int, now: Instant) -> bool:
+        """A request asks for the work with this digest, which may be from before an upgrade."""
+        if work in (0, _work_of(request, now)):
+            return True
+        return work == _work_of(self._without_patches(request), now)
+
     def _checked(self, check: Check, now: Instant) -> Response:
-        ledger, operator = self._replica.ledger, asked_by(check.request_id)
+        operator = asked_by(check.request_id)
         ids = (f'{operator}/{check.submit_id}', check.submit_id) if check.submit_id else ()
-        known = next(filter(None, map(ledger.recall_request, ids)), None)
+        known = next(filter(None, map(self._recall, ids)), None)
         if known is None:
             submit = Submit(check.submit_id or check.request_id, check.spec)
             reason = flaw_in_form(submit) or self._reason(submit, now)
             return Response(check.request_id, not reason, reason=reason)
         answer, work = known
-        if work and work != _work_of(Submit(answer.request_id, check.spec), now):
+        if not self._is_repeat(Submit(answer.request_id, check.spec, check.times), work, now):
             answer = refusal_of_reuse(answer)
         return Response(check.request_id, answer.accepted, answer.task_id, answer.reason)
 
     def _reason(self, request: Request, now: Instant) -> str:
         if missing := self._lacks_feature(request):
             return missing
+        if isinstance(request, Patch):
+            ledger = self._replica.ledger
+            whole = as_amendment(request, ledger)
+            flaw = next(patch_flaws(request, ledger), '') or flaw_in_form(whole)
+            return flaw or (self._reason(whole, now) if needs_review(request, ledger) else '')
         if isinstance(request, types.StartRollout):
             return next(plan_flaws(request.plan), '') or self._reason_to_refuse(request, now)
         return self._reason_to_refuse(request, now)
@@ -213,7 +250,7 @@ class Reception:
 
 
 def _ties_tasks(request: Request) -> bool:
-    return isinstance(request, Amend) or (
+    return isinstance(request, Amend | Patch) or (
         isinstance(request, Submit) and bool(request.spec.starts_with)
     )
 
@@ -230,12 +267,15 @@ def _command_for(request: Request, now: Instant) -> Command:
     match request:
         case Check():
             raise AssertionError('a check is never recorded')
-        case Submit(request_id=request_id, spec=spec):
-            return SubmitTask(request_id, spec, now.node)
+        case Submit(request_id=request_id, spec=spec, times=times):
+            return SubmitTask(request_id, spec, now.node, times)
         case Cancel(request_id=request_id, task_id=task_id):
             return CancelTask(request_id, task_id, now.node)
         case Amend(request_id=request_id, task_id=task_id, spec=spec):
             return AmendTask(request_id, task_id, spec, now.node)
+        case Patch(request_id=request_id, task_id=task_id, spec=spec):
+            how = tuple(sorted(request.fields)), request.keeps_labels, request.if_match
+            return AmendTask(request_id, task_id, spec, now.node, *how, request.times)
         case TakeBack(request_id=request_id, task_id=task_id):
             return TakeBackTask(request_id, task_id, now.node)
         case Leave(request_id=request_id, robot=robot):

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Corrects the letter case of the skills, places and robot that a request names."""
+"""Corrects the letter case of the skills, places, capabilities and robot that a request names."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from muster.core.types import (
     MISSION,
     Amend,
     Check,
+    Patch,
     Request,
     SetSchedule,
     Step,
@@ -32,10 +33,12 @@ class Spelling:
     def __init__(self, config: CoordinatorConfig) -> None:
         self._kinds = Names({*config.skills, MISSION, CONFIRM})
         self._places = Names(config.roadmap.places)
+        robots = config.founders.values()
+        self._capabilities = Names({name for robot in robots for name in robot.capabilities})
 
     def corrected(self, request: Request) -> Request:
         """The request in the team's own spelling."""
-        if isinstance(request, Submit | Amend | Check):
+        if isinstance(request, Submit | Amend | Patch | Check):
             return replace(request, spec=self._spec(request.spec))
         if isinstance(request, SetSchedule):
             schedule = request.schedule
@@ -46,6 +49,7 @@ class Spelling:
         return replace(
             self._work(spec),
             robot=spec.robot.lower(),
+            capabilities=tuple(map(self._capabilities.of, spec.capabilities)),
             steps=tuple(map(self._work, spec.steps)),
             on_cancel=tuple(map(self._work, spec.on_cancel)),
             on_failure=tuple(map(self._work, spec.on_failure)),

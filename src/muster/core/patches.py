@@ -1,0 +1,83 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Rules about changes of a task that the ledger, the leader and the clients share."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import msgspec
+from msgspec.structs import replace
+
+from muster.core.missions import from_step
+from muster.core.types import UNREADABLE, Patch, RequestId, Step, TaskId, TaskSpec
+
+CHANGEABLE = frozenset(TaskSpec.__struct_fields__) - {'first_step'}
+DESCRIPTIVE = frozenset({'labels', 'requester'})
+"""Fields on which no plan depends."""
+UNOBTRUSIVE = DESCRIPTIVE | {'priority'}
+"""Fields that change without stopping a robot that has begun the task."""
+STALE = 'revision: '
+"""Begins the refusal of a change whose `if_match` does not hold."""
+NO_FIELDS = TaskSpec(kind='')
+_ENCODER = msgspec.json.Encoder(order='deterministic')
+
+
+def patch_of(
+    request_id: RequestId,
+    task_id: TaskId,
+    values: Mapping[str, Any],
+    *,
+    keeps_labels: bool = False,
+    if_match: Sequence[str] = (),
+    times: str = '',
+) -> Patch:
+    """The request that gives these fields of `TaskSpec` these values."""
+    spec, fields = replace(NO_FIELDS, **values), tuple(sorted(values))
+    return Patch(request_id, task_id, spec, fields, keeps_labels, tuple(if_match), times)
+
+
+def patched(old: TaskSpec, new: TaskSpec, fields: Sequence[str], keeps_labels: bool) -> TaskSpec:
+    """`old` with the named fields of `new`."""
+    values = {name: getattr(new, name) for name in fields if name in CHANGEABLE}
+    if keeps_labels:
+        values['labels'] = old.labels | new.labels
+    return replace(old, **values)
+
+
+def differences(old: TaskSpec, new: TaskSpec) -> set[str]:
+    """The names of the fields that differ, without those that the ledger derives."""
+    old, new = from_step(old, 0), from_step(new, 0)
+    return {name for name in CHANGEABLE if getattr(old, name) != getattr(new, name)}
+
+
+def revision_of(spec: TaskSpec) -> str:
+    """A digest of what is asked for. It is the same in the ledger and in every client, and does
+    not change as the work goes on."""
+    fields = _canonical(from_step(spec, 0))
+    for name in ('steps', 'on_cancel', 'on_failure'):
+        fields[name] = [_canonical(step) for step in fields[name]]
+    return hashlib.blake2b(_ENCODER.encode(fields), digest_size=8).hexdigest()
+
+
+def reason_if_stale(task_id: TaskId, spec: TaskSpec, if_match: Sequence[str]) -> str:
+    """Why a conditional change is refused; empty if its condition holds."""
+    if not if_match or (revision := revision_of(spec)) in if_match:
+        return ''
+    return (
+        f'{STALE}{task_id} was changed, and now has the revision {revision}; read it again, and '
+        'ask under a new request id'
+    )
+
+
+def _canonical(work: TaskSpec | Step) -> dict[str, Any]:
+    fields = msgspec.structs.asdict(work)
+    fields['stops'] = [stop.place or stop.pose for stop in work.stops]
+    try:
+        fields['parameters'] = msgspec.json.decode(work.parameters or '{}')
+    except UNREADABLE:
+        fields['parameters'] = work.parameters
+    return fields
