@@ -1,10 +1,14 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Real teams with their servers."""
+"""Real teams with their servers, and a server in front of a ledger."""
+
+import contextlib
 
 import pytest
+import requests
 
+from .ledger_team import LedgerTeam, Server
 from .served_team import ServedTeam
 
 
@@ -12,3 +16,19 @@ from .served_team import ServedTeam
 def serve(tmp_path, domain, domain_id):
     """Makes a team in the test's domain, to be entered by the test."""
     return lambda *arguments, **options: ServedTeam(tmp_path, domain_id, *arguments, **options)
+
+
+@pytest.fixture
+def server(tmp_path):
+    with contextlib.closing(Server(LedgerTeam(), tmp_path)) as one:
+        yield one
+
+
+@pytest.fixture
+def call(server):
+    def send(method, path, body=None, token=server.owner_token, headers=(), **options):
+        headers = {'Authorization': f'Bearer {token}', **dict(headers)}
+        url = f'{server.url}/api/v1{path}'
+        return requests.request(method, url, json=body, headers=headers, timeout=30, **options)
+
+    return send

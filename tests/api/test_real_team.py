@@ -97,8 +97,11 @@ def operate(team, name):
     steps = [{'kind': 'go_to', 'stops': ['west']}, {'kind': 'confirm'}]
     mission = team.submit_mission(steps, labels=labels)
     wait_for(lambda: (at := team.task(mission.id).progress) and at.step == 1, 'the second step')
+    running = team.task(mission.id)
+    team.amend(mission.id, priority=200, if_match=running.revision)
     mission.confirm()
     assert mission.wait(timeout=60).state is TaskState.DONE
+    assert team.task(mission.id).attempt == running.attempt
 
     late = team.submit('go_to', [{'x': 4, 'y': 0}], parameters={'speed': 0.5}, **LATER)
     team.amend(late.id, priority=7)

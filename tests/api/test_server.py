@@ -38,22 +38,6 @@ from .ledger_team import NOW, LedgerTeam, Server
 TASK = {'kind': 'go_to', 'stops': ['west']}
 
 
-@pytest.fixture
-def server(tmp_path):
-    with contextlib.closing(Server(LedgerTeam(), tmp_path)) as one:
-        yield one
-
-
-@pytest.fixture
-def call(server):
-    def send(method, path, body=None, token=server.owner_token, headers=(), **options):
-        headers = {'Authorization': f'Bearer {token}', **dict(headers)}
-        url = f'{server.url}/api/v1{path}'
-        return requests.request(method, url, json=body, headers=headers, timeout=30, **options)
-
-    return send
-
-
 def problem(response):
     """Status and name of an error, which must follow RFC 9457."""
     assert response.headers['Content-Type'].startswith('application/problem+json')

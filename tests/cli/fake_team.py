@@ -38,12 +38,13 @@ from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.coordinator.status.explanation import explain
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
+from muster.core.patches import patched
 from muster.core.trust.keyring import Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import (
-    Amend,
     ClearFloor,
     Leave,
+    Patch,
     Pause,
     Pin,
     Pose2D,
@@ -134,6 +135,9 @@ class FakeTeam:
         response.success = True
         return response
 
+    def _has(self, task_id: str) -> bool:
+        return any(task.id == task_id for task in self._tasks.values())
+
     def _by_id(self, task_id: str) -> Task:
         return next(task for task in self._tasks.values() if task.id == task_id)
 
@@ -161,9 +165,14 @@ class FakeTeam:
         if isinstance(request, SetLane):
             self._say('lane_closed' if request.is_closed else 'lane_opened', request.a)
             answer = Response(request.request_id, True)
-        elif isinstance(request, Amend):
+        elif isinstance(request, Patch) and not self._has(request.task_id):
+            reason = f'there is no task {request.task_id!r}'
+            answer = Response(request.request_id, False, reason=reason)
+        elif isinstance(request, Patch):
             known = self._by_id(request.task_id)
-            changed = msgspec.structs.replace(known, amended=request.spec, trouble='changed')
+            old = known.amended or known.spec
+            spec = patched(old, request.spec, request.fields, request.keeps_labels)
+            changed = msgspec.structs.replace(known, amended=spec, trouble='changed')
             self._tasks[known.request_id] = changed
             answer = Response(request.request_id, True, known.id)
         elif isinstance(request, Leave):

@@ -129,6 +129,7 @@ class EstopModel(Model):
 
 
 class Batch(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Requests in the ledger's own form. Each `request_id` is an idempotency key."""
+    """Requests of any kind. Each `request_id` is an idempotency key. A `spec` has either the
+    ledger's own form, or that of the single operations."""
 
     requests: Annotated[tuple[Request, ...], msgspec.Meta(max_length=wire.MOST_REQUESTS)]

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import functools
+import json
 import re
 from typing import Any
 
@@ -16,7 +17,7 @@ from pydantic.json_schema import models_json_schema
 from muster import __version__
 from muster.api import inputs
 from muster.api.problems import MEDIA_TYPE, PROBLEMS
-from muster.api.routes import KEY_HEADER, KEY_PATTERN, ROUTES, Route
+from muster.api.routes import KEY_HEADER, KEY_PATTERN, MATCH_HEADER, ROUTES, Route
 from muster.client import wire
 from muster.core.coordinator.base.views import Role
 from muster.core.ledger.history import Event
@@ -27,6 +28,13 @@ Schema = dict[str, Any]
 _SCHEMAS = '#/components/schemas/'
 _LEDGER = 'Ledger'
 """Precedes the names of the types in a batch, whose JSON differs from that of answers."""
+_TITLES = {'Response': 'RequestAnswer'}
+"""Generators name classes by titles, and openapi-python-client has a `Response` of its own."""
+_OTHER_FORMS = {
+    **dict.fromkeys(('Submit', 'Check', 'Amend', 'Schedule'), ('TaskModel', 'MissionModel')),
+    'Patch': ('AmendmentModel',),
+}
+"""Of the `spec` of these types in a batch."""
 _ALWAYS = (400, 401, 429, 500, 503)
 
 
@@ -70,6 +78,10 @@ def _operation(route: Route) -> Schema:
         parameters.append(
             _header(KEY_HEADER, described, {'type': 'string', 'pattern': KEY_PATTERN})
         )
+    if route.method == 'PATCH':
+        statuses |= {412}
+        described = "The task's `revision` or ETag: the change is refused if it has another."
+        parameters.append(_header(MATCH_HEADER, described, {'type': 'string'}))
     operation: Schema = {
         'operationId': route.handler.__name__,
         'summary': route.handler.__doc__,
@@ -83,7 +95,13 @@ def _operation(route: Route) -> Schema:
             'required': route.body is not inputs.EstopModel,
             'content': _content('application/json', prefix + route.body.__name__),
         }
-    done = {'description': 'Done', 'content': _content('application/json', route.result.__name__)}
+    done: Schema = {
+        'description': 'Done',
+        'content': _content('application/json', route.result.__name__),
+    }
+    if route.result is wire.TaskRecord:
+        etag = {'description': "The task's `revision`, in quotes.", 'schema': {'type': 'string'}}
+        done['headers'] = {'ETag': etag}
     return operation | {'responses': {str(route.status): done, **_problems(statuses)}}
 
 
@@ -139,6 +157,9 @@ def _schemas() -> Schema:
     results = [*dict.fromkeys(route.result for route in ROUTES), wire.Problem, Event]
     _, given = msgspec.json.schema_components(results, ref_template=_SCHEMAS + '{name}')
     given = _as_answered(given)
+    for name, schema in given.items():
+        if 'properties' in schema and name != wire.Problem.__name__:
+            schema['required'] = list(schema['properties'])
     for kind in (TaskState, Pause, Role, Stage, Phase):
         given[kind.__name__] = {'type': 'string', 'enum': list(kind.__members__)}
     models = taken['$defs']
@@ -147,13 +168,47 @@ def _schemas() -> Schema:
         'description': 'A task or mission as it was asked for; most defaults are left out.',
         'type': 'object',
         'required': ['kind'],
-        'properties': {name: _without_limits(one) for name, one in fields.items()},
+        'properties': {name: _as_stored(name, one) for name, one in fields.items()},
     }
-    return {**models, **given, 'Work': work} | {_LEDGER + name: one for name, one in batch.items()}
+    for name, forms in _OTHER_FORMS.items():
+        spec = batch[name]['properties']['spec']
+        others = [{'$ref': _SCHEMAS + form} for form in forms]
+        batch[name]['properties']['spec'] = {'anyOf': [spec, *others]}
+    batch['Patch']['required'].remove('fields')
+    found = {**models, **given, 'Work': work} | {_LEDGER + key: one for key, one in batch.items()}
+    return {
+        key: _for_generators(one) | {'title': _TITLES.get(key, key)} for key, one in found.items()
+    }
 
 
-def _without_limits(field: Schema) -> Schema:
-    """Work that was asked for over ROS, or in a batch, need not keep to those of the models."""
+def _for_generators(schema: Schema) -> Schema:
+    """A schema from which generators make the right client with their default options.
+
+    A `default` becomes a sentence: openapi-python-client would send it with every change, and
+    openapi-typescript would require the field. Nested titles go, as they would name classes.
+    """
+    plain = {key: one for key, one in schema.items() if key not in ('default', 'title')}
+    if schema.get('default') not in (None, '', [], {}, ()):
+        sentence = f'By default {json.dumps(schema["default"])}.'
+        plain['description'] = f'{schema.get("description", "")} {sentence}'.lstrip()
+    if plain.get('type') == 'object' and 'properties' not in plain:
+        plain.setdefault('additionalProperties', True)
+    if 'properties' in plain:
+        plain['properties'] = {
+            name: _for_generators(one) for name, one in plain['properties'].items()
+        }
+    for key in plain.keys() & ('items', 'additionalProperties'):
+        plain[key] = _for_generators(plain[key]) if isinstance(plain[key], dict) else plain[key]
+    for key in plain.keys() & ('anyOf', 'oneOf', 'prefixItems'):
+        plain[key] = [_for_generators(one) for one in plain[key]]
+    return plain
+
+
+def _as_stored(name: str, field: Schema) -> Schema:
+    """Times are answered as numbers. Work that was asked for over ROS, or in a batch, need not
+    keep to the limits of the models."""
+    if name.endswith('_s') or name in ('deadline', 'earliest_start'):
+        return {'type': 'number', 'description': 'In seconds; a moment is team time.'}
     limits = ('minimum', 'maximum', 'minLength', 'maxLength', 'minItems', 'maxItems', 'pattern')
     return {key: value for key, value in field.items() if key not in limits}
 

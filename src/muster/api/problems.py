@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from typing import Any
 
 import pydantic
@@ -26,6 +27,7 @@ PROBLEMS = {
     'request-timeout': (408, 'The body did not arrive in time'),
     'refused': (409, 'The team refused the request; nothing was changed'),
     'events-lost': (410, 'No robot has the events after this cursor'),
+    'precondition-failed': (412, 'The task has another revision; nothing was changed'),
     'too-large': (413, 'The body is too large'),
     'unsupported-media-type': (415, 'The body is not application/json'),
     'idempotency-key-reused': (422, 'The key was used for a different request'),
@@ -77,10 +79,15 @@ def problem_of(error: MusterError) -> ProblemError:
 
 
 def invalid(error: pydantic.ValidationError) -> ProblemError:
-    """The problem that names each wrong field."""
+    """The problem that names each field that a model refuses."""
+    return flawed(flaws_of(error))
+
+
+def flawed(found: Sequence[tuple[tuple[str | int, ...], str]]) -> ProblemError:
+    """The problem that names each wrong field, by its path."""
     flaws = tuple(
         wire.Flaw(_safe(''.join(f'/{_escaped(part)}' for part in path)), _safe(detail))
-        for path, detail in flaws_of(error)[:MOST_FLAWS]
+        for path, detail in found[:MOST_FLAWS]
     )
     detail = '; '.join(': '.join(filter(None, (one.pointer[1:], one.detail))) for one in flaws)
     return ProblemError('invalid-request', detail, errors=flaws)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 import uuid
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -16,16 +16,19 @@ import msgspec
 from muster.api import inputs
 from muster.api.problems import ProblemError
 from muster.client import models, wire
+from muster.client.patching import send_all
 from muster.client.transport import EventPage, Status, StopReport, Transport
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.receipts import REUSED, task_number
+from muster.core.patches import STALE
 from muster.core.rollout.status import Models
 from muster.core.types import Request, Response
 from muster.runtime.access.operators import Right
 from muster.runtime.storage.archive import TaskFilter
 
 KEY_HEADER = 'Idempotency-Key'
+MATCH_HEADER = 'If-Match'
 KEY_PATTERN = r'^[!#-~][ !#-~]{0,63}$|^"[ !#-~]{1,64}"$'
 """Printable ASCII, bare or in the quotes of a structured field."""
 _NOT_FOUND = ('there is no task', 'there is no schedule', 'there is no roll-out')
@@ -42,6 +45,8 @@ class Call:
     body: Any
     key: str | None
     """The idempotency key, as it was sent."""
+    if_match: tuple[str, ...] = ()
+    """The revisions of which a task must have one; empty: any."""
 
 
 @dataclass(frozen=True)
@@ -119,20 +124,22 @@ async def _send(call: Call, make: Maker) -> Response:
         return response
     if response.reason.startswith(REUSED):
         raise ProblemError('idempotency-key-reused', response.reason)
+    if response.reason.startswith(STALE):
+        raise ProblemError('precondition-failed', response.reason)
     is_missing = response.reason.startswith(_NOT_FOUND)
     raise ProblemError('not-found' if is_missing else 'refused', response.reason)
 
 
-async def _ask(call: Call, requests: list[Request]) -> list[Response | None]:
+async def _ask(call: Call, requests: Sequence[Request]) -> list[Response | None]:
     """Send requests under the operator's name, so that two operators' keys never collide."""
     named = []
     for request in requests:
-        key = request.request_id.removeprefix(f'{call.operator}/')
-        fields: dict[str, Any] = {'request_id': key and f'{call.operator}/{key}'}
+        key = re.sub(f'^{re.escape(call.operator)}//?', '', request.request_id)
+        fields: dict[str, Any] = {'request_id': key and types.request_id_of(call.operator, key)}
         if isinstance(request, types.Submit) and not request.spec.requester:
             fields['spec'] = msgspec.structs.replace(request.spec, requester=call.operator)
         named.append(msgspec.structs.replace(request, **fields))
-    return await call.team.request_all(named, lambda response: None, call.query.timeout_s)
+    return await send_all(call.team, named, lambda response: None, call.query.timeout_s)
 
 
 async def _now(call: Call) -> float:
@@ -150,7 +157,7 @@ async def list_tasks(call: Call) -> wire.TaskPage:
         task_ids=tuple(query.id),
         states=tuple(types.TaskState[name] for name in query.state),
         labels=dict(label.split('=', 1) for label in query.label),
-        robot=query.robot,
+        robot=query.robot.lower(),
         kind=query.kind,
         before=int(query.cursor),
     )
@@ -163,13 +170,13 @@ async def list_tasks(call: Call) -> wire.TaskPage:
 @_request('POST', '/tasks', models.TaskModel, 201)
 async def submit_task(call: Call, key: str) -> Request:
     """Ask for a task."""
-    return types.Submit(key, call.body.to_spec(await _now(call)))
+    return models.submission(key, call.body, await _now(call))
 
 
 @_request('POST', '/missions', models.MissionModel, 201)
 async def submit_mission(call: Call, key: str) -> Request:
     """Ask for a mission, which is a task with steps."""
-    return types.Submit(key, call.body.to_spec(await _now(call)))
+    return models.submission(key, call.body, await _now(call))
 
 
 @_route('GET', '/tasks/{task_id}', wire.TaskRecord, inputs.TaskQuery)
@@ -180,10 +187,8 @@ async def get_task(call: Call) -> wire.TaskRecord:
 
 @_request('PATCH', '/tasks/{task_id}', models.AmendmentModel)
 async def amend_task(call: Call, key: str) -> Request:
-    """Replace fields of a task. Its robots stop, and it is awarded anew."""
-    task = await call.team.task(call.path['task_id'], 0.0)
-    fields = call.body.spec_fields(await _now(call))
-    return types.Amend(key, task.id, msgspec.structs.replace(task.amended or task.spec, **fields))
+    """Replace the given fields of a task. A new priority or new labels do not stop its robots."""
+    return call.body.to_patch(key, call.path['task_id'], await _now(call), call.if_match)
 
 
 @_route('GET', '/tasks/{task_id}/explanation', Explanation)
@@ -225,7 +230,7 @@ async def resume_task(call: Call, key: str) -> Request:
 @_route('POST', '/requests', wire.Answers, inputs.AnswerQuery, inputs.Batch, Right.OPERATOR)
 async def send_batch(call: Call) -> wire.Answers:
     """Send several requests of any kind, in order. Each is answered by itself."""
-    return wire.Answers(tuple(await _ask(call, call.body.requests)))
+    return wire.Answers(tuple(await _ask(call, call.body.requests(await _now(call)))))
 
 
 # Schedules

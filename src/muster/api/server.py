@@ -10,6 +10,7 @@ import asyncio
 import contextlib
 import functools
 import logging
+import re
 import time
 import typing
 from collections.abc import Awaitable, Callable, Iterator
@@ -20,12 +21,14 @@ import pydantic
 from aiohttp import web
 
 from muster.api import inputs
+from muster.api.batch import BatchBody
 from muster.api.openapi import document
 from muster.api.pace import Pace
 from muster.api.problems import ProblemError, invalid, problem_of, too_many
-from muster.api.routes import KEY_HEADER, ROUTES, Call, Route
+from muster.api.routes import KEY_HEADER, MATCH_HEADER, ROUTES, Call, Route
 from muster.api.tokens import Caller, Tokens
 from muster.client import wire
+from muster.client.models import REMOTE
 from muster.client.transport import Transport
 from muster.core.types import UNREADABLE, MusterError
 from muster.runtime.access.operators import Right
@@ -98,14 +101,17 @@ class _Server:
         with contextlib.nullcontext() if route.is_urgent else self._admitted(caller):
             query = _query(request, route.query)
             body = await _body(request, route.body) if route.body is not None else None
-            if isinstance(body, inputs.Batch):
-                self._count(caller, len(body.requests))
+            if isinstance(body, BatchBody):
+                self._count(caller, len(body))
             key = request.headers.get(KEY_HEADER)
-            call = Call(self._team, caller.name, request.match_info, query, body, key)
+            if_match = _if_match(request, route)
+            call = Call(self._team, caller.name, request.match_info, query, body, key, if_match)
             result = await route.handler(call)
         headers = _HEADERS
         if route.status == 201:
             headers = {**headers, 'Location': f'{wire.PREFIX}/tasks/{result.task_id}'}
+        elif isinstance(result, wire.TaskRecord):
+            headers = {**headers, 'ETag': f'"{result.revision}"'}
         return web.Response(
             body=wire.encode(result),
             status=route.status,
@@ -152,6 +158,19 @@ class _Server:
             raise too_many('requests', wait_s)
 
 
+def _if_match(request: web.Request, route: Route) -> tuple[str, ...]:
+    """The revisions that the caller expects, with or without quotes; empty for any."""
+    given = request.headers.getall(MATCH_HEADER, ())
+    tags = [tag.strip() for header in given for tag in header.split(',')]
+    if not tags or '*' in tags or route.method == 'GET':
+        return ()
+    if route.method != 'PATCH':
+        raise ProblemError('invalid-request', f'only PATCH takes {MATCH_HEADER}; leave it out')
+    if not all(re.fullmatch(r'(W/)?"?[!#-~]{1,64}"?', tag) for tag in tags):
+        raise ProblemError('invalid-request', f'{MATCH_HEADER} must be the ETag of the task')
+    return tuple(tag.strip('"') for tag in tags)
+
+
 def _query(request: web.Request, model: type[inputs.Query]) -> Any:
     given: dict[str, Any] = {}
     for name in request.query:
@@ -169,9 +188,10 @@ async def _body(request: web.Request, kind: Any) -> Any:
     else:
         data = await _read(request)
     try:
-        if issubclass(kind, msgspec.Struct):
-            return msgspec.json.decode(data, type=kind)
-        return kind.model_validate(msgspec.json.decode(data))
+        value = msgspec.json.decode(data)
+        if kind is inputs.Batch:
+            return BatchBody(value)
+        return kind.model_validate(value, context=REMOTE)
     except UNREADABLE as error:
         raise ProblemError('invalid-request', f'the body cannot be read: {error}') from error
 

@@ -10,7 +10,7 @@ import os
 import time
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import date
 from typing import TYPE_CHECKING, Any, TypedDict, get_args
 
 import msgspec
@@ -23,6 +23,7 @@ from muster.client.errors import (
     WaitTimeoutError,
 )
 from muster.client.identity import account, new_request_id
+from muster.client.patching import send_all
 from muster.client.transport import ANSWER_S, EventPage, OnAnswer, Status, StopReport, Transport
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
@@ -53,20 +54,20 @@ class Options(TypedDict, total=False):
     robot: RobotId
     labels: Mapping[str, str] | None
     priority: int
-    deadline: float | str | datetime | None
-    deadline_in_s: float | None
+    deadline: float | str | date | None
+    deadline_in_s: float | str | None
     deadline_is_soft: bool
     late_cost: float
-    earliest_start: float | str | datetime | None
-    earliest_start_in_s: float | None
+    earliest_start: float | str | date | None
+    earliest_start_in_s: float | str | None
     capabilities: Sequence[str]
     quantities: Mapping[str, float]
     predecessors: Sequence[TaskId]
     starts_with: Sequence[TaskId]
     robots_needed: int
     roles: Sequence[Mapping[str, Any]]
-    duration_s: float
-    duration_spread_s: float
+    duration_s: float | str
+    duration_spread_s: float | str
     energy_j: float
     retries: int
     exclusive: bool
@@ -76,8 +77,9 @@ class Options(TypedDict, total=False):
 
 
 class Changes(Options, total=False):
-    """The fields that `amend` can replace."""
+    """The fields that `amend` can replace, and its condition."""
 
+    if_match: str | None
     stops: Sequence[StopLike]
     parameters: Mapping[str, Any]
     steps: Sequence[StepLike]
@@ -176,7 +178,7 @@ class AsyncClient:
         unanswered for `timeout` seconds, no further ones are sent.
         """
         tell = on_answer or (lambda response: None)
-        return await self._transport.request_all(list(requests), tell, timeout or self._timeout)
+        return await send_all(self._transport, list(requests), tell, timeout or self._timeout)
 
     async def submit(
         self,
@@ -205,24 +207,29 @@ class AsyncClient:
         return await self._submit(fields, request_id)
 
     async def _submit(self, fields: Mapping[str, Any], request_id: str | None) -> AsyncTaskHandle:
-        from muster.client.models import parse_work
+        from muster.client.models import parse_work, submission
 
         work = parse_work(_as_json(fields))
-        spec = work.to_spec(await self.now() if work.needs_time else 0.0)
-        response = await self.request(types.Submit(_id(request_id), spec))
+        now = await self.now() if work.needs_time else 0.0
+        response = await self.request(submission(_id(request_id), work, now))
         return AsyncTaskHandle(response.task_id, response.request_id, self)
 
     async def amend(
         self, task_id: TaskId, *, request_id: str | None = None, **changes: Unpack[Changes]
     ) -> Response:
-        """Replace the given fields of a task. Its robots stop, and it is awarded anew."""
+        """Replace the given fields of a task, and no others.
+
+        A running task goes on if only its priority, labels or requester change. Otherwise its
+        robots stop, and it is awarded anew. With `if_match`, the change is refused unless that is
+        still the task's `revision`.
+        """
         from muster.client.models import AmendmentModel, parse
 
+        if_match = changes.pop('if_match', None)
         amendment = parse(AmendmentModel, _as_json(changes))
-        task = await self.task(task_id)
-        fields = amendment.spec_fields(await self.now() if amendment.needs_time else 0.0)
-        spec = msgspec.structs.replace(task.amended or task.spec, **fields)
-        return await self.request(types.Amend(_id(request_id), task_id, spec))
+        now = await self.now() if amendment.needs_time else 0.0
+        revisions = () if if_match is None else (if_match,)
+        return await self.request(amendment.to_patch(_id(request_id), task_id, now, revisions))
 
     async def cancel(self, task_id: TaskId, *, request_id: str | None = None) -> Response:
         """Cancel a task, whether it is waiting or running."""
@@ -249,7 +256,7 @@ class AsyncClient:
         name: str,
         task: Mapping[str, Any],
         *,
-        every_s: float | None = None,
+        every_s: float | str | None = None,
         cron: str | None = None,
         time_zone: str = 'UTC',
         skips_missed: bool = False,
@@ -360,7 +367,7 @@ class AsyncClient:
             task_ids=_several(ids),
             states=tuple(map(state_of, _several(states))),
             labels=dict(labels or {}),
-            robot=robot,
+            robot=robot.lower(),
             kind=kind,
         )
         return await self._transport.tasks(wanted, 2**31 if limit is None else limit, archived)

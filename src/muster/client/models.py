@@ -4,26 +4,37 @@
 """The JSON in which users describe a task, a mission and a schedule.
 
 The client, the HTTP API, mission files and order lists share these models. They are strict: an
-unknown field, or a number given as text, is an error. They check form only; the team checks
+unknown field, or a count given as text, is an error. They check form only; the team checks
 skills, places and robots.
 """
 
 from __future__ import annotations
 
+import contextlib
 import json
-import re
-from collections.abc import Mapping
-from datetime import datetime
+from collections.abc import Mapping, Sequence
+from datetime import date, datetime, timezone
 from typing import Annotated, Any, Literal, TypeVar
 
 import pydantic
 from pydantic import AfterValidator, BeforeValidator, ConfigDict, Discriminator, Field, Tag
 
 from muster.client.errors import InvalidRequestError
-from muster.core.types import MISSION, Pose2D, Role, Schedule, Step, Stop, TaskSpec
+from muster.core.patches import patch_of
+from muster.core.types import MISSION, Patch, Pose2D, Role, Schedule, Step, Stop, Submit, TaskSpec
+from muster.runtime.files import moments
 from muster.runtime.files.stops import stop_of
+from muster.runtime.files.units import parse_duration
 
+REMOTE = {'is_remote': True}
+"""The validation context of input from another computer, whose time zone may differ."""
+NO_MOMENTS = (
+    'times of a recurring task count from each occurrence: give deadline_in_s and '
+    'earliest_start_in_s'
+)
 _MOST = 1e12
+_YEAR_9999_S = 253_370_764_800
+_TIMES = ('deadline', 'earliest_start')
 Parsed = TypeVar('Parsed', bound='Model')
 
 
@@ -32,18 +43,36 @@ def _checked_stop(text: str) -> str:
     return text
 
 
-def _seconds(value: Any) -> Any:
-    """A moment as seconds since the epoch. The reader's time zone may not be the writer's."""
-    if isinstance(value, str):
-        try:
-            value = datetime.fromisoformat(re.sub('[Zz]$', '+00:00', value))
-        except ValueError:
-            raise ValueError(f'{value!r} is no moment such as 2027-03-01T17:00:00Z') from None
-    if isinstance(value, datetime):
-        if value.tzinfo is None:
-            raise ValueError(f'{value.isoformat()} has no offset: add Z, or one such as +01:00')
-        return value.timestamp()
-    return value
+def _when(value: Any, name: str | None, context: Any) -> Any:
+    """A `moments.When` from text or a date. A number is team time, and stays as it is."""
+    if type(value) in (int, float) and moments.is_written_date(value):
+        value = f'{value:.0f}'
+    if isinstance(value, datetime) and value.tzinfo is None:
+        raise ValueError(f'{value.isoformat()} has no offset: add Z, or one such as +01:00')
+    if isinstance(value, date) and not isinstance(value, datetime):
+        value = value.isoformat()
+    if not isinstance(value, str):
+        return value
+    try:
+        is_remote = context == REMOTE
+        return moments.parse_time(value, is_deadline=name == 'deadline', needs_offset=is_remote)
+    except ValueError as error:
+        raise ValueError(f'is {value[:70]!r}, but {error}') from None
+
+
+def _seconds(value: Any, info: pydantic.ValidationInfo) -> Any:
+    """A moment as seconds since the epoch."""
+    when = _when(value, info.field_name, info.context)
+    if isinstance(value, str) and not isinstance(when, datetime):
+        raise ValueError(f'{value[:70]!r} is no moment such as 2027-03-01T17:00:00Z')
+    return when.timestamp() if isinstance(when, datetime) else when
+
+
+def _duration(value: Any) -> Any:
+    try:
+        return parse_duration(value.strip()) if isinstance(value, str) else value
+    except ValueError as error:
+        raise ValueError(f'is {value[:70]!r}, but {error}') from None
 
 
 def _checked_parameters(value: dict[str, Any]) -> dict[str, Any]:
@@ -63,14 +92,29 @@ def _checked_text(text: str) -> str:
 Text = Annotated[str, Field(max_length=1024), AfterValidator(_checked_text)]
 Name = Annotated[str, Field(min_length=1, max_length=256), AfterValidator(_checked_text)]
 Amount = Annotated[float, Field(ge=0, le=_MOST)]
+_OR_TEXT = BeforeValidator(_duration)
+_SPAN_SCHEMA = pydantic.WithJsonSchema(
+    {'anyOf': [{'type': 'number', 'minimum': 0, 'maximum': _MOST}, {'type': 'string'}]}
+)
+Duration = Annotated[float, Field(ge=0, le=_MOST), _OR_TEXT, _SPAN_SCHEMA]
+"""[s], or text such as `5m`."""
+Delay = Annotated[float, Field(gt=0, le=_MOST), _OR_TEXT, _SPAN_SCHEMA]
+"""A duration above 0."""
 Byte = Annotated[int, Field(ge=0, le=255)]
 Parameters = Annotated[dict[str, Any], AfterValidator(_checked_parameters)]
 Moment = Annotated[
     float,
+    'team time',
     Field(gt=0, le=_MOST),
     BeforeValidator(_seconds),
     pydantic.WithJsonSchema(
-        {'anyOf': [{'type': 'number'}, {'type': 'string', 'format': 'date-time'}]}
+        {
+            'anyOf': [
+                {'type': 'number'},
+                {'type': 'string', 'format': 'date-time'},
+                {'type': 'string'},
+            ]
+        }
     ),
 ]
 
@@ -146,11 +190,11 @@ class StepModel(Model):
     """A skill, or `confirm` to wait for a confirmation."""
     stops: list[StopModel] = []
     parameters: Parameters = {}
-    duration_s: Amount = 0.0
+    duration_s: Duration = 0.0
     """Estimated work or waiting, without travel; 0: the skill's own estimate."""
     restart_from: Byte = 0
     """The step, counted from 1, at which a takeover during this step begins; 0: the default."""
-    timeout_s: Amount = 0.0
+    timeout_s: Duration = 0.0
     """A mission that is not confirmed within this time fails; 0: never."""
 
     def to_step(self) -> Step:
@@ -169,15 +213,15 @@ class WorkOptions(Model):
     priority: Byte = 100
     """255 is done first."""
     deadline: Moment | None = None
-    """RFC 3339, or team time in seconds."""
-    deadline_in_s: Annotated[float, Field(gt=0, le=_MOST)] | None = None
+    """RFC 3339, a date (its end), a duration such as "2h", or team time as a number."""
+    deadline_in_s: Delay | None = None
     """From now; in a schedule, from each occurrence."""
     deadline_is_soft: bool = False
     late_cost: Amount = 1.0
     """Seconds of work that a second after a soft deadline counts for."""
     earliest_start: Moment | None = None
-    """RFC 3339, or team time in seconds."""
-    earliest_start_in_s: Amount | None = None
+    """RFC 3339, a date (its start), a duration such as "2h", or team time as a number."""
+    earliest_start_in_s: Duration | None = None
     """From now; in a schedule, from each occurrence."""
     capabilities: list[Name] = []
     quantities: dict[Name, Amount] = {}
@@ -189,9 +233,9 @@ class WorkOptions(Model):
     robots_needed: Annotated[int, Field(ge=1, le=255)] | None = None
     """By default 1, or one for each role."""
     roles: list[RoleModel] = []
-    duration_s: Amount = 0.0
+    duration_s: Duration = 0.0
     """Estimated work, without travel; 0: the skill's own estimate."""
-    duration_spread_s: Amount = 0.0
+    duration_spread_s: Duration = 0.0
     energy_j: Amount = 0.0
     retries: Byte = 2
     exclusive: bool = True
@@ -202,26 +246,59 @@ class WorkOptions(Model):
     """It stops for a task of higher priority."""
     requester: Text = ''
 
+    @pydantic.model_validator(mode='before')
+    @classmethod
+    def _durations_count_from_now(cls, given: Any) -> Any:
+        """`deadline: 2h` is `deadline_in_s: 7200`."""
+        for name in _TIMES if isinstance(given, dict) else ():
+            if isinstance(given.get(name), str) and given.get(f'{name}_in_s') is None:
+                with contextlib.suppress(ValueError):  # the field says what is wrong with it
+                    if not isinstance(delay := moments.parse_time(given[name]), datetime):
+                        given = {**given, name: None, f'{name}_in_s': delay}
+        return given
+
     @pydantic.model_validator(mode='after')
     def _check_times(self) -> Any:
-        for name in ('deadline', 'earliest_start'):
+        for name in _TIMES:
             if getattr(self, name) is not None and getattr(self, f'{name}_in_s') is not None:
                 raise ValueError(f'give {name} or {name}_in_s, not both')
+            if (getattr(self, name) or 0.0) > _YEAR_9999_S:
+                raise ValueError(f'{name} is after the year 9998; write it as 2027-03-01T17:00Z')
         return self
+
+    @property
+    def times(self) -> dict[str, moments.When]:
+        """The deadline and the earliest start, by their names in `TaskSpec`."""
+        times: dict[str, moments.When] = {}
+        for name in _TIMES:
+            if moment := getattr(self, name):
+                times[f'{name}_s'] = datetime.fromtimestamp(moment, timezone.utc)
+            elif delay_s := getattr(self, f'{name}_in_s'):
+                times[f'{name}_s'] = delay_s
+        return times
 
     @property
     def needs_time(self) -> bool:
         """`to_spec` depends on its argument."""
-        return self.deadline_in_s is not None or self.earliest_start_in_s is not None
+        return bool(self.times)
 
     def spec_fields(self, now: float) -> dict[str, Any]:
-        """The fields of `TaskSpec` that were given, at team time `now` [s]."""
-        given = self.model_fields_set
+        """The fields of `TaskSpec` that were given, at team time `now` [s].
+
+        Raises InvalidRequestError for a number that cannot be meant as this team's time.
+        """
+        given, times = self.model_fields_set, self.times
         fields = {name: getattr(self, name) for name in given}
-        for name in ('deadline', 'earliest_start'):
-            moment, delay_s = fields.pop(name, None), fields.pop(f'{name}_in_s', None)
+        for name in _TIMES:
+            moment, _ = fields.pop(name, None), fields.pop(f'{name}_in_s', None)
+            if moment and moment < moments.YEAR_2001_S < now:
+                raise InvalidRequestError(
+                    f'{name}: {moment:.12g} is a team time before 2001; write a date, or '
+                    f'"{moment:.12g}s" to count from now'
+                )
             if given & {name, f'{name}_in_s'}:
-                fields[f'{name}_s'] = moment or (now + delay_s if delay_s else 0.0)
+                when = times.get(f'{name}_s')
+                fields[f'{name}_s'] = moments.team_time(when, now) if when else 0.0
         if given & {'roles', 'robots_needed'}:
             fields['robots_needed'] = self.robots_needed or len(self.roles) or 1
         for name in given & _CONVERSIONS.keys():
@@ -287,6 +364,20 @@ class AmendmentModel(WorkOptions):
     on_cancel: list[StepModel] = []
     on_failure: list[StepModel] = []
 
+    def to_patch(
+        self, request_id: str, task_id: str, now: float, if_match: Sequence[str] = ()
+    ) -> Patch:
+        """The request for these changes; relative times count from team time `now` [s]."""
+        if not (values := self.spec_fields(now)):
+            raise InvalidRequestError('nothing to change: give at least one field')
+        times = moments.as_stated(self.times)
+        return patch_of(request_id, task_id, values, if_match=if_match, times=times)
+
+
+def submission(request_id: str, work: TaskModel | MissionModel, now: float) -> Submit:
+    """The request for a task or mission; relative times count from team time `now` [s]."""
+    return Submit(request_id, work.to_spec(now), moments.as_stated(work.times))
+
 
 def _is_mission(value: Any) -> bool:
     if isinstance(value, Mapping):
@@ -304,9 +395,9 @@ class RecurrenceModel(Model):
     """A recurring task or mission, by `every_s` or by `cron`."""
 
     task: WorkModel
-    every_s: Annotated[float, Field(gt=0, le=_MOST)] | None = None
+    every_s: Delay | None = None
     cron: Name | None = None
-    """Minute, hour, day of month, month, day of week."""
+    """Minute, hour, day of month, month, day of week; or a macro such as @daily."""
     time_zone: Name = 'UTC'
     """Of `cron`: an IANA name."""
     skips_missed: bool = False
@@ -317,10 +408,7 @@ class RecurrenceModel(Model):
         if (self.every_s is None) == (self.cron is None):
             raise ValueError('give either every_s or cron')
         if self.task.deadline or self.task.earliest_start:
-            raise ValueError(
-                'times of a recurring task count from each occurrence: give deadline_in_s and '
-                'earliest_start_in_s'
-            )
+            raise ValueError(NO_MOMENTS)
         return self
 
     def named(self, name: str) -> Schedule:
@@ -351,6 +439,11 @@ def parse(model: type[Parsed], value: Any) -> Parsed:
         return model.model_validate(value)
     except pydantic.ValidationError as error:
         raise InvalidRequestError('; '.join(map(_sentence, flaws_of(error)))) from error
+
+
+def model_of_work(value: Any) -> type[TaskModel | MissionModel]:
+    """The model of a task, or of a mission if the value has `steps`."""
+    return MissionModel if _is_mission(value) else TaskModel
 
 
 def parse_work(value: Any) -> TaskModel | MissionModel:

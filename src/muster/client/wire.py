@@ -93,6 +93,8 @@ class TaskRecord(msgspec.Struct, frozen=True, kw_only=True):
     awarded_at: float
     started_at: float
     ended_at: float
+    revision: str = ''
+    """Changes with `spec` and `amended`; for `If-Match`."""
 
 
 class TaskPage(msgspec.Struct, frozen=True):
@@ -150,6 +152,7 @@ def record_of_task(task: Task) -> TaskRecord:
 def task_of_record(record: TaskRecord) -> Task:
     """The inverse of `record_of_task`."""
     fields = msgspec.structs.asdict(record)
+    del fields['revision']
     fields['spec'], fields['amended'] = (
         _spec(record.spec),
         record.amended and _spec(record.amended),

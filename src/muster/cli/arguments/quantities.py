@@ -11,8 +11,9 @@ from typing import Any
 
 import click
 
+from muster.runtime.files.moments import When, parse_time
 from muster.runtime.files.text_file import warn
-from muster.runtime.files.units import parse_angle, parse_duration, parse_time
+from muster.runtime.files.units import parse_angle, parse_duration
 
 
 class Duration(click.FloatRange):
@@ -34,17 +35,32 @@ class Duration(click.FloatRange):
         return '' if self.min is None and self.max is None else super()._describe_range()
 
 
+class TimeLeft(float):
+    """[s] from now until `when`."""
+
+    when: When
+
+
 class Moment(Duration):
-    """[s] from now until a moment in ISO 8601, or a duration from now."""
+    """A date, a date and time, or a duration from now, as a `TimeLeft`."""
 
     name = 'moment'
 
-    def __init__(self, may_be_past: bool = False) -> None:
-        super().__init__(min=0, min_open=True)
+    def __init__(self, may_be_past: bool = False, is_deadline: bool = False) -> None:
+        super().__init__(min=0, min_open=is_deadline or not may_be_past)
         self._may_be_past = may_be_past
+        self._is_deadline = is_deadline
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        if isinstance(value, TimeLeft):
+            return value
+        left = TimeLeft(super().convert(value, param, ctx))
+        is_text = isinstance(value, str)
+        left.when = parse_time(value, is_deadline=self._is_deadline) if is_text else float(left)
+        return left
 
     def _seconds(self, text: str) -> float:
-        given = parse_time(text)
+        given = parse_time(text, is_deadline=self._is_deadline)
         if not isinstance(given, datetime):
             return given
         left_s = given.timestamp() - time.time()

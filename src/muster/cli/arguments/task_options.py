@@ -19,6 +19,7 @@ import click
 
 from muster.cli.arguments.demands import AMOUNT, ROLE
 from muster.cli.arguments.quantities import Duration, Moment
+from muster.runtime.files.moments import When, team_time
 
 
 def _json_object(ctx: click.Context, param: click.Parameter, value: str | None) -> str | None:
@@ -63,14 +64,14 @@ _OPTIONS = (
     ),
     click.option(
         '--deadline',
-        type=Moment(),
+        type=Moment(is_deadline=True),
         metavar='WHEN',
-        help='Time from now (90, 5m, 1h30m) or a date and time (2027-03-01T17:00). Only a robot '
-        'that can finish by then gets the task.',
+        help='Time from now (90, 5m, 1h30m), a date and time (2027-03-01T17:00), or a date, which '
+        'means its end. Only a robot that can finish by then gets the task.',
     ),
     click.option(
         '--soft-deadline',
-        type=Moment(),
+        type=Moment(may_be_past=True, is_deadline=True),
         metavar='WHEN',
         help='Like --deadline, but may be missed, at --late-cost.',
     ),
@@ -196,7 +197,7 @@ def check_together(options: dict[str, Any]) -> None:
     if options['deadline'] and options['soft_deadline']:
         raise click.UsageError('--deadline and --soft-deadline: give one of the two')
     due, start = options['deadline'] or options['soft_deadline'], options['not_before']
-    if due and start and due <= start:
+    if due and start and start > 1e-3 and due <= start:
         raise click.UsageError(
             f'--not-before {start:g} is not before the deadline, {due:g} s from now'
         )
@@ -216,12 +217,17 @@ def given_fields(options: dict[str, Any], now: float) -> dict[str, Any]:
     }
     if options['roles']:
         given['robots_needed'] = len(options['roles'])
-    if options['not_before']:
-        given['earliest_start_s'] = now + options['not_before']
-    due = options['deadline'] or options['soft_deadline']
-    if due:
-        given |= {'deadline_s': now + due, 'deadline_is_soft': bool(options['soft_deadline'])}
+    given |= {name: team_time(when, now) for name, when in given_times(options).items()}
+    if 'deadline_s' in given:
+        given['deadline_is_soft'] = bool(options['soft_deadline'])
     return given
+
+
+def given_times(options: dict[str, Any]) -> dict[str, When]:
+    """The deadline and the earliest start as they were typed, by their names in `TaskSpec`."""
+    due, start = options['deadline'] or options['soft_deadline'], options['not_before']
+    typed = {'deadline_s': due, 'earliest_start_s': start}
+    return {name: left.when for name, left in typed.items() if left is not None}
 
 
 def _was_typed(value: object) -> bool:

@@ -11,10 +11,11 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.arguments.options import new_request_id, timeout_option
-from muster.cli.arguments.task_options import check_together
+from muster.cli.arguments.task_options import check_together, given_times
 from muster.cli.client.order import ask
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import FailedError, LeftAloneError
+from muster.runtime.files.moments import When, as_stated
 
 if TYPE_CHECKING:
     from muster.core.ledger.task import Task
@@ -48,8 +49,17 @@ def with_options(spec: TaskSpec, fields: dict[str, Any], requester: str) -> Task
     return msgspec.structs.replace(spec, **fields | own)
 
 
-def submit_task(make: Callable[[float], TaskSpec], options: dict[str, Any]) -> None:
-    """Submit what `make` returns for the team's time, and tell what came of it."""
+def submit_task(
+    make: Callable[[float], TaskSpec],
+    options: dict[str, Any],
+    times: dict[str, When] | None = None,
+) -> None:
+    """Submit what `make` returns for the team's time, and tell what came of it.
+
+    Parameters
+    ----------
+    times : those of a file, which the options override.
+    """
     from muster.client import Client
     from muster.core.types import Submit
 
@@ -57,9 +67,10 @@ def submit_task(make: Callable[[float], TaskSpec], options: dict[str, Any]) -> N
     if options['late_cost'] is not None and not options['soft_deadline']:
         raise click.UsageError('--late-cost is the price of missing a --soft-deadline: give one')
     request_id = options['request_id'] or new_request_id()
+    stated = as_stated((times or {}) | given_times(options))
     with Client() as team:
         spec = make(team.now())
-        response = ask(team, Submit(request_id, spec), options['timeout'])
+        response = ask(team, Submit(request_id, spec, stated), options['timeout'])
         if not options['wait']:
             if options['as_json']:
                 print_json(response)

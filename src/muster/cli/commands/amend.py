@@ -15,13 +15,18 @@ from muster.cli.arguments.options import (
     timeout_option,
 )
 from muster.cli.arguments.stops import StopType
-from muster.cli.arguments.task_options import check_together, given_fields, task_options
+from muster.cli.arguments.task_options import (
+    check_together,
+    given_fields,
+    given_times,
+    task_options,
+)
 from muster.cli.client.order import ask
 from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
-    from muster.core.ledger.task import Task
-    from muster.core.types import Stop, TaskSpec
+    from muster.client import Client
+    from muster.core.types import Stop
 
 _PLAIN: dict[str, dict[str, Any]] = {
     'deadline': {'deadline_s': 0.0, 'deadline_is_soft': False, 'late_cost': 1.0},
@@ -52,6 +57,11 @@ _PLAIN: dict[str, dict[str, Any]] = {
     multiple=True,
     help='Remove this setting from the task; repeatable.',
 )
+@click.option(
+    '--if-match',
+    metavar='REVISION',
+    help='Refuse the change unless the task still has this revision: see `muster tasks --json`.',
+)
 @request_id_option
 @timeout_option('How long to wait for the answer.')
 @json_option
@@ -62,12 +72,14 @@ def amend(
     request_id: str,
     timeout: float,
     as_json: bool,
+    if_match: str | None = None,
     **options: Any,
 ) -> None:
     """Change a task. Fields that you do not give keep their values.
 
-    TASK is the task's id, such as task_0007. Its robots stop, and it is awarded again. Each STOP
-    is the name of a place, or x,y or x,y,yaw. Without any STOP, the task keeps its stops.
+    TASK is the task's id, such as task_0007. A running task goes on if only its priority or labels
+    change. Otherwise its robots stop, and it is awarded again. Each STOP is the name of a place,
+    or x,y or x,y,yaw. Without any STOP, the task keeps its stops.
 
     \b
     Examples:
@@ -76,7 +88,8 @@ def amend(
       muster amend task_0007 --needs payload_kg=12 --soft-deadline 90 --late-cost 3
     """
     from muster.client import Client
-    from muster.core.types import Amend
+    from muster.core.patches import patch_of
+    from muster.runtime.files.moments import as_stated
 
     check_together(options)
     if not stops and not dropped and not given_fields(options, 0.0):
@@ -85,35 +98,30 @@ def amend(
         )
     request_id = request_id or new_request_id()
     with Client() as team:
-        spec = _changed(team.task(task), stops, dropped, options, team.now())
-        response = ask(team, Amend(request_id, task, spec), timeout)
+        fields = {field: value for name in dropped for field, value in _PLAIN[name].items()}
+        fields |= given_fields(options, team.now()) | ({'stops': stops} if stops else {})
+        if options['late_cost'] is not None and not _has_soft_deadline(team, task, fields):
+            raise click.UsageError(
+                '--late-cost is the price of missing a --soft-deadline: give one'
+            )
+        patch = patch_of(
+            request_id,
+            task,
+            fields,
+            keeps_labels='labels' in fields and 'label' not in dropped,
+            if_match=() if if_match is None else (if_match,),
+            times=as_stated(given_times(options)),
+        )
+        response = ask(team, patch, timeout)
     if as_json:
         print_json(response)
     else:
         echo(f'{response.task_id} amended')
 
 
-def _changed(
-    task: Task,
-    stops: tuple[Stop, ...],
-    dropped: tuple[str, ...],
-    options: dict[str, Any],
-    now: float,
-) -> TaskSpec:
-    """What the task is to be; a change that waits for its robots to stop is built upon."""
-    import msgspec
-
-    fields: dict[str, Any] = {}
-    for name in dropped:
-        fields |= _PLAIN[name]
-    fields |= given_fields(options, now)
-    if stops and task.spec.steps:
-        raise click.UsageError(f'{task.id} is a mission, whose stops are those of its steps')
-    if 'label' not in dropped:
-        fields['labels'] = (task.amended or task.spec).labels | fields.get('labels', {})
-    if stops:
-        fields['stops'] = stops
-    spec = msgspec.structs.replace(task.amended or task.spec, **fields)
-    if options['late_cost'] is not None and not spec.deadline_is_soft:
-        raise click.UsageError('--late-cost is the price of missing a --soft-deadline: give one')
-    return spec
+def _has_soft_deadline(team: Client, task_id: str, fields: dict[str, Any]) -> bool:
+    """Once these fields are changed."""
+    if 'deadline_is_soft' in fields:
+        return bool(fields['deadline_is_soft'])
+    task = team.task(task_id)
+    return (task.amended or task.spec).deadline_is_soft

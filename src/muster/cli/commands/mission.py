@@ -41,4 +41,4 @@ def mission(file: Path, **options: Any) -> None:
     def spec(now: float) -> TaskSpec:
         return with_options(model.to_spec(now), given_fields(options, now), 'muster mission')
 
-    submit_task(spec, options)
+    submit_task(spec, options, model.times)

@@ -13,7 +13,12 @@ import click
 
 from muster.cli.arguments.quantities import Duration
 from muster.cli.arguments.stops import StopType
-from muster.cli.arguments.task_options import check_together, given_fields, task_options
+from muster.cli.arguments.task_options import (
+    check_together,
+    given_fields,
+    given_times,
+    task_options,
+)
 from muster.cli.client.order import order, order_options
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
@@ -46,7 +51,7 @@ def schedule() -> None:
     '--cron',
     default='',
     metavar='EXPRESSION',
-    help='A cron expression, such as "30 6 * * mon-fri".',
+    help='A cron expression, such as "30 6 * * mon-fri" or @daily.',
 )
 @click.option(
     '--time-zone', metavar='ZONE', help='Time zone of --cron, such as Europe/Berlin or UTC.'
@@ -71,6 +76,10 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
     from muster.runtime.files.yaml_file import read_yaml
 
     check_together(options)
+    if any(isinstance(when, datetime) for when in given_times(options).values()):
+        raise click.UsageError(
+            'the times of a recurring task count from each occurrence: give a duration, such as 2h'
+        )
     if bool(kind) == bool(options['mission']):
         raise click.UsageError('give either KIND and STOPs, or --mission')
     if bool(options['every']) == bool(options['cron']):

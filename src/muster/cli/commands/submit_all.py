@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     'ignored',
     multiple=True,
     metavar='HEADING',
-    help='Skip this column of a CSV file; repeatable.',
+    help='Skip this column of a CSV or Excel file; repeatable.',
 )
 @click.option(
     '--url',
@@ -67,9 +67,9 @@ def submit_all(
 ) -> None:
     """Submit an order list, or the tasks of a scenario, to a running team.
 
-    An order list is a CSV or JSON Lines file. All rows are checked before any is sent, and running
-    the command again creates no duplicates. The command ends when the team has accepted the
-    orders.
+    An order list is a CSV, Excel (.xlsx) or JSON Lines file. All rows are checked before any is
+    sent, and running the command again creates no duplicates. The command ends when the team has
+    accepted the orders.
 
     A scenario is a YAML file, or the name of one in config/scenarios. Each task is sent at its
     time, as `muster demo` does with its own simulated team. Faults are injected only with
@@ -95,7 +95,7 @@ def submit_all(
         submit_orders(Path(scenario), batch=request_id, is_dry_run=dry_run, **options)
     elif dry_run or ignored or urls:
         raise click.UsageError(
-            '--dry-run, --ignore-column and --url are for .csv and .jsonl files'
+            '--dry-run, --ignore-column and --url are for .csv, .xlsx and .jsonl files'
         )
     else:
         _play(scenario, faults, wait_for_robots, request_id, as_json)

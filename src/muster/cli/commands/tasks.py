@@ -26,7 +26,7 @@ STATES = ('pending', 'awarded', 'executing', 'done', 'failed', 'cancelled')
 @click.option(
     '--state',
     'states',
-    type=click.Choice(STATES),
+    type=click.Choice(STATES, case_sensitive=False),
     multiple=True,
     help='Only tasks in this state; repeatable.',
 )
@@ -127,7 +127,7 @@ def _show_actions(actions: list[Action], as_json: bool) -> None:
     from rich.table import Table
     from rich.text import Text
 
-    from muster.client.orders.export import YEAR_2001_S
+    from muster.runtime.files.moments import YEAR_2001_S
 
     if as_json:
         print_json(actions)

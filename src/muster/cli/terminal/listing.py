@@ -25,7 +25,7 @@ def task_fields(task: Task) -> dict[str, Any]:
     fields: dict[str, Any] = all_fields(task)
     for name in UNTOLD:
         del fields[name]
-    return fields | {'state': task.state.name}
+    return fields | {'state': task.state.name, 'revision': task.revision}
 
 
 def explanation_fields(

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Turns the rows of a CSV order list into the JSON of `muster.client.models`."""
+"""Turns the rows of an order list into the JSON of `muster.client.models`."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from muster.runtime.files.moments import When
 from muster.runtime.files.stops import PLACE_PREFIX, stop_of
 from muster.runtime.files.table import Row, Table
 from muster.runtime.files.units import parse_angle
@@ -26,11 +27,18 @@ ALIASES = {
     'predecessors': 'after',
     'capability': 'capabilities',
     'robots_needed': 'robots',
+    'deadline_s': 'deadline',
+    'earliest_start_s': 'not_before',
+    'earliest_start_in_s': 'not_before_in_s',
+    'duration_spread_s': 'spread',
+    'is_critical': 'critical',
+    'is_interruptible': 'interruptible',
 }
 _PLAIN = (
     *('id', 'kind', 'stops', 'place', 'from', 'to', 'x', 'y', 'yaw', 'level', 'priority', 'robot'),
     *('deadline', 'soft_deadline', 'not_before', 'duration', 'retries', 'robots', 'capabilities'),
-    *('after', 'critical', 'interruptible', 'parameters'),
+    *('after', 'critical', 'interruptible', 'parameters', 'deadline_in_s', 'not_before_in_s'),
+    *('deadline_is_soft', 'late_cost', 'spread', 'energy_j', 'exclusive', 'starts_with'),
 )
 _PREFIXED = re.compile(r'(label|parameter|needs)\s*[.:]\s*(.+)', re.IGNORECASE | re.DOTALL)
 _NUMBERED_STOP = re.compile(r'(?:stop|place)_?(\d+)')
@@ -46,10 +54,16 @@ _BETWEEN_STOPS = re.compile(r'\s*(?:->|[;|>\n→])\s*')
 class LocalTime:
     """[s] from now, or a moment on this computer's clock; the team's time may differ."""
 
-    at: float | datetime
+    at: When
+    is_end_of_day: bool = False
+    """The cell has only a date."""
 
     def __str__(self) -> str:
-        return f'{self.at.timestamp()}Z' if isinstance(self.at, datetime) else str(float(self.at))
+        """Part of a row's request id, which must be the same in every release."""
+        if not isinstance(self.at, datetime):
+            return str(float(self.at))
+        day = datetime(self.at.year, self.at.month, self.at.day)
+        return f'{(day if self.is_end_of_day else self.at).timestamp()}Z'
 
 
 def column_name(heading: str) -> str:
@@ -87,7 +101,14 @@ class Columns:
         self._readers: dict[str, tuple[str, Callable[[str], Any]]] = {
             **{name: (name, str) for name in ('id', 'kind', 'robot')},
             **{name: (name, self._whole) for name in ('priority', 'retries')},
-            **{name: (name, self._time) for name in ('deadline', 'soft_deadline', 'not_before')},
+            **{name: (name, self._deadline) for name in ('deadline', 'soft_deadline')},
+            **{name: (name, table.number) for name in ('late_cost', 'energy_j')},
+            **{name: (name, _truth) for name in ('deadline_is_soft', 'exclusive')},
+            'not_before': ('not_before', self._time),
+            'deadline_in_s': ('deadline_in_s', table.duration),
+            'not_before_in_s': ('earliest_start_in_s', table.duration),
+            'spread': ('duration_spread_s', table.duration),
+            'starts_with': ('starts_with', _LIST.split),
             'robots': ('robots_needed', self._whole),
             'duration': ('duration_s', table.duration),
             'capabilities': ('capabilities', lambda text: _LIST.split(text.lower())),
@@ -160,7 +181,7 @@ class Columns:
 
     def _value(self, group: str, name: str, text: str) -> Any:
         if group == 'label' or name == 'level':
-            return text
+            return str(text)
         if group == 'stop':
             return self._stops(text, is_one=name != 'stops')
         if group == 'parameter':
@@ -176,7 +197,7 @@ class Columns:
                 'its commas may mark decimals; write decimal points, or use the columns x and y'
             )
         if is_one or text.startswith(PLACE_PREFIX):
-            return [text]
+            return [str(text)]
         if _BETWEEN_STOPS.search(text):
             return [one for one in _BETWEEN_STOPS.split(text) if one]
         words = re.sub(r'(?<=\d), +(?=[-\d])', ',', text).split()
@@ -187,8 +208,12 @@ class Columns:
         if text.lower() in ('true', 'false'):
             return text.lower() == 'true'
         if not re.fullmatch(r'-?(?:0|[1-9]\d{0,14})(?:[.,]\d+)?', text):
-            return text
+            return str(text)
         return int(text) if text.lstrip('-').isdigit() else self._table.number(text)
+
+    def _deadline(self, text: str) -> LocalTime:
+        start, end = self._time(text).at, self._table.time(text, is_deadline=True)
+        return LocalTime(end, is_end_of_day=end != start)
 
     def _time(self, text: str) -> LocalTime:
         at = self._table.time(text)

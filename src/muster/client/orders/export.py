@@ -12,10 +12,9 @@ from datetime import datetime, timezone
 
 from muster.core.ledger.task import Task
 from muster.core.types import LEVEL_MARK, Stop
+from muster.runtime.files.moments import YEAR_2001_S
 from muster.runtime.files.table import as_text
 
-YEAR_2001_S = 1e9
-"""Smaller team times are simulated, and no dates."""
 HEADINGS = (
     *('task', 'kind', 'stops', 'state', 'robot', 'priority', 'attempt', 'step', 'submitted'),
     *('started', 'ended', 'deadline', 'detail', 'parameters', 'requester', 'request_id'),

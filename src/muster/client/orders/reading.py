@@ -7,11 +7,12 @@ from __future__ import annotations
 
 import hashlib
 import json
-import time
+import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
@@ -23,12 +24,14 @@ from muster.client.orders.columns import Columns, LocalTime, is_header
 from muster.core.ledger.receipts import task_number
 from muster.core.types import ConfigurationError, TaskSpec
 from muster.runtime.files.limits import MAX_ITEMS, MAX_MISTAKES
+from muster.runtime.files.moments import UNIX_TIMES, When, as_stated, team_time
 from muster.runtime.files.table import Table
 from muster.runtime.files.text_file import decode, read_bytes, warn
 
 JSON_LINES = ('.jsonl', '.ndjson')
 SUFFIXES = ('.csv', '.tsv', '.txt', *JSON_LINES)
-WORKBOOKS = ('.xlsx', '.xls', '.ods')
+EXCEL = ('.xlsx', '.xlsm')
+WORKBOOKS = (*EXCEL, '.xls', '.xlsb', '.ods', '.numbers')
 LONGEST_ID = 64
 _TIMES = {
     'deadline': 'deadline_s',
@@ -47,17 +50,17 @@ class Order:
     key: str
     """Its `id`, or else a digest of its content."""
     work: TaskModel | MissionModel
-    times: dict[str, float | datetime] = field(default_factory=dict)
-    """Fields of `TaskSpec`: [s] from now, or a moment on this computer's clock."""
+    times: dict[str, When] = field(default_factory=dict)
+    """Fields of `TaskSpec`: [s] from now, or a moment."""
+
+    @property
+    def stated_times(self) -> str:
+        """The `times` of its request."""
+        return as_stated(self.work.times | self.times)
 
     def spec(self, now: float) -> TaskSpec:
         """At team time `now` [s]. Its predecessors may still be keys of other orders."""
-        times = {
-            name: max(
-                now + (at.timestamp() - time.time() if isinstance(at, datetime) else at), 1e-3
-            )
-            for name, at in self.times.items()
-        }
+        times = {name: team_time(at, now) for name, at in self.times.items()}
         spec = self.work.to_spec(now)
         return msgspec.structs.replace(
             spec, requester=spec.requester or 'muster submit-all', **times
@@ -65,7 +68,7 @@ class Order:
 
 
 def read_orders(path: Path, ignored: Collection[str] = ()) -> list[Order]:
-    """All orders of a CSV or JSON Lines file, without the columns in `ignored`.
+    """All orders of a CSV, Excel or JSON Lines file, without the columns in `ignored`.
 
     Raises
     ------
@@ -73,15 +76,9 @@ def read_orders(path: Path, ignored: Collection[str] = ()) -> list[Order]:
         with a line for each mistake in the file.
     """
     try:
-        if path.suffix.lower() in WORKBOOKS:
-            raise ConfigurationError('is a workbook; save its sheet as CSV')
-        text = decode(read_bytes(path), str(path))
-        is_json = path.suffix.lower() in JSON_LINES
-        lines = list(_json_lines(text) if is_json else _csv_lines(path, text, ignored))
+        lines = list(_lines(path, ignored))
     except ConfigurationError as error:
         raise ConfigurationError(f'{path}: {error}') from error
-    if len(lines) > MAX_ITEMS['tasks']:
-        raise ConfigurationError(f'{path}: has more than {MAX_ITEMS["tasks"]:,} orders; split it')
     orders, mistakes = _orders(lines)
     if mistakes:
         raise ConfigurationError(in_words(path, mistakes))
@@ -98,12 +95,26 @@ def in_words(path: Path, mistakes: Iterable[tuple[int, str]]) -> str:
     return '\n'.join(lines)
 
 
-def _csv_lines(path: Path, text: str, ignored: Collection[str]) -> Iterator[_Line]:
+def _lines(path: Path, ignored: Collection[str]) -> Iterator[_Line]:
+    suffix, most = path.suffix.lower(), MAX_ITEMS['tasks']
+    if suffix in JSON_LINES:
+        return _json_lines(decode(read_bytes(path), str(path)), most)
+    if suffix in WORKBOOKS and suffix not in EXCEL:
+        raise ConfigurationError(f'{suffix} workbooks are not read; save it as .xlsx or as CSV')
     try:
-        table = Table(text, is_header)
+        if suffix in EXCEL:
+            from muster.client.orders.workbook import read_sheet
+
+            table = read_sheet(read_bytes(path), is_header, most)
+        else:
+            table = Table(decode(read_bytes(path), str(path)), is_header, most)
     except ConfigurationError as error:
-        hint = '' if str(error).startswith('line') else ' with a column `kind`, for the skill'
+        hint = ' with a column `kind`, for the skill' if str(error).endswith('header') else ''
         raise ConfigurationError(f'{error}{hint}') from error
+    return _table_lines(path, table, ignored)
+
+
+def _table_lines(path: Path, table: Table, ignored: Collection[str]) -> Iterator[_Line]:
     columns = Columns(table, ignored)
     if columns.mistakes:
         yield table.header.line, {}, columns.mistakes
@@ -111,11 +122,12 @@ def _csv_lines(path: Path, text: str, ignored: Collection[str]) -> Iterator[_Lin
     if columns.labelled:
         warn(f'{path.name}: these columns become labels: {", ".join(columns.labelled)}')
     for row in table.rows:
-        if not row.cells[0].startswith('#') or len(row.cells) > 1:
-            yield row.line, *columns.fields(row)
+        yield row.line, *columns.fields(row)
 
 
-def _json_lines(text: str) -> Iterator[_Line]:
+def _json_lines(text: str, most: int) -> Iterator[_Line]:
+    if next(islice(re.finditer(r'\S.*', text), most, None), None):
+        raise ConfigurationError(f'has more than {most:,} orders; split it')
     for number, line in enumerate(text.split('\n'), start=1):
         if not line.strip():
             continue
@@ -181,7 +193,7 @@ def _digest(fields: dict[str, Any], alike: Counter[str]) -> str:
 def _order(
     line: int, key: str, given_id: str, fields: dict[str, Any], earlier: Collection[str]
 ) -> Order:
-    times = {}
+    times: dict[str, When] = {}
     if 'soft_deadline' in fields and 'deadline' in fields:
         raise InvalidRequestError('deadline and soft_deadline: give one of the two')
     for name in _TIMES.keys() & fields.keys():
@@ -191,6 +203,12 @@ def _order(
     if given_id and isinstance(fields.get('labels', {}), dict):
         fields['labels'] = {'id': given_id, **fields.get('labels', {})}
     work = parse_work(fields)
+    for name in times.keys() & work.times.keys():
+        plain = name.removesuffix('_s')
+        raise InvalidRequestError(f'give {plain} or {plain}_in_s, not both')
+    for name, at in work.times.items():
+        if isinstance(at, datetime) and at.timestamp() >= UNIX_TIMES[0]:
+            times[name] = at
     for name in work.predecessors:
         if name not in earlier and not task_number(name):
             raise InvalidRequestError(

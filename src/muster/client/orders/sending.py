@@ -20,8 +20,9 @@ from muster.core.types import Check, Request, Response, Submit, TaskId, TaskSpec
 PATIENCE_S = 60.0
 """[s] without any answer after which the rest is not sent. Longer than a failover."""
 _REUSED = (
-    'id: the team has accepted or refused other work under this id; change the id, or name a new '
-    'batch with --request-id'
+    'id: the team has accepted or refused other work under this id, such as another deadline or '
+    'priority; change the task with `muster amend`, change the id, or name a new batch with '
+    '--request-id'
 )
 
 
@@ -56,7 +57,8 @@ class Sender:
         run = new_request_id()
 
         def check(order: Order, spec: TaskSpec, is_whole: bool) -> Request:
-            return Check(f'{run}.{order.line}', spec, self._id(order) if is_whole else '')
+            submit_id = self._id(order) if is_whole else ''
+            return Check(f'{run}.{order.line}', spec, submit_id, order.stated_times)
 
         self._ask(self._orders, check, advance)
         self.outcome.known = set(self.outcome.tasks)
@@ -65,7 +67,7 @@ class Sender:
         """Submit the orders that the team does not have yet."""
 
         def submit(order: Order, spec: TaskSpec, is_whole: bool) -> Request | None:
-            return Submit(self._id(order), spec) if is_whole else None
+            return Submit(self._id(order), spec, order.stated_times) if is_whole else None
 
         new = [order for order in self._orders if order.key not in self.outcome.known]
         self._ask(new, submit, advance)

@@ -27,7 +27,7 @@ from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Amounts, Team, read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
-from muster.runtime.files.yaml_values import Angle, Time
+from muster.runtime.files.yaml_values import Angle, Deadline, Time
 
 LEADER = 'leader'
 """Whoever leads when the fault is due."""
@@ -114,7 +114,7 @@ class Arrival(_Timed):
     robot: str = ''
     """The only robot that may do it."""
     priority: int = Field(default=100, ge=0, le=255)
-    deadline_s: Time = Field(default=0.0, ge=0)
+    deadline_s: Deadline = Field(default=0.0, ge=0)
     """[s] after its arrival; 0 = none."""
     deadline_is_soft: bool = False
     late_cost: float = Field(default=1.0, ge=0, allow_inf_nan=False)

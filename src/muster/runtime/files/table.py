@@ -1,20 +1,20 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Reads a CSV file as spreadsheets save it: any delimiter, title rows, local numbers and dates."""
+"""Reads a table as spreadsheets save it: any delimiter, title rows, local numbers and dates."""
 
 from __future__ import annotations
 
 import csv
-import io
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from datetime import datetime
 from functools import cached_property
+from itertools import islice
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.units import parse_duration, parse_time
+from muster.runtime.files.moments import When, day_comes_first, parse_time
+from muster.runtime.files.units import parse_duration
 
 DELIMITERS = ',;\t|'
 MOST_TITLE_ROWS = 50
@@ -25,12 +25,12 @@ FORMULA_STARTS = ('=', '+', '-', '@', '\t', '\r', '\n')
 _GROUPED = re.compile(r'[-+]?[1-9]\d{0,2}([.,])\d{3}')
 _GROUPS = re.compile(r"[-+]?[1-9]\d{0,2}([., '\u00a0\u202f])\d{3}(?:\1\d{3})*(?!\1)([.,]\d+)?")
 _DECIMAL = re.compile(r'[-+]?(?:\d+([.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?', re.IGNORECASE)
-_CLOCK = re.compile(r'(\d+):([0-5]\d):([0-5]\d(?:[.,]\d+)?)')
-_DATE = re.compile(
-    r'(\d{1,4})([./-])(\d{1,2})\2(\d{1,4})'
-    r'(?:,? +(\d{1,2}):(\d\d)(?::(\d\d))? ?([ap]m)?)?',
-    re.IGNORECASE,
-)
+
+
+class Number(str):
+    """A cell that a workbook stores as a number, so that its point marks decimals."""
+
+    __slots__ = ()
 
 
 @dataclass(frozen=True)
@@ -49,7 +49,9 @@ class Table:
 
     Parameters
     ----------
+    source : the text of a CSV file, or the rows of a sheet.
     is_header : recognises the header among the first rows.
+    most_rows : beneath the header. Those of a text are counted before any is kept.
 
     Raises
     ------
@@ -57,20 +59,40 @@ class Table:
         it has no header, or its quotes are broken. The message does not name the file.
     """
 
-    def __init__(self, text: str, is_header: Callable[[list[str]], bool]) -> None:
-        declared = re.match(r'"?sep=(.)"?\n', text, re.IGNORECASE)
-        for delimiter in declared[1] if declared else DELIMITERS:
-            rows = _rows(text, delimiter)
-            if (header := _header(rows, is_header)) is not None:
+    def __init__(
+        self,
+        source: str | Iterable[Row],
+        is_header: Callable[[list[str]], bool],
+        most_rows: int = 10**9,
+    ) -> None:
+        for delimiter in _delimiters(source) if isinstance(source, str) else ',':
+            rows = _rows(source, delimiter) if isinstance(source, str) else iter(source)
+            if (header := find_header(rows, is_header)) is not None:
                 break
         else:
             raise ConfigurationError(f'none of its first {MOST_TITLE_ROWS} rows is a header')
         self.delimiter = delimiter
         self.header = header
-        self.rows = [row for row in rows if row.cells != header.cells]
+        too_many = ConfigurationError(f'has more than {most_rows:,} rows; split it')
+        if isinstance(source, str) and source.count('\n') > most_rows:
+            counted = self._body(_rows(source, delimiter))
+            if next(islice(counted, most_rows, None), None) is not None:
+                raise too_many
+        self.rows = list(islice(self._body(rows), most_rows + 1))
+        if len(self.rows) > most_rows:
+            raise too_many
+
+    def _body(self, rows: Iterable[Row]) -> Iterator[Row]:
+        """Without the header and its repetitions, and without comments."""
+        for row in rows:
+            is_comment = len(row.cells) == 1 and row.cells[0].startswith('#')
+            if row.line > self.header.line and row.cells != self.header.cells and not is_comment:
+                yield row
 
     def number(self, text: str) -> float:
         """A number with a decimal point or comma, and perhaps separators of thousands."""
+        if isinstance(text, Number):
+            return float(text)
         text = text.replace('\u2212', '-')
         if alone := _GROUPED.fullmatch(text):
             if not self._decimal_mark:
@@ -87,47 +109,25 @@ class Table:
 
     def duration(self, text: str) -> float:
         """[s] from a number, `5m`, `1,5h` or `0:05:00`."""
-        if clock := _CLOCK.fullmatch(text):
-            return 3600 * int(clock[1]) + 60 * int(clock[2]) + float(clock[3].replace(',', '.'))
-        if not re.search('[dhms]', text, re.IGNORECASE):
-            return self.number(text)
-        plain = re.sub(r'[\d.,]+', lambda one: f'{self.number(one[0]):f}', text.lower())
-        return parse_duration(plain)
-
-    def time(self, text: str) -> float | datetime:
-        """[s] from now, or a moment. One without an offset is in local time."""
-        if date := _DATE.fullmatch(text):
-            return self._moment(date)
-        if re.match(r'\d{4}-\d\d-\d\d', text):
-            return parse_time(text)
         if ':' in text:
-            raise ValueError('must be a date and time such as 2027-03-01 17:00, or a duration: 5m')
-        seconds = self.duration(text)
-        if text[-1].isdigit() and DAY_NUMBERS[0] <= seconds <= DAY_NUMBERS[1]:
+            return parse_duration(text.replace(',', '.'))
+        if isinstance(text, Number) or not re.search('[dhmsw]', text, re.IGNORECASE):
+            return self.number(text)
+        return parse_duration(re.sub(r'[\d.,]+', lambda one: f'{self.number(one[0]):f}', text))
+
+    def time(self, text: str, is_deadline: bool = False) -> When:
+        """As `parse_time`, with the numbers and dates of this table."""
+        at = parse_time(
+            text,
+            is_deadline=is_deadline,
+            day_is_first=lambda: self._day_is_first,
+            duration=lambda _: self.duration(text),
+        )
+        if isinstance(at, float) and text[-1].isdigit() and DAY_NUMBERS[0] <= at <= DAY_NUMBERS[1]:
             raise ValueError(
                 f'may be a date without its format; format it as a date, or write {text}s'
             )
-        return seconds
-
-    def _moment(self, date: re.Match[str]) -> datetime:
-        first, mark, middle, last, hour, minute, second, half = date.groups()
-        year, month, day = int(first), int(middle), int(last)
-        if len(first) < 4:
-            year, day = int(last) + (2000 if len(last) < 4 else 0), int(first)
-            orders = {True} if mark == '.' or day == month else self._day_is_first
-            if len(orders) != 1:
-                raise ValueError('may have the day or the month first; write it as 2027-03-01')
-            if orders == {False}:
-                month, day = day, month
-        hours = int(hour or 0)
-        if half:
-            hours = hours % 12 + (12 if half.lower() == 'pm' else 0)
-        try:
-            return datetime(
-                year, month, day, hours, int(minute or 0), int(second or 0)
-            ).astimezone()
-        except (ValueError, OverflowError, OSError):
-            raise ValueError('there is no such date or time') from None
+        return at
 
     def _cells(self) -> Iterator[str]:
         return (cell for row in self.rows for cell in row.cells)
@@ -147,8 +147,7 @@ class Table:
     @cached_property
     def _day_is_first(self) -> set[bool]:
         """What the dates say in which a number is too large for a month."""
-        dates = (one for one in map(_DATE.fullmatch, self._cells()) if one and len(one[1]) < 4)
-        return {int(one[1]) > 12 for one in dates if max(int(one[1]), int(one[3])) > 12}
+        return {one for one in map(day_comes_first, self._cells()) if one is not None}
 
 
 def as_text(cell: str) -> str:
@@ -156,7 +155,7 @@ def as_text(cell: str) -> str:
     return f"'{cell}" if cell.lstrip("' ").startswith(FORMULA_STARTS) else cell
 
 
-def _header(rows: Iterator[Row], is_header: Callable[[list[str]], bool]) -> Row | None:
+def find_header(rows: Iterator[Row], is_header: Callable[[list[str]], bool]) -> Row | None:
     """Takes rows up to the header. With the wrong delimiter, quotes may look broken."""
     try:
         first = (row for _, row in zip(range(MOST_TITLE_ROWS), rows, strict=False))
@@ -165,8 +164,14 @@ def _header(rows: Iterator[Row], is_header: Callable[[list[str]], bool]) -> Row 
         return None
 
 
+def _delimiters(text: str) -> str:
+    declared = re.match(r'"?sep=(.)"?\n', text, re.IGNORECASE)
+    return declared[1] if declared else DELIMITERS
+
+
 def _rows(text: str, delimiter: str) -> Iterator[Row]:
-    reader = csv.reader(io.StringIO(text), delimiter=delimiter, skipinitialspace=True, strict=True)
+    lines = (one[0] for one in re.finditer(r'[^\n]*\n|[^\n]+', text))
+    reader = csv.reader(lines, delimiter=delimiter, skipinitialspace=True, strict=True)
     line = 1
     try:
         for raw in reader:

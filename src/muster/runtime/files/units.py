@@ -1,22 +1,30 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Numbers, durations, moments and angles as people type them, in files and options alike.
+"""Numbers, durations and angles as people type them, in files and options alike.
 
 Every parser raises ValueError with a phrase that completes "is 'TEXT', but ...".
 """
 
 from __future__ import annotations
 
+import contextlib
 import math
 import re
-from datetime import datetime
 
 _NUMBER = r'(?:\d+\.?\d*|\.\d+)'
-_SECONDS = {'d': 86400.0, 'h': 3600.0, 'min': 60.0, 'ms': 0.001, 'm': 60.0, 's': 1.0}
+_SECONDS = {
+    **dict.fromkeys(('weeks', 'week', 'w'), 604800.0),
+    **dict.fromkeys(('days', 'day', 'd'), 86400.0),
+    **dict.fromkeys(('hours', 'hour', 'hrs', 'hr', 'h'), 3600.0),
+    'ms': 0.001,
+    **dict.fromkeys(('minutes', 'minute', 'mins', 'min', 'm'), 60.0),
+    **dict.fromkeys(('seconds', 'second', 'secs', 'sec', 's'), 1.0),
+}
 _PART = re.compile(rf'({_NUMBER}) ?({"|".join(_SECONDS)}) ?')
+_CLOCK = re.compile(r'(\d{1,9}):([0-5]\d):([0-5]\d(?:\.\d+)?)')
+_ISO_DURATION = re.compile(rf'p((?:{_NUMBER}[wd])*)(?:t((?:{_NUMBER}[hms])+))?')
 _ANGLE = re.compile(r'(.+?) ?(deg|°|rad)', re.IGNORECASE)
-_DATE = re.compile(r'\d{4}-\d\d-\d\d')
 _DECIMAL_COMMA = re.compile(r'[-+]?[\d.]+,\d')
 _MAX_CHARACTERS = 400
 
@@ -33,25 +41,17 @@ def parse_number(text: str) -> float:
 
 
 def parse_duration(text: str) -> float:
-    """[s] from `90`, `90s`, `5m`, `1h30m`, `2d` or `250ms`."""
-    try:
+    """[s] from `90`, `90s`, `5m`, `1h30m`, `2 days`, `250ms`, `0:05:00` or `PT5M`."""
+    with contextlib.suppress(ValueError):
         return parse_number(text)
-    except ValueError:
-        if not text or len(text) > _MAX_CHARACTERS or _PART.sub('', text):
-            expected = 'a duration, such as 90 (seconds), 5m or 1h30m'
-            raise ValueError(_expected(text, expected)) from None
-    return sum(float(number) * _SECONDS[unit] for number, unit in _PART.findall(text))
-
-
-def parse_time(text: str) -> float | datetime:
-    """A duration [s], or a moment in ISO 8601. A moment without an offset is in local time."""
-    try:
-        if not _DATE.match(text):
-            return parse_duration(text)
-        return datetime.fromisoformat(re.sub('[Zz]$', '+00:00', text)).astimezone()
-    except (ValueError, OverflowError, OSError):
-        expected = 'a duration, such as 90 (seconds) or 1h30m, or a moment: 2027-03-01T17:00'
-        raise ValueError(_expected(text, expected)) from None
+    parts = text.lower() if len(text) <= _MAX_CHARACTERS else ''
+    if clock := _CLOCK.fullmatch(parts):
+        return 3600 * int(clock[1]) + 60 * int(clock[2]) + float(clock[3])
+    if iso := _ISO_DURATION.fullmatch(parts):
+        parts = iso[1] + (iso[2] or '')
+    if not parts or _PART.sub('', parts):
+        raise ValueError(_expected(text, 'a duration, such as 90 (seconds), 5m or 1h30m'))
+    return sum(float(number) * _SECONDS[unit] for number, unit in _PART.findall(parts))
 
 
 def parse_angle(text: str) -> tuple[float, str]:

@@ -21,13 +21,16 @@ from pydantic import BaseModel
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.limits import MAX_DEPTH
-from muster.runtime.files.units import parse_angle, parse_duration, parse_number, parse_time
+from muster.runtime.files.moments import parse_time
+from muster.runtime.files.units import parse_angle, parse_duration, parse_number
 from muster.runtime.files.yaml_document import Location
 
 Angle = Annotated[float, 'angle']
 """[rad]; files may also give degrees."""
 Time = Annotated[float, 'time']
 """[s]; files may also give a moment, which the model receives as a datetime."""
+Deadline = Annotated[float, 'deadline']
+"""Likewise, but a date alone means the end of that day."""
 
 _NULLS = frozenset(('', '~', 'null', 'Null', 'NULL'))
 _OLD_BOOLEANS = {'yes': True, 'on': True, 'no': False, 'off': False}
@@ -145,7 +148,12 @@ def _for_choice(choices: tuple[Any, ...]) -> Converter:
 
 
 def _for_number(unit: str, is_whole: bool) -> Converter:
-    parsers: dict[str, Callable[[str], Any]] = {'duration': parse_duration, 'time': parse_time}
+    parsers: dict[str, Callable[[str], Any]] = {
+        'duration': parse_duration,
+        'time': parse_time,
+        'deadline': functools.partial(parse_time, is_deadline=True),
+        'team time': _number_or_text,
+    }
     parse = parsers.get(unit, parse_number)
 
     def convert(value: Any, at: Location, notes: Notes) -> Any:
@@ -163,6 +171,14 @@ def _for_number(unit: str, is_whole: bool) -> Converter:
         return angle
 
     return convert
+
+
+def _number_or_text(text: str) -> float | str:
+    """For a field whose model reads every other spelling itself."""
+    try:
+        return parse_number(text)
+    except ValueError:
+        return str(text)
 
 
 def _text(value: Any, at: Location, notes: Notes) -> Any:
