@@ -110,3 +110,9 @@ def test_an_unknown_field_of_a_batch_is_named(server, call, request_, pointer):
     response = batch(call, {'type': 'submit', 'spec': TASK}, request_)
     assert [one['pointer'] for one in response.json()['errors']] == [f'/requests/1/{pointer}']
     assert not server.team.ledger.tasks
+
+
+def test_filters_take_the_spellings_of_a_submission_and_drop_none(call):
+    call('POST', '/tasks', TASK | {'robot': 'r1'})
+    assert len(call('GET', '/tasks?robot=R1&state=Pending').json()['tasks']) == 1
+    assert problem(call('GET', '/tasks?label=a=1&label=a=2')) == (400, 'invalid-request')

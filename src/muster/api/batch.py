@@ -74,7 +74,7 @@ class BatchBody:
 
     def _converted(self) -> tuple[Request, ...]:
         try:
-            return msgspec.convert(self._value, Batch).requests
+            return msgspec.convert(self._value, Batch, str_keys=True).requests
         except msgspec.ValidationError as error:
             raise ProblemError('invalid-request', f'the body cannot be read: {error}') from error
 

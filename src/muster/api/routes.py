@@ -153,10 +153,13 @@ async def _now(call: Call) -> float:
 async def list_tasks(call: Call) -> wire.TaskPage:
     """List tasks of the ledger and the archives, newest first."""
     query = call.query
+    labels = dict(label.split('=', 1) for label in query.label)
+    if len(labels) < len(set(query.label)):
+        raise ProblemError('invalid-request', 'label: a name has two values; ask once for each')
     wanted = TaskFilter(
         task_ids=tuple(query.id),
         states=tuple(types.TaskState[name] for name in query.state),
-        labels=dict(label.split('=', 1) for label in query.label),
+        labels=labels,
         robot=query.robot.lower(),
         kind=query.kind,
         before=int(query.cursor),

@@ -41,7 +41,11 @@ def _labels(ctx: click.Context, param: click.Parameter, values: tuple[str, ...])
     for value, (name, equals, _) in zip(values, pairs, strict=True):
         if not (name and equals):
             raise click.BadParameter(f'{value!r} is not NAME=VALUE, such as order=4711')
-    return {name: text for name, _, text in pairs} or None
+    labels = {name: text for name, _, text in pairs}
+    for name, _, text in pairs:
+        if labels[name] != text:
+            raise click.BadParameter(f'{name!r} has two values, but a label has one; give it once')
+    return labels or None
 
 
 def label_option(purpose: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:

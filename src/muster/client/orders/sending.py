@@ -12,6 +12,7 @@ from urllib.parse import quote
 import msgspec
 
 from muster.client import Client
+from muster.client.errors import InvalidRequestError
 from muster.client.identity import new_request_id
 from muster.client.orders.reading import Order
 from muster.core.ledger.receipts import REUSED
@@ -86,7 +87,12 @@ class Sender:
                 continue
             now, asked = self._team.now(), {}
             for order in wave:
-                if (request := make(order, *self._resolved(order.spec(now)))) is None:
+                try:
+                    spec = order.spec(now)
+                except InvalidRequestError as error:
+                    outcome.refused[order.key] = str(error)
+                    continue
+                if (request := make(order, *self._resolved(spec))) is None:
                     outcome.refused[order.key] = 'after: the row that it waits for was refused'
                 else:
                     asked[order.key] = request
