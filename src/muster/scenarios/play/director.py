@@ -21,6 +21,7 @@ from typing import TypeAlias
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.types import Confirm, RequestId, Response, RobotId, Submit, TaskId
+from muster.runtime.files.moments import as_stated
 from muster.runtime.files.scenario_file import FOLLOWER, LEADER, RANDOM, Arrival, Fault, Scenario
 
 EARLY = 0.5
@@ -197,7 +198,10 @@ class Director:
         if arrival.name not in self._asked:
             ids = {name: scene.answers[self.id_prefix + name].task_id for name in arrival.after}
             spec = arrival.spec(scene.node_time, ids)
-            self._asked[arrival.name] = Submit(self.id_prefix + arrival.name, spec)
+            # A deadline that the file gives as a date has become a fraction by now.
+            is_stated = arrival.deadline_s and arrival.deadline_s % 1 == 0
+            times = as_stated({'deadline_s': arrival.deadline_s}) if is_stated else ''
+            self._asked[arrival.name] = Submit(self.id_prefix + arrival.name, spec, times)
         return self._asked[arrival.name]
 
     def _working_target(self, fault: Fault, scene: Scene, late_s: float) -> RobotId | None:

@@ -12,6 +12,7 @@ from functools import partial
 
 import msgspec
 
+from muster.core.patches import patch_of
 from muster.core.types import (
     Amend,
     Cancel,
@@ -125,6 +126,8 @@ class Operators:
                 known = self._tasks[task_id]
                 same = {name: getattr(known, name) for name in ('predecessors', 'starts_with')}
                 spec = msgspec.structs.replace(self._draw_spec(), **same)
+                if len(self._tasks) % 2:
+                    return patch_of(request_id, task_id, {'priority': spec.priority})
                 return Amend(request_id, task_id, spec)
             case 'take back':
                 return TakeBack(request_id, task_id)
