@@ -80,7 +80,7 @@ class TaskFilter(msgspec.Struct, frozen=True):
         return (
             (not self.states or task.state in self.states)
             and (not self.robot or self.robot in (task.robot, task.spec.robot, *task.crew))
-            and self.kind in ('', task.spec.kind)
+            and self.kind.lower() in ('', task.spec.kind.lower())
             and self.labels.items() <= task.spec.labels.items()
             and (not self.before or task_number(task.id) < self.before)
         )
@@ -298,7 +298,7 @@ def _task_conditions(query: Query) -> Iterator[tuple[str, tuple[object, ...]]]:
     for label in query.labels.items():
         yield 'id IN (SELECT task_id FROM labels WHERE name = ? AND value = ?)', label
     if query.kind:
-        yield 'kind = ?', (query.kind,)
+        yield 'kind = ? COLLATE NOCASE', (query.kind,)
     if query.before:
         yield 'number < ?', (min(max(query.before, 0), 2**62),)
     if query.robot:

@@ -86,14 +86,14 @@ export function taskDetails(team, id, steering) {
 
   async function prioritise() {
     const value = Number(priority.value);
-    const isHeld = (team.now.tasks[id]?.state ?? 'PENDING') !== 'PENDING';
+    const isHeld = team.now.tasks[id]?.state === 'AWARDED';
     const text = 'The robots that have it stop, and it is awarded anew.';
     if (isHeld && !(await confirm(`Change the priority of ${id}?`, text, 'Change it'))) {
       priority.dataset.value = '';
       return;
     }
     await steering.ask(
-      { type: 'amend', task_id: id, spec: { ...spec, priority: value } },
+      { type: 'patch', task_id: id, spec: { kind: '', priority: value }, fields: ['priority'] },
       () => `${id} has priority ${value}.`,
     );
     priority.dataset.value = '';
