@@ -88,6 +88,14 @@ def test_learning_is_frozen_reset_and_thawed(server, call):
     assert ledger.learned.is_frozen
 
 
+def test_team_time_is_set(server, call):
+    ledger = server.team.ledger
+    ledger.apply(EnableFeatures(SUPPORTED, 0.0))
+    with Client(server.url, token=server.owner_token) as team:
+        team.set_time(1.8e9)
+    assert [one.after for one in ledger.time_steps] == [1.8e9]
+
+
 def test_the_floor_of_a_robot_is_cleared(server, call):
     ledger, observer = server.team.ledger, server.token('eve', Right.OBSERVER)
     ledger.apply(EnableFeatures(SUPPORTED, 0.0))

@@ -116,7 +116,8 @@ class Ledger(LedgerState):
     def apply(self, command: commands.Command) -> Applied:
         """Change the state by one committed command."""
         answers = len(self.requests)
-        if self.all_have(Feature.TIME_STEPS):
+        # A recovery is dated by the operator's clock.
+        if self.all_have(Feature.TIME_STEPS) and not isinstance(command, commands.RecoverTeam):
             self.last_stamp = getattr(command, 'at', 0.0) or self.last_stamp
         result = _EFFECTS[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
