@@ -100,6 +100,15 @@ def test_jobs_at_one_station_take_turns_and_use_no_retry(tmp_path):
     assert attempts_failed(site) == 0
 
 
+def test_a_robot_leaves_a_station_to_which_its_next_task_returns(tmp_path):
+    site = blind(tmp_path, hall(5, 3), [(0, 0), (8, 4), (4, 4)])
+    site.submit('p4_2', robot='r1', kind='inspect', duration_s=40.0)
+    site.submit('p1_0', robot='r0')
+    site.submit('p4_2', 'p1_0', robot='r0')
+    site.submit('p1_0', robot='r2')
+    site.until_all_done(150)
+
+
 def test_robots_of_one_task_stop_beside_each_other(tmp_path):
     site = blind(tmp_path, hall(4, 2), [(0, 0), (0, 2)])
     site.submit('p3_0', robots=2, kind='inspect', duration_s=20.0)

@@ -347,8 +347,9 @@ class TrafficController:
         is_walking = walker.goals or (walker.makes_room and walker.request.needs_floor)
         if metres > REFILL_M or not (is_walking and walker.can_be_led):
             return None
+        last = self.dispatcher.last_step(walker)
         for before, step in zip(plan[held - 1 :], plan[held:], strict=False):
-            if metres > AHEAD_M or (before.stay_s is not None and walker.stops[-1:] == [before.b]):
+            if metres > AHEAD_M or before is last:
                 break
             first = next(self._table.ahead_of(step), None)
             walker.waits_for = (

@@ -116,6 +116,12 @@ class Dispatcher:
         """Whether a robot's plan leads to its next goal."""
         return self._goal_index(walker) is not None
 
+    def last_step(self, walker: Walker) -> Step | None:
+        """The step with which a robot's plan has passed all its goals in turn, if it does."""
+        index = self._goal_index(walker)
+        step = None if index is None else self._table.plans[walker.name][index]
+        return step if step is not None and step.b == walker.stops[-1] else None
+
     def clear_way(self, walker: Walker, line: Sequence[complex]) -> None:
         """Have those who stand on a line make room, for a robot whose skill steers."""
         reach_m = self._graph.config.spacing_m + 2 * TRACK_M
