@@ -7,6 +7,8 @@
 """
 
 import json
+import math
+import sqlite3
 import tarfile
 from contextlib import closing
 from pathlib import Path
@@ -16,10 +18,14 @@ import pytest
 from mcap.writer import Writer
 
 from muster.core import formats
+from muster.core.coordinator.base.replica import decode_records
 from muster.core.ledger.ledger import Ledger
+from muster.core.raft.messages import Snapshot
 from muster.core.types import ConfigurationError, ProtocolError, StorageError
 from muster.dashboard.recording import mcap_file
 from muster.invariants import Record, encode_line, read_history
+from muster.models.rollout.folder import ModelFolder
+from muster.models.serving.ladder_file import read_ladder
 from muster.runtime.access.key_file import read_keys, write_keys
 from muster.runtime.access.operators import OperatorsFile, Right
 from muster.runtime.access.signers import read_signers
@@ -30,10 +36,13 @@ from muster.runtime.storage.system_calls import SystemCalls
 from muster.runtime.storage.wal import WriteAheadLog
 from muster.runtime.storage.wal_format import SegmentHeader, read_header
 from muster.runtime.storage.wal_recover import foresee
+from muster.scenarios.campaigns import campaign_file
+from muster.scenarios.campaigns.store import open_store
 
 SAMPLES = Path(__file__).parent / 'samples'
 ALICE = 'alice.ZmEIHMl0G_BrS47hDshnameN_mgzK6qPkD7zF0TnZaE'
 LOG = 'trio_checkpoint/data/g1_1/log'
+DATA = 'trio/data'
 OWNER = 'trio/g1_1'
 NEWER = 'newer release'
 
@@ -96,6 +105,57 @@ def test_signing_keys_and_the_archive_open(stored, monkeypatch):
     assert read_signers(stored / 'added/signers.json')['alice'].public_key == own_key().public_key
     with closing(ArchiveFile(stored / 'added/archive.sqlite', keep_s=100.0)) as archive:
         assert [task.id for task in archive.find(Query()).tasks] == ['task_0001']
+
+
+@pytest.mark.parametrize('stored', ['0.2.0'], indirect=True)
+def test_the_samples_have_the_formats_that_their_release_wrote(stored):
+    assert versions(stored / DATA / 'g1_1/log') == [3]
+    with WriteAheadLog(stored / DATA / 'g1_1/log', OWNER) as log:
+        (snapshot,) = (one for one in decode_records(log.read()) if isinstance(one, Snapshot))
+    assert formats.version_of(snapshot.data, 'msgpack') == 2
+    assert formats.version_of((stored / 'config/muster/operators.json').read_bytes()) == 2
+    with closing(sqlite3.connect(stored / DATA / 'g1_1/archive.sqlite3')) as archive:
+        assert archive.execute('PRAGMA user_version').fetchone() == (2,)
+
+
+@pytest.mark.parametrize('stored', ['0.2.0'], indirect=True)
+@pytest.mark.parametrize('robot', ['g1_1', 'g1_3'], ids=['stopped', 'killed'])
+def test_the_data_folder_of_a_robot_opens(stored, robot):
+    folder = stored / DATA / robot
+    found = foresee(SystemCalls(), folder / 'log', (robot, 'g1_2'))
+    assert [task.id for task in found.open_tasks] == ['task_0010', 'task_0011', 'task_0012']
+    with closing(ArchiveFile(folder / 'archive.sqlite3', keep_s=math.inf)) as archive:
+        assert len(archive.find(Query()).tasks) == 9
+        labelled = archive.find(Query(labels={'order': '4712'})).tasks
+        assert [task.id for task in labelled] == ['task_0002']
+    models = ModelFolder(stored / DATA, robot)
+    version = models.read_status('grasp').stable
+    assert models.read_orders().by_ladder['grasp'].stable.id == version == 'a979e59044b5'
+    assert read_ladder(models.ladder_file(version))[0].ladder == 'grasp'
+
+
+@pytest.mark.parametrize('stored', ['0.2.0'], indirect=True)
+def test_learning_records_and_a_list_of_several_signers_open(stored):
+    records = ModelFolder(stored / DATA, 'g1_1', 'learning').read_records().records
+    assert [(one.job.skill, round(one.seconds, 1)) for one in records] == [
+        ('inspect', 9.0),
+        ('inspect', 9.5),
+    ]
+    signers = read_signers(stored / 'trio/trio.operators')
+    roles = {name: one.role.name for name, one in signers.items()}
+    assert roles == {'alice': 'ADMIN', 'bob': 'DISPATCHER'}
+
+
+@pytest.mark.parametrize('stored', ['0.2.0'], indirect=True)
+def test_campaign_results_are_kept_but_not_counted_by_another_release(stored, monkeypatch):
+    def counts():
+        plan = campaign_file.read_campaign(stored / 'study/study.yaml')
+        with open_store(stored / 'study/results', plan) as store:
+            return store.counts()
+
+    assert counts() == {}
+    monkeypatch.setattr(campaign_file, '__version__', '0.2.0')
+    assert counts() == {'ok': 4}
 
 
 @pytest.mark.parametrize(
