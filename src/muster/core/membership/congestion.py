@@ -6,8 +6,8 @@ talk.
 
 What robots say regularly is most of what they say, and the least important of it: when messages
 queue up, claims, awards and votes queue behind signs of life that are out of date before they
-arrive. So everybody who has something to say regularly multiplies its period by `slowdown`. What
-is said because something happened is never held back.
+arrive. So everybody who has something to say regularly multiplies its period by `slowdown`, and
+so does everybody who repeats an unanswered message. News is never held back.
 
 A heartbeat's answer carries back when it was sent, so a robot measures the round trip on one
 clock. On a network that is only lossy answers are missing, but those that come are in time, and

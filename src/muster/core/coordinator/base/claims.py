@@ -80,7 +80,7 @@ class Claims:
             return
         self._open = {key: claim for key, claim in self._open.items() if self._is_open(claim)}
         if leader and now >= self._due:
-            self._due = now + REPEAT_S
+            self._due = now + REPEAT_S * self._outbox.slowdown
             for claim in self._open.values():
                 # A leader without the feature would drop the whole envelope, heartbeat included.
                 if not isinstance(claim, NoteCargo) or self._ledger.all_have(Feature.CARGO):

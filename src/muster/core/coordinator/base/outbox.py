@@ -46,6 +46,9 @@ class Outbox:
     def __init__(self, me: RobotId, group: GroupId = '') -> None:
         self.group = group
         self.talk = Talk()
+        self.slowdown = 1.0
+        """Multiplies the wait before an unanswered message is repeated. On a congested network the
+        answer is usually late rather than lost, and repetitions would delay it further."""
         self._me = me
         self._post = Post(self.talk, group)
         self._persists: list[Effect] = []

@@ -65,6 +65,7 @@ class Heartbeats:
         if grant.term != self._replica.raft.term or grant.heard_at not in self._beats:
             return False
         self.congestion.answered(now - grant.heard_at)
+        self._outbox.slowdown = self.congestion.slowdown
         self.link.heard(self._replica.leader, now - grant.heard_at, now)
         return True
 

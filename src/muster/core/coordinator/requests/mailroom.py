@@ -62,8 +62,9 @@ class Mailroom:
             return  # a leader of an earlier release would misread it; the operator repeats it
         while len(self._letters) >= CAPACITY:
             del self._letters[next(iter(self._letters))]
-        letter = self._letters[request.request_id] = _Letter(request, now, now + FIRST_FORWARD_S)
-        self._due = min(self._due, letter.due)
+        due = now + FIRST_FORWARD_S * self._outbox.slowdown
+        self._letters[request.request_id] = _Letter(request, now, due)
+        self._due = min(self._due, due)
 
     def settled(self, request_id: RequestId) -> None:
         """The ledger holds the answer."""
@@ -81,7 +82,7 @@ class Mailroom:
         oldest = list(islice(self._letters.values(), AT_ONCE))
         for letter in oldest:
             if now >= letter.due:
-                letter.due = now + REPEAT_S
+                letter.due = now + REPEAT_S * self._outbox.slowdown
                 self._outbox.send(leader, RequestForwarded(letter.request))
         self._due = min((letter.due for letter in oldest), default=math.inf)
         if len(self._letters) > AT_ONCE:
