@@ -28,17 +28,13 @@ def happened(result: RunResult, kind: str) -> int:
 
 
 @pytest.mark.slow
-def test_a_team_works_on_and_mostly_keeps_its_leader(breadth) -> None:
-    """Talking less does not always save the leader: at this rate, some seeds lose it."""
-    seeds, lost_leader = range(breadth(16, soak=24)), []
-    for seed in seeds:
+def test_a_team_works_on_and_keeps_its_leader(breadth) -> None:
+    for seed in range(breadth(16, soak=128)):
         result = on_a_thin_network(seed, 18_000.0)
         assert not result.violation, seed
         assert result.bites['messages queued'] > 500, seed
         assert happened(result, 'task_done') > 0, seed
-        if happened(result, 'leader_lost'):
-            lost_leader.append(seed)
-    assert len(lost_leader) < len(seeds) / 2, lost_leader
+        assert not happened(result, 'leader_lost'), seed
 
 
 def idle(robots: int, squads: int, bytes_per_s: float) -> TeamRun:

@@ -160,7 +160,7 @@ MUTANTS = (
     Mutant(
         'sends without a bound to a follower that does not answer',
         f'{RAFT}/progress.py',
-        'return len(self._inflight) < max_messages and self._inflight_bytes < max_bytes',
+        'return has_place and self._inflight_bytes < config.max_inflight_bytes',
         'return True',
     ),
     Mutant(

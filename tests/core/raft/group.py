@@ -314,9 +314,9 @@ class Group:
                 assert one[:agreed] == other[:agreed]
 
 
-def led(names: str = 'abc', leader: str = 'a') -> Group:
+def led(names: str = 'abc', leader: str = 'a', **limits: float) -> Group:
     """A group with a settled leader."""
-    group = Group(names)
+    group = Group(names, **limits)
     group.elect(leader)
     group.now += STEP_S
     group.tick(leader)

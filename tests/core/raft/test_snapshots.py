@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import random
-from dataclasses import replace
 
 import msgspec
 import pytest
@@ -18,11 +17,7 @@ from .group import Group, Parcel, led, node_log
 
 def lagging(chunk_bytes: int = 32) -> Group:
     """c has missed twenty commands, which a and b have compacted."""
-    group = led('abc')
-    for name in 'abc':
-        limits = replace(group[name].config, chunk_bytes=chunk_bytes)
-        group.members[name].config = limits
-        group[name]._state.config = limits
+    group = led('abc', chunk_bytes=chunk_bytes)
     group.cut('ab', 'c')
     for number in range(20):
         group.propose('a', b'%d' % number)

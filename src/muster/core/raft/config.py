@@ -39,7 +39,9 @@ class RaftConfig:
     max_inflight_messages: int = 128
     """The same, in messages. Keep it below the depth of the transport's queues."""
     chunk_bytes: int = 32_000
-    """Piece in which a snapshot is sent."""
+    """Of a snapshot, on their way to one follower: in one piece, or in several after losses."""
+    min_message_bytes: int = 1000
+    """After losses, appends and pieces shrink as far as this. It fits one frame of a network."""
     compact_every: int = 4096
     """Entries after which a snapshot takes the place of the log."""
     disk_stall_s: float = 1.0
@@ -66,6 +68,7 @@ class RaftConfig:
             'max_inflight_bytes',
             'max_inflight_messages',
             'chunk_bytes',
+            'min_message_bytes',
             'compact_every',
             'disk_stall_s',
             'commit_notice_s',

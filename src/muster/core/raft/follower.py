@@ -70,6 +70,7 @@ class Follower:
         if entries and (fresh := state.log.merge(entries, state.commit_index)):
             state.durability.replaced(fresh)
         last_new = prev_index + len(entries)
+        state.is_behind = message.commit_index > last_new
         if message.commit_index > state.commit_index:
             state.commit(min(message.commit_index, last_new))
         if message.entries:

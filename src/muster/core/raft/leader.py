@@ -33,7 +33,7 @@ from muster.core.types import MusterError, RobotId
 
 ROUNDS_REMEMBERED = 4096
 _ANSWERED_AT, _ANSWERED_ROUND = attrgetter('answered_at'), attrgetter('answered_round')
-_MATCH_INDEX = attrgetter('match_index')
+_MATCH_INDEX, _ANSWER_ARRIVED_AT = attrgetter('match_index'), attrgetter('answer_arrived_at')
 
 
 class MembershipRefusedError(MusterError):
@@ -87,6 +87,13 @@ class Leader:
         No other leader can have been elected before that moment.
         """
         return self._quorum_of(_ANSWERED_AT, now)
+
+    def quorum_answered_at(self, now: float) -> float:
+        """When the newest answers of a quorum arrived; -inf if never.
+
+        Late answers prove no authority, but they show that the group still follows this leader.
+        """
+        return self._quorum_of(_ANSWER_ARRIVED_AT, now)
 
     def has_lease(self, now: float) -> bool:
         """Whether no other leader can have been elected until now, by clocks that drift no more
@@ -173,7 +180,7 @@ class Leader:
         for peer, progress in self._progress.items():
             is_supplied = False
             if self._lacks_entries(progress) and not self._is_silent(progress, now):
-                progress.is_waiting = False
+                progress.give_up_probe()
                 is_supplied = self._supply(peer, progress)
             if not is_supplied:
                 self._send_sign_of_life(peer, progress)
@@ -183,7 +190,7 @@ class Leader:
         self._heartbeat_due = now + self._state.config.heartbeat_when(self._state.slowdown)
 
     def on_append_reply(self, sender: RobotId, reply: AppendReply, now: float) -> None:
-        progress = self._answered(sender, reply.round)
+        progress = self._answered(sender, reply.round, now)
         if progress is None:
             return
         if reply.is_accepted:
@@ -198,26 +205,23 @@ class Leader:
             self._maybe_hand_over()
 
     def on_snapshot_reply(self, sender: RobotId, reply: SnapshotReply, now: float) -> None:
-        progress = self._answered(sender, reply.round)
+        progress = self._answered(sender, reply.round, now)
         if progress is None:
             return
         if reply.is_installed:
             progress.accept(min(reply.index, self._log.last_index))
         elif progress.snapshot is not None and reply.index == progress.snapshot.index:
-            if reply.offset == progress.snapshot_offset and progress.is_waiting:
-                return
-            progress.snapshot_offset = reply.offset
-            progress.is_waiting = False
+            progress.accept_chunks(reply.offset, min(reply.round, self._round), self._round)
         self._open_round(now)
         self._supply(sender, progress)
 
-    def _answered(self, sender: RobotId, round: int) -> Progress | None:
+    def _answered(self, sender: RobotId, round: int, now: float) -> Progress | None:
         progress = self._progress.get(sender)
         if progress is None:
             return None
         sent_at = self._round_sent_at.get(round, -math.inf)
         if sent_at > progress.answered_at:
-            progress.answered_at = sent_at
+            progress.answered_at, progress.answer_arrived_at = sent_at, now
         if round > progress.answered_round:
             progress.answered_round = min(round, self._round)
         return progress
@@ -225,18 +229,18 @@ class Leader:
     def _supply(self, peer: RobotId, progress: Progress) -> bool:
         """Send to a follower what it lacks, as far as there is room; returns whether anything
         was."""
-        config = self._state.config
         is_supplied = False
-        while progress.has_room(config.max_inflight_messages, config.max_inflight_bytes):
+        while progress.has_room():
             if progress.next_index <= self._log.base_index:
                 self._choose_snapshot(progress)
             if progress.pace is Pace.SNAPSHOT:
-                self._send_chunk(peer, progress, config.chunk_bytes)
-                return True
-            is_known = progress.pace is Pace.STREAM
-            if is_known and progress.next_index > self._log.last_index:
+                self._open_round(self._round_sent_at[self._round])
+                size = self._send_chunk(peer, progress, progress.chunk_bytes)
+                progress.sent_chunk(self._round, size)
+            elif self._lacks_entries(progress):
+                self._send_entries(peer, progress)
+            else:
                 break
-            self._send_entries(peer, progress)
             is_supplied = True
         return is_supplied
 
@@ -260,7 +264,7 @@ class Leader:
 
     def _send_entries(self, peer: RobotId, progress: Progress) -> None:
         prev_index = progress.next_index - 1
-        message, size = self._append_after(prev_index, self._state.config.max_append_bytes)
+        message, size = self._append_after(prev_index, progress.append_bytes)
         progress.told_commit = self._state.commit_index
         self._state.send(peer, message)
         progress.sent(prev_index + len(message.entries), size)
@@ -282,18 +286,20 @@ class Leader:
             self._shared_append = (key, message, size)
         return self._shared_append[1:]
 
-    def _send_chunk(self, peer: RobotId, progress: Progress, max_bytes: int) -> None:
+    def _send_chunk(self, peer: RobotId, progress: Progress, max_bytes: int) -> int:
+        """Send the next piece of the snapshot; returns its size. The answer to an empty one tells
+        whether those before it have arrived."""
         assert progress.snapshot is not None
         chunk = chunk_of(
             progress.snapshot,
             progress.snapshot_checksum,
-            progress.snapshot_offset,
+            progress.next_offset,
             max_bytes,
             self._state.term,
             self._round,
         )
         self._state.send(peer, chunk)
-        progress.is_waiting = True
+        return len(chunk.data)
 
     def _choose_snapshot(self, progress: Progress) -> None:
         newest = self._log.snapshot
@@ -412,7 +418,7 @@ class Leader:
         """Keep a progress for every member but this one."""
         next_index = self._log.last_index + 1
         self._progress = {
-            robot: self._progress.get(robot) or Progress(next_index)
+            robot: self._progress.get(robot) or Progress(self._state.config, next_index)
             for robot in self._log.membership.everyone
             if robot != self._state.config.me
         }

@@ -546,7 +546,7 @@ class RaftNode:
         return self._leading if term == self._state.term else None
 
     def _lead_on(self, leading: Leader, now: float, early_s: float) -> None:
-        heard_at = max(leading.quorum_heard_at(now), leading.elected_at)
+        heard_at = max(leading.quorum_answered_at(now), leading.elected_at)
         leading.end_transfer_if_late(now)
         if now - heard_at > self.config.election_max_s:
             self._follow(self.term, '', now, 'no quorum answers')

@@ -36,6 +36,9 @@ class MemberState:
         self.role = RaftRole.FOLLOWER
         self.leader: RobotId = ''
         self.commit_index = log.snapshot.index
+        self.is_behind = False
+        """The leader's last append told of commits beyond its entries. The leader waits for the
+        answer before it sends more."""
         self.slowdown = 1.0
         """How much rarer a leader's heartbeats are, because the network has too much to carry."""
         self.outbox: list[tuple[RobotId, Message]] = []

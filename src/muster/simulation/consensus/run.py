@@ -182,6 +182,7 @@ class GroupRun:
             'chunk_bytes': rng.choice((64, 200, 1000)),
             'max_append_bytes': rng.choice((100, 1000, 48_000)),
             'max_inflight_bytes': rng.choice((300, 3000, 1_000_000)),
+            'min_message_bytes': 50,
             'max_inflight_messages': rng.choice((2, 16, 128)),
         }
         session_limit = rng.choice((2, 3, 8))
