@@ -82,3 +82,22 @@ def test_a_leader_whose_answers_are_all_late_leads_on_without_a_lease() -> None:
     assert not group['a'].has_lease(group.time('a'))
     group.run(patience_s)
     assert group['a'].stepped_down_because == 'no quorum answers'
+
+
+@pytest.mark.parametrize('is_compacted', [False, True], ids=['entries', 'snapshot'])
+def test_keep_alives_hold_off_an_election_but_give_no_lease(is_compacted) -> None:
+    group = lagging(is_compacted)
+    term, before = group['a'].term, len(group.sent)
+    for _ in range(20):
+        group.now += 0.1
+        group.tick('b', 'c')
+        for peer, beat in group['a'].keep_alives():
+            group.deliver(Parcel('a', peer, beat))
+        group.settle()
+    assert {one.sender for one in group.sent[before:]} == {'b', 'c'}
+    assert all(isinstance(one.message, AppendReply) for one in group.sent[before:])
+    assert not group['a'].has_lease(group.time('a'))
+    group['a'].was_busy(2.0, group.time('a'))
+    group.run(2.0)
+    assert (group.leaders, group['a'].term) == (['a'], term)
+    assert group.data('c') == group.data('a')

@@ -57,6 +57,10 @@ class Elections:
         config = self._state.config
         self.due = now + self._rng.uniform(config.election_min_s, config.election_max_s)
 
+    def excuse_silence(self, seconds: float, now: float) -> None:
+        """Wait so much longer for a leader."""
+        self.due = min(self.due + seconds, now + self._state.config.election_max_s)
+
     def leader_heard(self, now: float) -> None:
         self._leader_heard_at = now
 

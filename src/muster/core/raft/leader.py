@@ -17,6 +17,7 @@ from operator import attrgetter
 from muster.core.raft.log import encode_membership
 from muster.core.raft.membership import Membership
 from muster.core.raft.messages import (
+    NO_ROUND,
     Append,
     AppendReply,
     Entry,
@@ -58,6 +59,7 @@ class Leader:
         self.transfer_to: RobotId = ''
         """Who is to lead next; no commands are taken meanwhile."""
         self._transfer_until = math.inf
+        self._excused_until = now
         self._has_called_successor = False
         self._heartbeat_due = now
         self._notice_due = math.inf
@@ -88,12 +90,16 @@ class Leader:
         """
         return self._quorum_of(_ANSWERED_AT, now)
 
-    def quorum_answered_at(self, now: float) -> float:
-        """When the newest answers of a quorum arrived; -inf if never.
+    def silent_since(self, now: float) -> float:
+        """Since when this leader has waited for answers of a quorum.
 
         Late answers prove no authority, but they show that the group still follows this leader.
         """
-        return self._quorum_of(_ANSWER_ARRIVED_AT, now)
+        return max(self._quorum_of(_ANSWER_ARRIVED_AT, now), self._excused_until)
+
+    def excuse_silence(self, seconds: float, now: float) -> None:
+        """Wait so much longer for a quorum."""
+        self._excused_until = min(self.silent_since(now) + seconds, now)
 
     def has_lease(self, now: float) -> bool:
         """Whether no other leader can have been elected until now, by clocks that drift no more
@@ -191,7 +197,7 @@ class Leader:
 
     def on_append_reply(self, sender: RobotId, reply: AppendReply, now: float) -> None:
         progress = self._answered(sender, reply.round, now)
-        if progress is None:
+        if progress is None or (reply.is_accepted and reply.round == NO_ROUND):
             return
         if reply.is_accepted:
             progress.accept(min(reply.match_index, self._log.last_index))

@@ -25,7 +25,8 @@ Elapsed: TypeAlias = Annotated[float, msgspec.Meta(ge=0.0, le=2.0**53)]
 
 
 NO_ROUND = 0
-"""In an answer to a message of an older term: evidence of nothing. Rounds count from 1."""
+"""In a keep-alive, and in an answer to one or to a message of an older term: evidence of nothing.
+Rounds count from 1."""
 
 
 class EntryKind(enum.IntEnum):

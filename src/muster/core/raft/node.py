@@ -23,6 +23,7 @@ from muster.core.raft.leader import Leader
 from muster.core.raft.log import Log
 from muster.core.raft.membership import Membership
 from muster.core.raft.messages import (
+    NO_ROUND,
     Append,
     AppendReply,
     Entry,
@@ -199,6 +200,14 @@ class RaftNode:
         """
         return self._leading.quorum_heard_at(now) if self._leading else -math.inf
 
+    def keep_alives(self) -> tuple[tuple[RobotId, Append], ...]:
+        """Heartbeats that the caller may send at any time while this leader is too busy to tick.
+        They keep followers from standing for election, and their answers prove nothing."""
+        if self._leading is None:
+            return ()
+        beat = Append(term=self.term, prev_index=0, prev_term=0, commit_index=0, round=NO_ROUND)
+        return tuple((peer, beat) for peer in self.membership.everyone if peer != self.config.me)
+
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed."""
         return self._leading.next_due if self._leading else self._elections.due
@@ -299,6 +308,13 @@ class RaftNode:
         if state.role is RaftRole.CANDIDATE and state.durability.is_clean(state.hard):
             self._act_on(self._elections.own_vote_durable(), now)
         self._advance()
+
+    def was_busy(self, busy_s: float, now: float) -> None:
+        """This member has read no messages for so long: that is no silence of the others."""
+        if self._leading is not None:
+            self._leading.excuse_silence(busy_s, now)
+        else:
+            self._elections.excuse_silence(busy_s, now)
 
     def forget(self, until: int, now: float) -> HardState:
         """The log has lost promises of terms below `until`, a term that no election has reached:
@@ -546,7 +562,7 @@ class RaftNode:
         return self._leading if term == self._state.term else None
 
     def _lead_on(self, leading: Leader, now: float, early_s: float) -> None:
-        heard_at = max(leading.quorum_answered_at(now), leading.elected_at)
+        heard_at = leading.silent_since(now)
         leading.end_transfer_if_late(now)
         if now - heard_at > self.config.election_max_s:
             self._follow(self.term, '', now, 'no quorum answers')

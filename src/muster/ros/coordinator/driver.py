@@ -43,6 +43,7 @@ from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.archive_service import ArchiveService
 from muster.ros.coordinator.bulletin import Bulletin
 from muster.ros.coordinator.explainer import Explainer
+from muster.ros.coordinator.keep_alive import KeepAlive
 from muster.ros.coordinator.key_watch import KeyWatch
 from muster.ros.coordinator.mail import Mail
 from muster.ros.coordinator.request_desk import RequestDesk
@@ -134,6 +135,7 @@ class Driver:
         doorkeeper = self._keys.doorkeeper if self._keys is not None else None
         self._mail = Mail(node, config, fuse, event_log, self._hear, doorkeeper)
         self._mail.on_other_release = self._on_other_release
+        self._keep_alive = KeepAlive(config.raft, self._mail.send, fuse)
         self._skills = SkillClient(node, fuse, self.step)
         self._bulletin = Bulletin(node, status_period_s, self._disk_views)
         self._desk = RequestDesk(
@@ -169,6 +171,7 @@ class Driver:
     def destroy(self) -> None:
         """Write what is queued and close everything."""
         self.machine = None
+        self._keep_alive.stop()
         self._searcher.stop()
         for group, writer in self._writers.items():
             if not writer.stop():
@@ -249,6 +252,8 @@ class Driver:
 
     def tick(self, machine: Host, now: Instant) -> None:
         """Let time pass, and publish what is due."""
+        above = {group: station.replica for group, station in machine.stations.items()}
+        self._keep_alive.ticked({'': machine.coordinator.replica, **above}, now.steady)
         if now.steady >= machine.next_tick():
             wanted = machine.tick(now)
             self._note_life(machine)

@@ -11,6 +11,7 @@ sender belongs to the team, and whether a payload makes sense, is for the coordi
 
 from __future__ import annotations
 
+import threading
 from array import array
 from collections.abc import Callable, Collection
 
@@ -71,6 +72,8 @@ class Mail:
         self.on_other_release: Callable[[RobotId, str], None] = lambda robot, reason: None
         """Called when a peer is refused for its protocol version."""
         self._incarnation = 0
+        self._sending = threading.Lock()
+        """Guards the publishers, and keeps envelopes in the order of their numbers."""
         self.sent = 0
         self.received = 0
         self.dropped = 0
@@ -121,11 +124,12 @@ class Mail:
     def serve(self, robots: Collection[RobotId]) -> None:
         """Keep ways to these robots open, and to no others."""
         # One to its own name, too, which nobody else should have.
-        self._served = frozenset((*robots, self._config.me))
-        for robot in self._publishers.keys() - self._served:
-            self._close(robot)
-        for robot in self._served:
-            self._way_to(robot)
+        with self._sending:
+            self._served = frozenset((*robots, self._config.me))
+            for robot in self._publishers.keys() - self._served:
+                self._close(robot)
+            for robot in self._served:
+                self._way_to(robot)
 
     def _way_to(self, robot: RobotId) -> Publisher:
         """One to a stranger is opened when it is first answered, and the oldest of these closed.
@@ -143,9 +147,12 @@ class Mail:
 
     def send(self, effect: Send) -> None:
         """Hand an envelope to the middleware; it may be lost. One for a robot that a peer has made
-        up is, where no topic can have its name."""
-        if effect.recipient and not ROBOT_NAME.fullmatch(effect.recipient):
-            return
+        up is, where no topic can have its name. Any thread."""
+        if not effect.recipient or ROBOT_NAME.fullmatch(effect.recipient):
+            with self._sending:
+                self._publish(effect)
+
+    def _publish(self, effect: Send) -> None:
         publisher = self._way_to(effect.recipient) if effect.recipient else self._to_squad
         self.sent += 1
         cover = Cover(

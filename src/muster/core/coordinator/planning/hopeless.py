@@ -24,7 +24,11 @@ def hopeless(ledger: Ledger, at: float) -> Iterator[FailTask]:
     ----------
     at : [s] node time.
     """
-    for task in ledger.waiting_tasks():
+    # This runs twenty times a second, and most tasks of a long list have neither.
+    bound = [one for one in ledger.open_tasks() if one.spec.deadline_s or one.spec.predecessors]
+    for task in bound:
+        if task.state is not TaskState.PENDING or task.is_interrupted:
+            continue
         reason = ''
         if is_overdue(task.spec, at):
             reason = 'its deadline passed while it waited for a robot'
