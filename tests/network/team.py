@@ -100,6 +100,9 @@ class HostedTeam:
             self._start_body(name, Pose2D(x, 0.0))
         specs = [self._robot_spec(name) for name in self.names]
         self._supervisor = self._cleanup.enter_context(Supervisor(specs, self.folder / 'logs'))
+        self._begin()
+
+    def _begin(self) -> None:
         self.start(*self.names)
         self.until(self.is_whole, 'a team that is ready')
 
