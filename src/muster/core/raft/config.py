@@ -40,13 +40,13 @@ class RaftConfig:
     """The same, in messages. Keep it below the depth of the transport's queues."""
     chunk_bytes: int = 32_000
     """Of a snapshot, on their way to one follower: in one piece, or in several after losses."""
-    min_message_bytes: int = 1000
-    """After losses, appends and pieces shrink as far as this. It fits one frame of a network."""
     compact_every: int = 4096
     """Entries after which a snapshot takes the place of the log."""
     disk_stall_s: float = 1.0
     """A leader whose disk has not answered for so long hands over to a member that is up to
     date."""
+    min_message_bytes: int = 1000
+    """After losses, appends and pieces shrink as far as this. It fits one frame of a network."""
 
     def __post_init__(self) -> None:
         if len(set(self.voters)) != len(self.voters):
