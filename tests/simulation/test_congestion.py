@@ -29,12 +29,16 @@ def happened(result: RunResult, kind: str) -> int:
 
 @pytest.mark.slow
 def test_a_team_works_on_and_keeps_its_leader(breadth) -> None:
-    for seed in range(breadth(16, soak=128)):
+    """A single seed may finish no task in that time, because its robots have to charge first."""
+    seeds, done = range(breadth(16, soak=128)), 0
+    for seed in seeds:
         result = on_a_thin_network(seed, 18_000.0)
         assert not result.violation, seed
         assert result.bites['messages queued'] > 500, seed
-        assert happened(result, 'task_done') > 0, seed
         assert not happened(result, 'leader_lost'), seed
+        assert happened(result, 'task_started') > 0, seed
+        done += happened(result, 'task_done')
+    assert done > 4 * len(seeds)
 
 
 def idle(robots: int, squads: int, bytes_per_s: float) -> TeamRun:
