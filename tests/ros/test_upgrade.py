@@ -1,10 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Real processes of the release before and of this one work in one team."""
+"""Real processes of an earlier release and of this one work in one team."""
 
 from __future__ import annotations
 
+import itertools
+import json
+import math
 import shutil
 import subprocess
 import sys
@@ -17,33 +20,52 @@ from muster_msgs.srv import Infer
 from tiny_models import write_ladder
 from wire import Body, RobotProcesses, Wire
 
+from muster.core.coordinator.base.replica import decode_records
+from muster.core.ledger.commands import (
+    Command,
+    JoinRobot,
+    ReserveResources,
+    SetFloor,
+    decode_command,
+)
+from muster.core.ledger.features import Feature
+from muster.core.raft.messages import Entry, EntryKind
+from muster.core.types import Pose2D
 from muster.ros.base import qos
+from muster.runtime.storage.wal import WriteAheadLog
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
-RELEASE = '866afaf9'
+RELEASES = {
+    '0.1.0': ('866afaf9', 'muster_sim.skills.go_to:GoTo'),
+    '0.2.0': ('66696256', 'muster.skills.go_to:GoTo'),
+}
+"""The commit of each, and where it has the skill `go_to`."""
 ROOT = Path(__file__).parents[2]
 ALL = ('r1', 'r2', 'r3')
+BODY_WIDTH = 0.5
 NO_NUMBA = "import sys; sys.modules['numba'] = None"
 """Kernels run uncompiled: the exported source has no cache of them."""
 
 
 @pytest.fixture
-def old(tmp_path: Path) -> str:
-    """A prelude that makes a robot one of the release before."""
-    folder = tmp_path / RELEASE
+def old(request: pytest.FixtureRequest, tmp_path: Path) -> str:
+    """A prelude that makes a robot one of an earlier release; by default of the first."""
+    version = getattr(request, 'param', '0.1.0')
+    commit, go_to = RELEASES[version]
+    folder = tmp_path / commit
     if shutil.which('git') is None:
         pytest.skip('git is not installed')
-    export = ['git', '-C', str(ROOT), 'archive', RELEASE, 'src', 'sim', 'config', 'package.xml']
+    export = ['git', '-C', str(ROOT), 'archive', commit, 'src', 'sim', 'config', 'package.xml']
     archive = subprocess.run(export, capture_output=True, check=False)
     if archive.returncode:
-        pytest.skip(f'commit {RELEASE} is not in this clone: fetch the whole history')
+        pytest.skip(f'commit {commit} is not in this clone: fetch the whole history')
     folder.mkdir()
     subprocess.run(['tar', '-x', '-C', str(folder)], input=archive.stdout, check=True)
     # Hides the installed entry points, which name modules of this release.
-    info = folder / 'src' / 'muster_ros-0.1.0.dist-info'
+    info = folder / 'src' / f'muster_ros-{version}.dist-info'
     info.mkdir()
-    (info / 'METADATA').write_text('Name: muster-ros\nVersion: 0.1.0\n')
-    skills = '[muster.skills]\ngo_to = muster_sim.skills.go_to:GoTo\n'
+    (info / 'METADATA').write_text(f'Name: muster-ros\nVersion: {version}\n')
+    skills = f'[muster.skills]\ngo_to = {go_to}\n'
     (info / 'entry_points.txt').write_text(skills)
     paths = [str(folder / 'src'), str(folder / 'sim')]
     return (
@@ -109,6 +131,161 @@ def test_a_team_is_upgraded_one_robot_at_a_time_and_then_survives_a_wiped_disk(
     assert [one.is_active for one in wire.alerts if one.code == 'log_replaced'] == [True, False]
     work(wire, 'wiped')
     assert done(wire) == {'before', 'wiped', *(f'after {robot}' for robot in ALL)}
+
+
+class Shuttle:
+    """Keeps the robots walking through the one aisle between two halls, and watches them."""
+
+    AISLE_X = (2.0, 3.5)
+    ENDS = (('w1', 'e1'), ('e2', 'w2'), ('w3', 'e3'))
+    """Of each robot's walk; it starts at the first."""
+    PLACES = (
+        *((f'w{n}', 0.0, 1.2 * (n - 2)) for n in (1, 2, 3)),
+        *((f'e{n}', 5.5, 1.2 * (n - 2)) for n in (1, 2, 3)),
+        ('west', 1.2, 0.0),
+        ('east', 4.3, 0.0),
+    )
+
+    def __init__(self, wire: Wire, team_file: Path) -> None:
+        self.has_orders = True
+        self.asked = {robot: [f'{robot} 0'] for robot in ALL}
+        self.entries: list[str] = []
+        """Robots that have walked into the aisle."""
+        self.contacts: list[tuple[str, str]] = []
+        self.has_met_head_on = False
+        self._inside: set[str] = set()
+        self._touching: set[tuple[str, str]] = set()
+        self._wire = wire
+        poses = {name: Pose2D(x, y) for name, x, y in self.PLACES}
+        starts = {robot: poses[ends[0]] for robot, ends in zip(ALL, self.ENDS, strict=True)}
+        self._write_files(team_file, starts)
+        self._bodies = {robot: Body(wire.node, robot, start) for robot, start in starts.items()}
+        wire.node.create_timer(0.5, self._ask)
+        wire.node.create_timer(0.05, self._watch)
+
+    def _write_files(self, team_file: Path, starts: dict[str, Pose2D]) -> None:
+        middle, length = sum(self.AISLE_X) / 2, self.AISLE_X[1] - self.AISLE_X[0]
+        world = {
+            'name': 'hall',
+            'bounds': [-2, -3, 7.5, 3],
+            'boxes': [
+                {'name': name, 'center': [middle, y], 'size': [length, 2.4, 1.6]}
+                for name, y in (('south', -1.8), ('north', 1.8))
+            ],
+            'places': {name: {'x': x, 'y': y} for name, x, y in self.PLACES},
+            'lanes': [
+                ['west', 'east'],
+                *([f'{hall[0]}{n}', hall] for hall in ('west', 'east') for n in (1, 2, 3)),
+            ],
+        }
+        team = {
+            'team': 'trio',
+            'world': 'hall.yaml',
+            'robots': [
+                {'name': name, 'squad': 'a', 'start': [at.x, at.y, 0], 'capabilities': ['walk']}
+                for name, at in starts.items()
+            ],
+            'skills': {'go_to': {'requires': ['walk'], 'stops': [1, 8]}},
+            'coordination': {'timing': 'wifi'},
+        }
+        team_file.with_name('hall.yaml').write_text(json.dumps(world))
+        team_file.write_text(json.dumps(team))
+
+    def _goal(self, robot: str) -> str:
+        return self.ENDS[ALL.index(robot)][len(self.asked[robot]) % 2]
+
+    def _ask(self) -> None:
+        finished = done(self._wire)
+        for robot, asked in self.asked.items():
+            if asked[-1] in finished and self.has_orders:
+                asked.append(f'{robot} {len(asked)}')
+            spec = TaskSpec(
+                kind='go_to',
+                stops=[Stop(place=self._goal(robot))],
+                parameters=json.dumps({'_muster': {'robot': robot}}),
+            )
+            request = TaskRequest(request_id=asked[-1], operation=TaskRequest.SUBMIT, spec=spec)
+            self._wire.requests.publish(request)
+
+    def _watch(self) -> None:
+        poses = {robot: body.pose for robot, body in self._bodies.items()}
+        inside = {one for one, at in poses.items() if self.AISLE_X[0] < at.x < self.AISLE_X[1]}
+        self.entries += inside - self._inside
+        self._inside = inside
+        self.has_met_head_on |= len({self._goal(robot)[0] for robot in inside}) > 1
+        touching = {
+            (a, b)
+            for a, b in itertools.combinations(ALL, 2)
+            if math.hypot(poses[a].x - poses[b].x, poses[a].y - poses[b].y) < BODY_WIDTH
+        }
+        self.contacts += touching - self._touching
+        self._touching = touching
+
+    def await_entry(self, *robots: str) -> None:
+        """Wait until one of these robots walks into the aisle."""
+        self.entries.clear()
+        self._wire.until(lambda: {*robots} & {*self.entries}, f'{robots} in the aisle', 120.0)
+
+
+def stored_commands(robots: RobotProcesses, robot: str) -> list[Command]:
+    """Stop a robot, and read its log."""
+    assert robots.stop(robot) == 0
+    with WriteAheadLog(robots.data / robot / 'log', f'trio/{robot}') as log:
+        entries = {one.index: one for one in decode_records(log.read()) if isinstance(one, Entry)}
+    commands = (one for one in entries.values() if one.kind is EntryKind.COMMAND and one.data)
+    return [decode_command(one.data) for one in commands]
+
+
+@pytest.mark.timeout(400)
+@pytest.mark.parametrize('old', ['0.2.0'], indirect=True)
+def test_a_team_at_work_reserves_aisles_until_its_last_robot_is_upgraded_and_then_holds_floor(
+    robots: RobotProcesses, wire: Wire, old: str
+) -> None:
+    def holds_floor() -> bool:
+        return any(one.kind == 'features_enabled' and 'floor' in one.detail for one in wire.events)
+
+    def upgrade(robot: str) -> None:
+        assert not holds_floor()
+        assert robots.stop(robot) == 0
+        robots.start(robot, prelude=NO_NUMBA)
+        await_robot(robots, wire, robot)
+
+    shuttle = Shuttle(wire, robots.team_file)
+    for robot in ALL:
+        robots.start(robot, prelude=old)
+    for robot in ALL:
+        await_robot(robots, wire, robot)
+    shuttle.await_entry(*ALL)
+
+    leader = wire.status['r1'].leader
+    first, last = (robot for robot in ALL if robot != leader)
+    upgrade(first)
+    upgrade(leader)
+    shuttle.await_entry(first, leader)
+    assert not shuttle.has_met_head_on
+    upgrade(last)
+    wire.until(holds_floor, 'held floor')
+
+    # Outside the aisle, release 0.2 does not keep bodies apart that have only odometry.
+    shuttle.await_entry(*ALL)
+    shuttle.has_orders, shuttle.contacts = False, []
+    asked = {one for some in shuttle.asked.values() for one in some}
+    wire.until(lambda: done(wire) == asked, 'the end of all walks', patience_s=120.0)
+    assert not shuttle.contacts
+    assert not {'envelope_dropped', 'task_failed'} & set(wire.kinds())
+    assert not {'ledger_unreadable', 'other_release', 'internal_error'} & wire.warnings().keys()
+
+    upgraded, reserving, has_floor = set(), set(), False
+    for command in stored_commands(robots, first):
+        match command:
+            case JoinRobot(robot=robot, features=features) if features & Feature.FLOOR:
+                upgraded.add(robot)
+            case ReserveResources(robot=robot, kind='aisle'):
+                reserving |= {robot} & upgraded
+            case SetFloor():
+                assert upgraded == set(ALL)
+                has_floor = True
+    assert reserving and has_floor
 
 
 def test_robots_of_both_releases_forward_inference_to_each_other(

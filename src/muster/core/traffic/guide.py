@@ -121,6 +121,8 @@ class Guide:
         aisles, held = self._aisles, permit.slots if permit is not None else frozenset()
         self.wait_at, self._stands_since, self._spot = None, math.inf, None
         self._headway, self._back, self._entry = None, (), None
+        if permit is None:  # aisles are not reserved, so earlier refusals no longer count
+            self.delays = ()
         out = aisles.exit(here, None, lambda move: aisles.slot_of(move) in held) if held else ()
         needs = held & (aisles.slots(out) | self._under(here)) if out else frozenset()
         self.demand = Demand(needs, is_inside=aisles.at(here) is not None)

@@ -106,6 +106,12 @@ class RightOfWay:
             demand = self._with_handover(self._seen.aisles, running, now)
             demand = demand if is_fit or running is not None else Demand()
             self._tick_aisles(demand, running, is_present and has_authority, now)
+        elif self._permit is not None:
+            # Held floor has taken over. The body would go by its last permit for ever.
+            self._aisles.tick(Demand(), _purpose(running), has_authority, now)
+            self._aisles.release()
+            self._permit = None
+            self._tell()
         if not self._zones:
             return
         if not is_present:
