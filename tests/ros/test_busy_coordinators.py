@@ -53,7 +53,7 @@ def test_a_busy_leader_stays_and_one_that_hangs_is_replaced(
     wire.until(lambda: len(leaders()) == 1, 'one leader')
     ((leader, term),) = leaders()
 
-    for busy in ((leader,), ALL):
+    for busy in ((leader,), {*ALL} - {leader}, ALL):
         for robot in busy:
             keep_busy(robot, 0.75)
         wire.until(lambda: not any(one.exists() for one in orders.values()), 'the computations')

@@ -197,7 +197,10 @@ class Leader:
 
     def on_append_reply(self, sender: RobotId, reply: AppendReply, now: float) -> None:
         progress = self._answered(sender, reply.round, now)
-        if progress is None or (reply.is_accepted and reply.round == NO_ROUND):
+        if progress is None:
+            return
+        if reply.is_accepted and reply.round == NO_ROUND:
+            progress.answer_arrived_at = now
             return
         if reply.is_accepted:
             progress.accept(min(reply.match_index, self._log.last_index))

@@ -200,11 +200,12 @@ class RaftNode:
         """
         return self._leading.quorum_heard_at(now) if self._leading else -math.inf
 
-    def keep_alives(self) -> tuple[tuple[RobotId, Append], ...]:
-        """Heartbeats that the caller may send at any time while this leader is too busy to tick.
-        They keep followers from standing for election, and their answers prove nothing."""
+    def keep_alives(self) -> tuple[tuple[RobotId, Message], ...]:
+        """Messages that the caller may send at any time while this member is too busy to tick.
+        They keep followers from standing and a leader from stepping down, and prove nothing."""
         if self._leading is None:
-            return ()
+            answer = AppendReply(term=self.term, round=NO_ROUND, is_accepted=True)
+            return ((self.leader, answer),) if self.leader else ()
         beat = Append(term=self.term, prev_index=0, prev_term=0, commit_index=0, round=NO_ROUND)
         return tuple((peer, beat) for peer in self.membership.everyone if peer != self.config.me)
 

@@ -52,7 +52,7 @@ class Progress:
     answered_at: float = -math.inf
     """Send time of the newest message that it has answered."""
     answer_arrived_at: float = -math.inf
-    """When that answer arrived."""
+    """When that answer arrived, or a later keep-alive."""
     answered_round: int = 0
     """The newest message that it has answered."""
     told_commit: int = 0

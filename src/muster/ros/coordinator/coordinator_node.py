@@ -188,6 +188,8 @@ class CoordinatorNode(BaseLifecycleNode):
             self._driver.step(self._sense())
             now = self._driver.now()  # the machine has seen a later time than the one above
         self._driver.tick(machine, now)
+        # Counted from the end too: after long ticks, only one message would be read between two.
+        self._tick_late_at = steady_now() + 2.0 * self._period_s
         lease_s = machine.robot_view(now).lease_remaining_s
         self._authority.renew(now.steady, lease_s)
         if is_sensing:

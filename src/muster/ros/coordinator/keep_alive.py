@@ -5,8 +5,9 @@
 
 One thread steps a robot's machines, and some steps grow with the ledger: a snapshot, an auction,
 the list of tasks. On a loaded computer they outlast an election timeout, and the next leader would
-have the same work to do. So a second thread sends a busy leader's heartbeats, and a member does
-not count the time in which it read no messages as the silence of others.
+have the same work to do. So a second thread sends a busy leader's heartbeats, or a busy
+follower's answers, and a member does not count the time in which it read no messages as the
+silence of others.
 
 Both end after `MOST_BUSY_S`, so a coordinator that hangs is still replaced. Neither extends a
 lease.
@@ -65,14 +66,16 @@ class KeepAlive:
         if self._period_s < gap_s < MOST_BUSY_S:
             for replica in replicas.values():
                 replica.raft.was_busy(gap_s - self._period_s, now)
-        led = {group: one.raft for group, one in replicas.items() if one.is_leader}
-        basis: list[object] = [(group, one.term, one.membership) for group, one in led.items()]
+        awake = {group: one.raft for group, one in replicas.items() if one.is_awake}
+        basis: list[object] = [
+            (group, one.term, one.leader, one.membership) for group, one in awake.items()
+        ]
         if basis != self._basis:
             self._basis = basis
             with self._change:
                 self._heartbeats = tuple(
                     Send(peer, *encode_message(message), group)
-                    for group, raft in led.items()
+                    for group, raft in awake.items()
                     for peer, message in raft.keep_alives()
                 )
                 self._change.notify()

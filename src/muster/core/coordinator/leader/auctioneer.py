@@ -124,7 +124,11 @@ class Auctioneer:
         entry repeats the winners' schedules, so a burst takes fewer bytes in fewer auctions."""
         if not self._replica.count_under_way(REQUEST_KEY):
             return False
-        waiting = self._ledger.waiting_tasks()
+        ledger = self._ledger
+        unheld = len(ledger.tasks) - ledger.count_ended - sum(map(ledger.count_held, self._roster))
+        if unheld >= self._lots.most_per_call:
+            return False  # this is asked at every step, so it must not list a long backlog
+        waiting = ledger.waiting_tasks()
         if not 0 < len(waiting) < self._lots.most_per_call:
             return False
         if any(task.spec.priority >= HIGH_PRIORITY for task in waiting):
