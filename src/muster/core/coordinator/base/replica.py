@@ -543,6 +543,7 @@ class Replica:
             isinstance(message, AppendReply)
             and message.is_accepted
             and message.match_index <= state.commit_index
+            and not state.is_behind
         ):
             self._outbox.send(recipient, message)
         elif (message.term, message.round) < self._answered:
