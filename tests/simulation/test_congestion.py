@@ -28,17 +28,17 @@ def happened(result: RunResult, kind: str) -> int:
 
 
 @pytest.mark.slow
-def test_a_team_works_on_and_mostly_keeps_its_leader(breadth) -> None:
-    """Talking less does not always save the leader: at this rate, some seeds lose it."""
-    seeds, lost_leader = range(breadth(16, soak=24)), []
+def test_a_team_works_on_and_keeps_its_leader(breadth) -> None:
+    """A single seed may finish no task in that time, because its robots have to charge first."""
+    seeds, done = range(breadth(16, soak=128)), 0
     for seed in seeds:
         result = on_a_thin_network(seed, 18_000.0)
         assert not result.violation, seed
         assert result.bites['messages queued'] > 500, seed
-        assert happened(result, 'task_done') > 0, seed
-        if happened(result, 'leader_lost'):
-            lost_leader.append(seed)
-    assert len(lost_leader) < len(seeds) / 2, lost_leader
+        assert not happened(result, 'leader_lost'), seed
+        assert happened(result, 'task_started') > 0, seed
+        done += happened(result, 'task_done')
+    assert done > 4 * len(seeds)
 
 
 def idle(robots: int, squads: int, bytes_per_s: float) -> TeamRun:
