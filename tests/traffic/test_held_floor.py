@@ -101,12 +101,14 @@ def test_jobs_at_one_station_take_turns_and_use_no_retry(tmp_path):
 
 
 def test_a_robot_leaves_a_station_to_which_its_next_task_returns(tmp_path):
-    site = blind(tmp_path, hall(5, 3), [(0, 0), (8, 4), (4, 4)])
-    site.submit('p4_2', robot='r1', kind='inspect', duration_s=40.0)
-    site.submit('p1_0', robot='r0')
-    site.submit('p4_2', 'p1_0', robot='r0')
-    site.submit('p1_0', robot='r2')
-    site.until_all_done(150)
+    site = blind(tmp_path, hall(5, 3), [(2, 2), (8, 4), (0, 4)])
+    site.submit('p4_2', robot='r1', kind='inspect', duration_s=90.0)
+    site.submit('p2_1', robot='r0', kind='inspect', duration_s=3.0)
+    run_for(site, 2)
+    site.submit('p4_2', 'p2_1', robot='r0')
+    site.submit('p2_1', robot='r2', kind='inspect', duration_s=20.0)
+    site.until(lambda: site.ended() == 2, 65)
+    site.until_all_done(120)
 
 
 def test_robots_of_one_task_stop_beside_each_other(tmp_path):
