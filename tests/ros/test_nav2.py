@@ -357,9 +357,9 @@ def test_a_docking_server_that_is_wired_to_the_motors_gets_no_goal(stage: Stage)
     alerts: list[Alert] = []
     stage.node.create_subscription(Alert, names.TEAM_ALERTS, alerts.append, qos.ALERTS)
     stage.start(1, at('charge', 'dock'))
-    stage.until(lambda: stage.navigator.goals and alerts)
+    stage.until(lambda: stage.navigator.goals and any(one.is_active for one in alerts))
     assert isinstance(stage.navigator.goals[0].goal, Goal)
-    assert alerts[0].code == 'docking_ungated'
+    assert next(one for one in alerts if one.is_active).code == 'docking_ungated'
 
 
 def test_without_nav2_a_robot_says_where_to_get_it(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -33,6 +33,8 @@ TAKEN_M = 0.6
 """[m] from an end within which somebody else has it, or is about to."""
 MATE_S = 60.0
 """[s] that a robot waits for somebody at the other end."""
+CHANGE_S = 3.0
+"""[s] until traffic control has heard that a robot heads for the other end."""
 AT_GOAL_M = 0.4
 """[m] from the goal at which the leader stops: with a mate in tow nobody stands exactly."""
 LIES_AT_M = 0.8
@@ -77,6 +79,9 @@ class CarryTogether:
         self._navigator: Navigator | None = None
         self._side = 0
         """1 or -1: the end that is its own, once it has chosen."""
+        self._mates_side = 0
+        """The end that traffic control has found taken by its mate."""
+        self._changed_at = -math.inf
         self._leads = False
         self._way = Approach(FETCHED)
         self._progress = 0.0
@@ -97,14 +102,16 @@ class CarryTogether:
     def _approach(self, body: BodyView) -> SkillStep:
         if self._lies_at_goal(body):
             return self._done()
-        side = self._free_side(body)
+        if body.is_goal_taken and body.now_s > self._changed_at + CHANGE_S:
+            self._mates_side, self._changed_at = self._side, body.now_s
+        side = -self._mates_side or self._free_side(body)
         end = self._end(body, side)
         if side != self._side or self._navigator is None or gap(end, self._navigator.goal) > 0.2:
             self._side, self._navigator = side, Navigator(self._router, end)
             self._way.set_out(0.0, FETCHED)
         if gap(body.pose, end) < AT_END_M:
             return self._stand_ready(body)
-        leg = self._navigator.step(body)
+        leg = self._navigator.step(replace(body, is_goal_taken=False))
         if leg.getting is Getting.NOWHERE:
             return failed(f'{self._name}: {leg.detail}', leg.trouble, self._progress)
         if leg.getting is Getting.THERE:
@@ -171,7 +178,7 @@ class CarryTogether:
         """The beam lies on the floor: where it should, or where somebody had to let go of it."""
         if self._lies_at_goal(body):
             return self._done()
-        self._navigator = None
+        self._navigator, self._mates_side = None, 0
         self._enter(self._approach, body)
         return self._doing(f'{self._name} had to be set down on the way', grip=False)
 

@@ -65,7 +65,8 @@ class TeamTime:
 
     def is_checked(self, ledger: Ledger) -> bool:
         """Whether the team compares its wall clocks, and records corrections of its time."""
-        is_dated = max(self.now.node, self.wall, ledger.last_stamp) >= EARLIEST_DATE
+        wall = self._own.node + self.wall_set_by_s
+        is_dated = max(self.now.node, wall, ledger.last_stamp) >= EARLIEST_DATE
         return is_dated and ledger.all_have(Feature.TIME_STEPS)
 
     def fits(self, ledger: Ledger) -> bool:

@@ -43,16 +43,13 @@ class Timekeeper:
         self._time, self._is_top = time, is_top
         self._reports: dict[RobotId, tuple[float, ClockReport]] = {}
         """By sender, with the steady time of arrival."""
+        self.is_ready = False
+        """The leader may stamp commands and grant leases."""
         self._has_begun = False
+        self._applied = -1
+        """The ledger's index at the last tick."""
         self._looks_at = time.now.steady + LOOK_S
         self._began_at = time.now.steady
-
-    @property
-    def is_ready(self) -> bool:
-        """The leader may stamp commands and grant leases."""
-        if not self._has_begun or self._replica.is_under_way(PROPOSAL):
-            return False
-        return not self._is_top or self._time.fits(self._ledger)
 
     def heard(self, sender: RobotId, report: ClockReport) -> None:
         """Note a member's clocks, and tell it the time if it has another."""
@@ -83,11 +80,23 @@ class Timekeeper:
         ----------
         robots : how many belong to the group, or to the groups beneath it.
         """
-        time, ledger = self._time, self._ledger
-        if not self._has_begun:
-            self._has_begun = time.epoch is not None or self._find_time(robots())
-        if not (self._has_begun and self._is_top):
+        time, applied = self._time, self._replica.applied_index
+        if self.is_ready and applied == self._applied and time.now.steady < self._looks_at:
             return
+        is_due = time.now.steady >= self._looks_at
+        self._applied = applied
+        self._has_begun = self._has_begun or time.epoch is not None or self._find_time(robots())
+        if self._has_begun and self._is_top:
+            self._take_steps()
+            if is_due and time.epoch is not None:
+                self._follow_clocks(robots())
+        if is_due:
+            self._looks_at = time.now.steady + LOOK_S
+        self.is_ready = self._has_begun and not self._replica.is_under_way(PROPOSAL)
+
+    def _take_steps(self) -> None:
+        """Apply the corrections that the ledger has recorded."""
+        time, ledger = self._time, self._ledger
         if time.epoch is None:  # the team has only now begun to compare its clocks
             if self._reports or time.is_checked(ledger):
                 time.epoch = ledger.time_epoch
@@ -95,9 +104,6 @@ class Timekeeper:
             steps = (one for one in ledger.time_steps if one.number > time.epoch)
             by_s = sum(one.after - one.before for one in steps)
             time.set(time.now.node + by_s, ledger.time_epoch)
-        if time.now.steady >= self._looks_at and time.epoch is not None:
-            self._looks_at = time.now.steady + LOOK_S
-            self._follow_clocks(robots())
 
     def _find_time(self, robots: int) -> bool:
         """Choose the time when no member knows it. Returns False while clocks are awaited."""

@@ -35,11 +35,12 @@ class ClockReporter:
     ) -> None:
         """Report if that is due. The ledger is the member's own."""
         time, now = self._time, self._time.now
-        is_due = leader != self._leader or now.steady >= self._sent_at + ASK_S
-        if not (leader and is_due and time.is_checked(ledger)):
+        if not time.is_checked(ledger):
             return
-        is_calm = leader == self._leader and time.fits(ledger) and not time.is_in_doubt
-        if not is_calm or now.steady >= self._sent_at + REPORT_S:
+        is_calm = time.fits(ledger) and not time.is_in_doubt
+        if leader != self._leader or now.steady >= self._sent_at + (
+            REPORT_S if is_calm else ASK_S
+        ):
             self._leader, self._sent_at, time.is_in_doubt = leader, now.steady, False
             report = ClockReport(now.steady, now.node, time.epoch, ledger.time_epoch, readings())
             self._outbox.send(leader, report)
