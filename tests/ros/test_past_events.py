@@ -31,7 +31,10 @@ def test_only_who_asks_for_the_past_hears_it(
 ) -> None:
     heard = []
     TeamObserver(wire.node, hears_past=hears_past).hear_records(heard.append)
-    wire.until(lambda: heard or event_log.tell(Report('robot_fit')), 'an event')
+    # Within one process, DDS can let a new event overtake the past while it matches a reader.
+    wire.until(
+        lambda: heard or (not hears_past and event_log.tell(Report('robot_fit'))), 'an event'
+    )
     assert heard[0].kind == first
 
 

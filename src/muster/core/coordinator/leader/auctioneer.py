@@ -15,6 +15,7 @@ import math
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import groupby
+from operator import attrgetter
 
 from muster.core.allocation.account import Account, encode_account, offers_of, sentence
 from muster.core.allocation.auction import Answer, Auction
@@ -131,7 +132,7 @@ class Auctioneer:
         waiting = ledger.waiting_tasks()
         if not 0 < len(waiting) < self._lots.most_per_call:
             return False
-        if any(task.spec.priority >= HIGH_PRIORITY for task in waiting):
+        if max(map(attrgetter('spec.priority'), waiting)) >= HIGH_PRIORITY:
             return False
         if self._gathers_until is None:
             self._gathers_until = now.steady + GATHER_S

@@ -105,7 +105,8 @@ class LeaderTerm(abc.ABC):
 
     def requested(self, request: Request, now: Instant) -> None:
         """Answer an operator."""
-        self._reception.requested(request, now, self.timekeeper.is_ready)
+        is_ready = self._is_ready()
+        self._reception.requested(request, self._time.now, is_ready)
 
     def heard_update(
         self, member: str, update: Update, now: Instant, most_robots: int = MAX_ROBOTS
@@ -149,14 +150,7 @@ class LeaderTerm(abc.ABC):
 
     def tick(self, now: Instant) -> None:
         """See to everything that depends on time or on what has just been committed."""
-        if not self._replica.is_settled:
-            return
-        if not self._has_caught_up:
-            if self._replica.applied_index < self._replica.raft.commit_index:
-                return
-            self._has_caught_up = True
-        self.timekeeper.tick(self._count_robots)
-        if not self.timekeeper.is_ready:
+        if not self._is_ready():
             return
         now = self._time.now
         self._reception.tick(now)
@@ -168,6 +162,18 @@ class LeaderTerm(abc.ABC):
             if self._is_top:
                 self._keep_house_for_the_team(now)
         self._allocate(now)
+
+    def _is_ready(self) -> bool:
+        """Whether this leader knows all that was committed before it, and the time."""
+        replica = self._replica
+        if not replica.is_settled:
+            return False
+        if not self._has_caught_up:
+            if replica.applied_index < replica.raft.commit_index:
+                return False
+            self._has_caught_up = True
+        self.timekeeper.tick(self._count_robots)
+        return self.timekeeper.is_ready
 
     def _keep_house_for_the_team(self, now: Instant) -> None:
         if added := self.common_features() & ~self._ledger.enabled:

@@ -144,7 +144,7 @@ class Leadership(LeaderTerm):
                 heard_at=beat.sent_at,
                 lease_s=lease_s,
                 commit_index=self._raft.commit_index,
-                at=now.node,
+                at=self._time.now.node,
                 settled_trade=self._trader.settled,
                 leader_in_way_at=self._blockers.leader_in_way_at,
             )
@@ -201,9 +201,9 @@ class Leadership(LeaderTerm):
         """A robot says what became of its attempt; whether it still counts is for the ledger to
         say."""
         is_own = claim.robot == robot or isinstance(claim, CreditTask)
-        if not (is_own and self._replica.is_settled and self.timekeeper.is_ready):
+        if not (is_own and self._is_ready()):
             return
-        claim = msgspec.structs.replace(claim, at=now.node)
+        claim = msgspec.structs.replace(claim, at=self._time.now.node)
         match claim:
             case ReserveResources(kind=kind, names=names):
                 subject = f'{kind} {names} {robot}'
@@ -289,8 +289,7 @@ class Leadership(LeaderTerm):
     def _may_grant(self, robot: RobotId, incarnation: int, now: Instant) -> bool:
         """Whether the robot may rely on the ledger for another lease (invariants I1 and I6)."""
         return (
-            self._replica.is_settled
-            and self.timekeeper.is_ready
+            self._is_ready()
             and self._has_authority(now.steady)
             and self._registrar.is_at_work(robot, incarnation)
             and self._accord.may_grant(robot, self._raft.membership.voters)

@@ -16,6 +16,7 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import chain
+from operator import attrgetter
 
 import numpy as np
 
@@ -135,7 +136,8 @@ class Trader:
         is_free = self._search is None and self._ask is None
         is_awaited = self._is_stale and self._batch.is_open(self._held(), now)
         soon = now.node + 2 * LEISURE_S
-        if is_awaited and all(task.spec.earliest_start_s > soon for task in self._held()):
+        starts = map(attrgetter('spec.earliest_start_s'), self._held() if is_awaited else ())
+        if is_awaited and min(starts, default=math.inf) > soon:
             is_awaited, self._leisure_until = False, now.steady + LEISURE_S
         if not (is_awaited or now.steady >= self._next_at):
             self._look_due = self._next_at

@@ -255,8 +255,9 @@ class Directorate(LeaderTerm):
             return
         if not self.attendance.heard(sender, report, now):
             return
-        if not (self._replica.is_settled and self.timekeeper.is_ready):
+        if not self._is_ready():
             return
+        now = self._time.now
         for task_id, cargo in report.cargo if self._ledger.all_have(Feature.CARGO) else ():
             if is_news(self._ledger.tasks.get(task_id), cargo):
                 self._replica.propose(f'cargo {task_id}', NoteCargo(task_id, cargo.robot, cargo))
