@@ -10,13 +10,16 @@ from collections.abc import Callable
 from functools import partial
 
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Leave, RequestId, Response, RobotId
+from muster.core.types import Leave, RequestId, Response, RobotId, separation
 from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.executor_body import ExecutorBody
 from muster.simulation.faults import Replacement, Visit
 from muster.simulation.robot import SimulatedRobot
 
 REPEAT_S = 1.0
 """Between an operator's attempts."""
+CLEAR_M = 1.5
+"""[m] from walking robots at which a body may be put on the floor (docs/traffic.md)."""
 
 
 class Turnover:
@@ -54,6 +57,9 @@ class Turnover:
 
         def send_successor() -> None:
             robot = self._robots[replacement.robot]
+            if self._is_in_a_path(robot):
+                self._agenda.after(REPEAT_S, send_successor)
+                return
             robot.crash()
             for disk in robot.disks.values():
                 disk.records.clear()
@@ -62,6 +68,16 @@ class Turnover:
 
         self._dismiss(
             replacement.robot, partial(self._agenda.after, replacement.lasts_s, send_successor)
+        )
+
+    def _is_in_a_path(self, robot: SimulatedRobot) -> bool:
+        """Whether a walking body could not stop before this one, if it were put down now."""
+        others = (one.body for one in self._robots.values() if one is not robot)
+        return robot.config.floor is not None and any(
+            isinstance(body, ExecutorBody)
+            and (body.last.command.vx or body.last.command.vy)
+            and separation(body.pose, robot.body.pose) < CLEAR_M
+            for body in others
         )
 
     def _dismiss(self, robot: RobotId, then: Callable[[], None]) -> None:
