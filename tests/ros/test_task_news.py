@@ -149,3 +149,10 @@ def test_a_long_list_is_told_in_small_parts(at_once: int) -> None:
     for step in range(100):
         leader.change(*(f'task_{(step * at_once + one) % 500}' for one in range(at_once)))
     assert leader.told < 100 * 500 / 3
+
+
+def test_a_task_that_ends_and_is_dropped_between_two_looks_leaves_the_list() -> None:
+    leader = Leader(2)
+    del leader.tasks['task_0']
+    leader.change()
+    assert [task.id for task in leader.latched[True].tasks] == ['task_1']

@@ -56,7 +56,7 @@ class TaskNews:
         """What to tell at steady time `now`; None when all is known. Call it at each change, and
         about once a second besides."""
         changed = tuple(task for task in tasks if self._whole.get(task.id) is not task)
-        if term == self._term and not changed:
+        if term == self._term and not changed and len(tasks) == len(self._whole):
             return None
         if term != self._term or self._is_whole_due(len(tasks), len(changed), now):
             self._term = term
