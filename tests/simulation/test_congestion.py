@@ -5,9 +5,12 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import pytest
 
 from muster.core.raft.timing import WIFI
+from muster.core.types import Stop, Submit, TaskSpec
 from muster.simulation.faults import ThinNetwork
 from muster.simulation.run import RunResult, TeamRun
 
@@ -16,7 +19,12 @@ BEGINS_S, LASTS_S = 5.0, 20.0
 
 def on_a_thin_network(seed: int, bytes_per_s: float) -> RunResult:
     fault = ThinNetwork(BEGINS_S, LASTS_S, bytes_per_s)
-    return TeamRun(seed, 5, 30.0, (fault,), timing=WIFI, has_zones=False).run()
+    run = TeamRun(seed, 5, 30.0, (fault,), timing=WIFI, has_zones=False)
+    # The drawn work alone may all fall to one robot that has to charge.
+    for place in ('place_01', 'place_11', 'place_21'):
+        submit = Submit(place, TaskSpec(kind='go_to', stops=(Stop(place=place),)))
+        run.agenda.at(BEGINS_S + 1.0, partial(run.operators.ask, submit))
+    return run.run()
 
 
 def happened(result: RunResult, kind: str) -> int:
@@ -29,14 +37,13 @@ def happened(result: RunResult, kind: str) -> int:
 
 @pytest.mark.slow
 def test_a_team_works_on_and_keeps_its_leader(breadth) -> None:
-    """A single seed may finish no task in that time, because its robots have to charge first."""
     seeds, done = range(breadth(16, soak=128)), 0
     for seed in seeds:
         result = on_a_thin_network(seed, 18_000.0)
         assert not result.violation, seed
         assert result.bites['messages queued'] > 500, seed
         assert not happened(result, 'leader_lost'), seed
-        assert happened(result, 'task_started') > 0, seed
+        assert happened(result, 'task_done') > 0, seed
         done += happened(result, 'task_done')
     assert done > 4 * len(seeds)
 

@@ -111,6 +111,20 @@ def test_a_robot_leaves_a_station_to_which_its_next_task_returns(tmp_path):
     site.until_all_done(120)
 
 
+def test_a_queue_closes_up_on_the_robot_ahead(tmp_path, monkeypatch):
+    def seconds(folder):
+        folder.mkdir()
+        site = blind(folder, shelves(rows=1), [(1, 1.8), (2.3, 1.8), (1, 3.0), (2.3, 3.0)])
+        for name in site.run.robots:
+            site.submit('e0', robot=name)
+        site.until_all_done(150)
+        return site.run.agenda.now
+
+    in_parts = seconds(tmp_path / 'parts')
+    monkeypatch.setattr('muster.core.floor.controller.CLOSES_UP_M', 0.0)
+    assert in_parts < seconds(tmp_path / 'whole')
+
+
 def test_robots_of_one_task_stop_beside_each_other(tmp_path):
     site = blind(tmp_path, hall(4, 2), [(0, 0), (0, 2)])
     site.submit('p3_0', robots=2, kind='inspect', duration_s=20.0)

@@ -51,7 +51,7 @@ def time_ago(now: float, age_s: float, steps: Sequence[TimeStep]) -> float:
     return min(moment, now - age_s)
 
 
-def span(seconds: float) -> str:
+def duration_text(seconds: float) -> str:
     """A difference between two clocks, in the largest unit that fits."""
     units = (('years', YEAR_S), ('days', DAY_S), ('hours', 3600.0), ('minutes', 60.0))
     name, unit_s = next((one for one in units if abs(seconds) >= one[1]), ('seconds', 1.0))

@@ -17,6 +17,7 @@ from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_group
 from muster.core.membership.config import MembershipConfig
 from muster.core.raft.config import RaftConfig
 from muster.core.squads.sizes import SizeLimits
+from muster.core.time_steps import DAY_S
 from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, RobotProfile
 from muster.runtime.costs import load_costs, with_granted
 from muster.runtime.cron import next_cron
@@ -24,8 +25,6 @@ from muster.runtime.files.floor import floor_of
 from muster.runtime.files.team_file import Allocation, Coordination, Motion, SkillEntry, Team
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import floor_graph_of, traffic_of
-
-DAY_S = 86400.0
 
 
 def coordinator_config(

@@ -11,6 +11,7 @@ from typing import Any
 
 import click
 
+from muster.cli.arguments.quantities import Moment, TimeLeft
 from muster.cli.client.order import order, order_options
 from muster.cli.terminal.output import echo, json_option, print_json
 
@@ -25,7 +26,7 @@ def clock() -> None:
 def show(as_json: bool) -> None:
     """Show team time, and how far it is from this computer's clock."""
     from muster.client import Client
-    from muster.core.time_steps import span
+    from muster.core.time_steps import duration_text
 
     with Client() as team:
         now = team.now()
@@ -34,21 +35,24 @@ def show(as_json: bool) -> None:
         print_json({'now': now, 'ahead_s': ahead_s})
     else:
         side = 'ahead of' if ahead_s > 0 else 'behind'
-        echo(f"team time is {_date(now)}, {span(ahead_s)} {side} this computer's clock")
+        echo(f"team time is {_date(now)}, {duration_text(ahead_s)} {side} this computer's clock")
 
 
 @clock.command('set')
-@click.argument('moment', required=False, type=click.DateTime(['%Y-%m-%dT%H:%M:%S%z']))
+@click.argument('moment', required=False, type=Moment(may_be_past=True))
 @order_options
-def set_time(moment: datetime | None, **how: Any) -> None:
-    """Set team time to this computer's clock, or to MOMENT, such as 2027-03-01T17:00:00+01:00.
+def set_time(moment: TimeLeft | None, **how: Any) -> None:
+    """Set team time to this computer's clock, or to MOMENT, such as "2027-03-01 17:00".
 
     The team keeps to it, whatever the robots' clocks show, until all robots are off at once. No
     history is deleted, and no task misses its deadline because of the correction.
     """
     from muster.core.types import SetTime
 
-    to = moment.timestamp() if moment else time.time()
+    when = datetime.now().astimezone() if moment is None else moment.when
+    if not isinstance(when, datetime):
+        raise click.UsageError('MOMENT is a duration, but must be a date: "2027-03-01 17:00"')
+    to = when.timestamp()
     order(lambda request_id: SetTime(request_id, to), f'team time set to {_date(to)}', **how)
 
 

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from muster.core.ledger.commands import SetTime, StepTime
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState
-from muster.core.time_steps import DAY_S, YEAR_S, Cause, TimeStep, span
+from muster.core.time_steps import DAY_S, YEAR_S, Cause, TimeStep, duration_text
 from muster.core.types import TaskSpec
 
 KEPT_STEPS = 16
@@ -63,7 +63,7 @@ def _take(state: LedgerState, step: TimeStep) -> None:
 def _change(step: TimeStep) -> Change:
     by_s = step.after - step.before
     direction = 'forward' if by_s > 0 else 'back'
-    detail = f'team time went {direction} by {span(by_s)}, {_REASONS[step.cause]}'
+    detail = f'team time went {direction} by {duration_text(by_s)}, {_REASONS[step.cause]}'
     return Change('time_stepped', detail=detail, data={'from': step.before, 'to': step.after})
 
 

@@ -16,13 +16,14 @@ from collections.abc import Callable, Collection, Mapping
 from datetime import datetime, timedelta, timezone
 from typing import TypeAlias
 
+from muster.core.time_steps import EARLIEST_DATE
 from muster.runtime.files.units import parse_duration
 
 When: TypeAlias = float | datetime
 """[s] from now, or a moment with its offset."""
 YEAR_2001_S = 1e9
 """Smaller team times are simulated, and no dates."""
-UNIX_TIMES = (1_577_836_800, 4_102_444_800)
+UNIX_TIMES = (EARLIEST_DATE, 4_102_444_800)
 """[s] from 2020 to 2099."""
 _TIME = (
     r'(?:(?:T|,? +)(?P<hour>\d{1,2})'

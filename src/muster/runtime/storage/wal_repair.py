@@ -17,6 +17,7 @@ from __future__ import annotations
 from datetime import datetime, timezone
 from pathlib import Path
 
+from muster.core.coordinator.base.recovery import TERMS_PER_S
 from muster.core.coordinator.base.replica import Boot, StoredRecord, encode_records
 from muster.core.raft import HardState
 from muster.core.types import StorageError
@@ -92,14 +93,14 @@ def unused_number(calls: SystemCalls, folder: Path, used: int, now_s: float) -> 
         the clock is behind the log.
     """
     paths = [segment_path(folder, one) for one in segment_numbers(calls, folder)]
-    written_s = max(used / 1000, *map(calls.modified, paths))
+    written_s = max(used / TERMS_PER_S, *map(calls.modified, paths))
     if now_s <= written_s:
         raise StorageError(
             f'{folder}: the clock of this computer shows {_date(now_s)}, but the log is of '
             f'{_date(written_s)}: set the clock, because a number must be drawn from it that is '
             'new to the team'
         )
-    return int(now_s * 1000)
+    return int(now_s * TERMS_PER_S)
 
 
 def _date(seconds: float) -> str:

@@ -14,7 +14,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.clocks import TOLERANCE_S, ClockReport, Reading
-from muster.core.time_steps import span
+from muster.core.time_steps import duration_text
 from muster.core.types import RobotId
 
 REPORT_S, ASK_S = 5.0, 0.25
@@ -53,7 +53,7 @@ class ClockReporter:
         if differs != self._is_alerting and time.epoch is not None:
             self._is_alerting = differs
             text = (
-                f"this robot's wall clock is {span(ahead_s)} "
+                f"this robot's wall clock is {duration_text(ahead_s)} "
                 f'{"ahead of" if ahead_s > 0 else "behind"} team time; set that clock or, if it '
                 'is right, correct team time with `muster clock set`'
             )
