@@ -13,6 +13,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from muster.core.allocation import kernel
+from muster.runtime.processes.dds_profile import robot_environment
 from muster.runtime.processes.isolation import simulation_environment
 
 # `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
@@ -165,9 +166,11 @@ def domain(domain_id, monkeypatch, request):
     """
     monkeypatch.setenv('ROS_DOMAIN_ID', str(domain_id))
     monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
-    if request.node.get_closest_marker('team'):
-        for name, value in simulation_environment(os.environ).items():
-            monkeypatch.setenv(name, value)
+    is_team = request.node.get_closest_marker('team')
+    for name, value in (simulation_environment if is_team else robot_environment)(
+        os.environ
+    ).items():
+        monkeypatch.setenv(name, value)
 
 
 @pytest.fixture(autouse=True)

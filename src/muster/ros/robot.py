@@ -39,6 +39,7 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
+from muster.runtime.processes.dds_profile import robot_environment
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -95,6 +96,7 @@ class Robot:
             raise StorageError(
                 f'{folder} cannot be made ({error.strerror}): choose another data folder'
             ) from error
+        os.environ.update(robot_environment(os.environ))
         rclpy.init(
             args=_with_shipped_parameters(command_line),
             signal_handler_options=SignalHandlerOptions.NO,

@@ -27,6 +27,7 @@ from muster.ros.bodies.node import BodyNode
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.companion import Companion
+from muster.runtime.processes.dds_profile import robot_environment
 
 END_S = 3.0
 """[s] that the link has to stop the robot and end."""
@@ -67,6 +68,7 @@ def _node(team_name: str, robot: str) -> BodyNode:
         raise ConfigurationError(
             f'{robot!r} is not in team {team.team!r}, whose robots are {", ".join(known)}'
         )
+    os.environ.update(robot_environment(os.environ))
     rclpy.init(args=sys.argv, signal_handler_options=SignalHandlerOptions.NO)
     return BodyNode(robot, team.start_pose(robot), team.coordination.command_timeout_s)
 

@@ -1,0 +1,14 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Fast DDS 3: do not ask peers for the definitions of message types. That request is sent only
+     once, and an endpoint that waits for the answer stays unmatched for good. -->
+<profiles xmlns="http://www.eprosima.com">
+  <participant profile_name="no_type_lookup" is_default_profile="true">
+    <rtps>
+      <propertiesPolicy>
+        <properties>
+          <property><name>fastdds.type_propagation</name><value>disabled</value></property>
+        </properties>
+      </propertiesPolicy>
+    </rtps>
+  </participant>
+</profiles>
