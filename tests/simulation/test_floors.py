@@ -30,6 +30,8 @@ def test_generated_sites_pass_the_checks_and_have_every_feature(breadth):
         assert list(check_world(site.world)) == [], seed
         assert site.world.docks() and len(set(site.starts)) == len(case.robots)
         assert all(site.world.is_clear(at, at, 0.5) for at in site.starts), seed
+        roadmap, station = site.world.roadmap(), site.world.pose_of(site.stations[0])
+        assert all(roadmap.route(at, station) for at in site.starts), seed
         seen |= site.features
         sizes.add(len(case.robots))
     assert seen == FEATURES

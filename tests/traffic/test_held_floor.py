@@ -111,6 +111,16 @@ def test_a_robot_leaves_a_station_to_which_its_next_task_returns(tmp_path):
     site.until_all_done(120)
 
 
+def test_a_robot_works_at_a_station_before_a_distant_robot_passes_it(tmp_path):
+    site = blind(tmp_path, hall(26, 2), [(50, 0), (0, 2)])
+    site.submit('p1_0', 'p5_0', robot='r0')
+    run_for(site, 5)
+    site.submit('p1_0', robot='r1', kind='inspect', duration_s=20.0)
+    site.until(lambda: site.ended() == 1, 40)
+    assert site.pose('r0').x > 10
+    site.until_all_done(120)
+
+
 def test_a_queue_closes_up_on_the_robot_ahead(tmp_path, monkeypatch):
     def seconds(folder):
         folder.mkdir()

@@ -460,7 +460,7 @@ class Dispatcher:
             goals=goals[: len(to_goals)],
             to_goals=to_goals,
             stay_s=query.stay_s if is_whole else 0.0,
-            rest_s=None if walker.stays_long and is_whole else query.rest_s,
+            ends_at_goal=walker.stays_long and is_whole,
         )
 
     def _fixed(self, walker: Walker) -> list[Step]:

@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 import numpy as np
 import scipy
+from numpy.typing import NDArray
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.geometry import Floats, Points, between_all, feet, leads_away, to_line
@@ -322,28 +323,38 @@ class FloorGraph:
         pairs = pairs[np.lexsort(pairs.T)]
         a, b = points[pairs.T]
         pairs = pairs[(least_along(room, a, b) >= ROOM_M - 0.02) & (np.abs(b - a) > 0.05)]
+        at_spot = _nearest_lanes(pieces, points)
+        ends = [{end for lane in near for end in lanes[lane]} for near in at_spot]
+        count = len(pieces.points)
+        pairs = pairs[_have_common_end(ends, pairs) | (pairs.max(axis=1, initial=0) >= count)]
         a, b = points[pairs.T]
-        at_spot, at_middle = (_nearest_lanes(pieces, one) for one in (points, (a + b) / 2))
+        at_middle = _nearest_lanes(pieces, (a + b) / 2)
         taken = set(map(frozenset, pieces.ends.tolist()))
         places = pieces.points.tolist()
         headings = [(places[j] - places[i]) or 1 for i, j in lanes]
-        between = {frozenset(ends): number for number, ends in enumerate(lanes, 1)}
-        between |= {frozenset((end,)): -1 for ends in lanes for end in ends}
+        between = {frozenset(pair): number for number, pair in enumerate(lanes)}
         zones, steps = self._zones_along(level, a, b, ZONE_EDGE_M), (b - a).tolist()
         for (i, j), middle, zone, step in zip(
             pairs.tolist(), at_middle, zones, steps, strict=True
         ):
             if zone or frozenset((i, j)) in taken:
                 continue
-            ends = ({end for n in at_spot[spot] for end in lanes[n]} for spot in (i, j))
-            joins = [between.get(frozenset(pair)) for pair in itertools.product(*ends)]
             ruling = middle.union(*(at_spot[n] for n in (i, j) if len(at_spot[n]) == 1))
-            if -1 not in joins:
-                if max(i, j) < len(places) or (join := max(x or 0 for x in joins)) == 0:
+            if ends[i].isdisjoint(ends[j]):
+                joins = map(frozenset, itertools.product(ends[i], ends[j]))
+                if (join := max(between.get(pair, -1) for pair in joins)) < 0:
                     continue
-                ruling.add(join - 1)
+                ruling.add(join)
             turns = ((n, step / headings[n]) for n in sorted(ruling))
             yield (i, j), [(n, turn.real / abs(turn)) for n, turn in turns]
+
+
+def _have_common_end(ends: list[set[int]], pairs: Ints) -> NDArray[np.bool_]:
+    """For each pair of spots, whether their nearest lanes meet. `ends` has those lanes' ends."""
+    rows = np.repeat(np.arange(len(ends)), [len(one) for one in ends])
+    columns = np.fromiter(itertools.chain.from_iterable(ends), dtype=np.intp)
+    has_end = scipy.sparse.csr_array((np.ones(len(rows)), (rows, columns)))
+    return np.asarray(has_end[pairs[:, 0]].multiply(has_end[pairs[:, 1]]).sum(axis=1) > 0)
 
 
 def _nearest_lanes(pieces: LanePieces, points: Points) -> list[set[int]]:

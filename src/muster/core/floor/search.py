@@ -48,8 +48,8 @@ class Query:
     to_goals: Sequence[Sequence[float]]
     """For each goal the metres to it, by spot."""
     stay_s: float
-    rest_s: Callable[[int], float] | None
-    """The cost of ending at a spot; None to end at the last goal."""
+    rest_s: Callable[[int], float]
+    """The cost of ending at a spot."""
     to_rest_s: Sequence[float]
     """By spot, an estimate of that cost and of the walk to it."""
     movable: Container[RobotId] = ()
@@ -58,6 +58,8 @@ class Query:
     """The time at which it must have reached its last goal."""
     obstacles: Sequence[complex] = ()
     """Points to keep away from. `metres` already excludes the arcs that pass them."""
+    ends_at_goal: bool = False
+    """The plan ends at the last goal, unless another robot is to pass there after the stay."""
 
 
 class _Windows(NamedTuple):
@@ -139,10 +141,10 @@ class Search:
             if self._at_spot(spot).begins == _ALWAYS.begins:
                 finished.add((spot, stage))
             if stage == len(self._goals):
+                if query.ends_at_goal and spot == self._goals[-1] and state.must_leave == math.inf:
+                    return self._steps(state)
                 if (bound := state.cost + self._rest_s(state)) < math.inf:
                     heapq.heappush(queue, (bound, -next(order), state, True))
-                if query.rest_s is None:
-                    continue
             for arc in self._arcs(spot):
                 if (arc.to, stage) not in finished:
                     bound = state.cost + self._seconds(state, arc) + self._estimate(arc.to, stage)
@@ -182,8 +184,7 @@ class Search:
         stage, leaves, last = parent.stage if parent else 0, arrives, len(self._goals) - 1
         while stage <= last and spot == self._goals[stage]:
             if stage == last:
-                stay_s = self._query.stay_s if self._query.rest_s else math.inf
-                if arrives + stay_s > until:
+                if arrives + self._query.stay_s > until:
                     break
                 leaves += self._query.stay_s
             stage += 1
@@ -205,14 +206,13 @@ class Search:
             links = self._graph.links(self._extra[spot], query.level)
             return min((self._estimate(one, stage) for one in links), default=0.0)
         if stage == len(self._goals):
-            return query.to_rest_s[spot] if query.rest_s else 0.0
+            return query.to_rest_s[spot]
         return GREED * query.to_goals[stage][spot] / query.speed + self._later[stage]
 
     def _rest_s(self, state: _State) -> float:
         if state.must_leave < math.inf:
             return math.inf
-        rest_s = self._query.rest_s
-        return 0.0 if rest_s is None else rest_s(state.spot) + self._at_spot(state.spot).toll_s
+        return self._query.rest_s(state.spot) + self._at_spot(state.spot).toll_s
 
     def _must_leave(self) -> float:
         """Until when the robot can stay at its start. What others hold is no reason to leave."""

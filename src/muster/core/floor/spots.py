@@ -9,6 +9,7 @@ import itertools
 import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 
 import numpy as np
 import scipy
@@ -78,10 +79,23 @@ class LanePieces:
         """For each point the nearest pieces, nearest first, and its distances to them."""
         a, b = self.points[self.ends.T]
         ranks = list(range(1, min(NEAREST_PIECES, len(a)) + 1))
-        _, pieces = scipy.spatial.KDTree(as_xy((a + b) / 2)).query(as_xy(points), ranks)
+        _, pieces = self._middles.query(as_xy(points), ranks)
         metres = np.abs(points[:, None] - feet(points[:, None], a[pieces], b[pieces]))
         order = metres.round(6).argsort(axis=1, kind='stable')
         return np.take_along_axis(pieces, order, 1), np.take_along_axis(metres, order, 1)
+
+    def are_away(self, points: Points, least_m: float) -> NDArray[np.bool_]:
+        """Whether each point keeps a distance from all lanes."""
+        # Among dense lanes, a rough search for any piece that is too near settles most points.
+        found, _ = self._middles.query(as_xy(points), eps=1.0, distance_upper_bound=least_m - 0.01)
+        is_away: NDArray[np.bool_] = np.isinf(found)
+        is_away[is_away] = self.near(points[is_away])[1][:, 0] >= least_m
+        return is_away
+
+    @cached_property
+    def _middles(self) -> scipy.spatial.KDTree:
+        a, b = self.points[self.ends.T]
+        return scipy.spatial.KDTree(as_xy((a + b) / 2))
 
 
 def beside_lanes(pieces: LanePieces, room: Clearance, spacing_m: float, reach_m: float) -> Points:
@@ -107,7 +121,7 @@ def beside_lanes(pieces: LanePieces, room: Clearance, spacing_m: float, reach_m:
         points = rounded(np.asarray(anchors + share * out_m * sides))
         kept = np.flatnonzero(room(points) >= ROOM_M)
         least_m = spacing_m + 0.01 if share >= 0.9 else 0.5 * spacing_m + 0.01
-        kept = kept[pieces.near(points[kept])[1][:, 0] >= least_m]
+        kept = kept[pieces.are_away(points[kept], least_m)]
         kept = kept[chosen.could_add(points[kept])]
         kept = kept[least_along(room, anchors[kept], points[kept]) >= 0.3]
         chosen.add(points[kept])

@@ -144,7 +144,7 @@ class _Level:
         for (sx, sy), kind in zip(signs, (STATION, DOCK)[:size], strict=False):
             self.join(node, (x + size * sx, y + size * sy), kind)
         if size == HALL:
-            spots = ((1, 2), (2, 1), (2, 2))
+            spots = ((1, 2), (2, 1), (1, 1))  # the corner is beyond the lanes' reach
             self.starts += [(x + a * sx, y + b * sy) for sx, sy in signs[2:] for a, b in spots]
 
 
