@@ -404,6 +404,36 @@ def test_a_dock_that_fails_is_left_for_another_and_tried_again_later() -> None:
     assert rests == [1.0, 1.0, 2.0], 'longer each time in a row'
 
 
+@pytest.mark.parametrize(('battery', 'dock'), [(0.25, EAST), (0.07, WEST)])
+def test_a_robot_goes_to_a_free_dock_only_if_its_battery_lasts_for_the_walk(battery, dock) -> None:
+    team = chargers(2, docks=(EAST, WEST))
+    for name, x, level in (('r1', 0.0, 0.2), ('r2', 2.0, battery)):
+        place(team, name, x)
+        team.run(0.3)
+        set_battery(team, name, level)
+        team.run(0.5)
+    assert queue(team, WEST)[0] == 'r1'
+    assert [one for one in (EAST, WEST) if 'r2' in queue(team, one)] == [dock]
+
+
+@pytest.mark.parametrize(
+    ('docks', 'x', 'gives_up'),
+    [((EAST, WEST), 2.0, True), ((EAST, WEST), 0.0, False), ((WEST,), 2.0, False)],
+)
+def test_a_robot_that_cannot_get_to_its_dock_goes_to_another(docks, x, gives_up) -> None:
+    team = chargers(docks=docks)
+    place(team, 'r1', x)
+    set_battery(team, 'r1', 0.2)
+    team.run(29.0)
+    assert team['r1'].stopped == []
+    team.run(2.0)
+    assert team['r1'].stopped == [('charge@dock', 1)] * gives_up
+    if gives_up:
+        team.end('r1', 'charge@dock', 1, Outcome.STOPPED)
+        team.run(5.0)
+        assert charges(team, 'r1')[1:] == [('charge@bench', 2)]
+
+
 def test_a_robot_whose_docks_all_fail_takes_no_work_that_needs_them() -> None:
     team = chargers(r1=0.2)
     for number in range(1, 6):

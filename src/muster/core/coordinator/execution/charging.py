@@ -72,6 +72,11 @@ LAST_RESERVE = 0.5
 """Share of `battery_reserve` that a robot keeps for its arrival at a dock, even if it must give
 back the task that it is at."""
 RAN_LOW = 'its battery lasts only for the way to a dock'
+BLOCKED = 'the way to the dock stays blocked; it tries another'
+BLOCKED_S, BLOCKED_M = 30.0, 1.5
+"""A robot that stays so long [s] within so many [m] on its way to a dock gives that dock up."""
+BLOCKED_REST_S = 120.0
+"""[s] for which it then leaves that dock alone."""
 NOT_LOOKED_AT = Endurance()
 
 
@@ -95,6 +100,9 @@ class _Stay:
     enough: float
     """[0..1] from here on, the robot goes if there is work or, often, if others wait."""
     is_for_work: bool
+    stands_at: Pose2D
+    stands_since: float
+    is_blocked: bool = False
 
 
 class Charging:
@@ -144,7 +152,7 @@ class Charging:
         self._looked_at = self._mode = None
         rest = self._rests[stay.dock]
         was_stopped = outcome is Outcome.STOPPED and bool(running.stopping_because)
-        if was_stopped or outcome is Outcome.SUCCEEDED:
+        if (was_stopped and not stay.is_blocked) or outcome is Outcome.SUCCEEDED:
             self._is_hungry = self._is_hungry and was_stopped
             rest.forget()
             self._outbox.report(
@@ -155,6 +163,8 @@ class Charging:
             )
             return
         rest.ended(Outcome.ROBOT_FAILED, now)
+        if stay.is_blocked:
+            rest.extend(now + BLOCKED_REST_S)
         self._outbox.report(
             'charging_failed',
             severity=Severity.WARNING,
@@ -193,6 +203,8 @@ class Charging:
         elif report.battery >= FULL:
             self._is_hungry = False
         self._see_to_docks(report, now.steady)
+        if self._stay is not None:
+            self._watch_approach(self._stay, report, now.steady)
         is_at_work = running is not None and self._stay is None
         if is_at_work or not (schedule and self._can_charge):
             self._looked_at, self._look = None, NOT_LOOKED_AT
@@ -214,6 +226,15 @@ class Charging:
             self._looked_at = seen
             model = RobotModel(robot=self._me, report=report, outlook=outlook)
             self._look = self._endurance(model, schedule, now)
+
+    def _watch_approach(self, stay: _Stay, report: RobotReport, now: float) -> None:
+        """Waiting for floor has no end if a robot has broken down before the dock."""
+        if separation(stay.stands_at, report.pose) > BLOCKED_M or self.is_docked(report):
+            stay.stands_at, stay.stands_since = report.pose, now
+        elif now - stay.stands_since > BLOCKED_S:
+            stay.stands_since = now
+            left = self._left_at_docks(report, report.pose, report.battery)
+            stay.is_blocked = any(left[dock] > 0 for dock in left if dock != stay.dock)
 
     def reason_to_wait(self, task: Task) -> str:
         """Why the body must not begin a task of the schedule yet; empty when it may."""
@@ -262,10 +283,22 @@ class Charging:
 
     def _left_at_dock(self, report: RobotReport, start: Pose2D, battery: float) -> float:
         """[0..1] charge after the walk to the nearest dock; infinite if none can be reached."""
+        return max(self._left_at_docks(report, start, battery).values(), default=math.inf)
+
+    def _left_at_docks(
+        self, report: RobotReport, start: Pose2D, battery: float
+    ) -> dict[str, float]:
+        """[0..1] charge after the walk to each open dock that a route leads to."""
         motion, roadmap = self._motion.at(report.pace), self._team.roadmap
-        metres = min(roadmap.distance(start, roadmap.places[dock]) for dock in self._open)
-        walk_j = metres / max(motion.speed, 1e-3) * motion.walking_w
-        return battery - walk_j / motion.battery_j if math.isfinite(metres) else math.inf
+        per_m = motion.walking_w / max(motion.speed, 1e-3) / motion.battery_j
+        metres = {dock: roadmap.distance(start, roadmap.places[dock]) for dock in self._open}
+        return {dock: battery - per_m * m for dock, m in metres.items() if math.isfinite(m)}
+
+    def _within_reach(self, report: RobotReport) -> list[str]:
+        """The open docks that the battery lasts for; if there is none, the nearest."""
+        left = self._left_at_docks(report, report.pose, report.battery)
+        least = min(LAST_RESERVE * self._motion.battery_reserve, max(left.values(), default=0.0))
+        return [dock for dock in left if left[dock] >= least]
 
     def seek(
         self,
@@ -320,7 +353,9 @@ class Charging:
             return None
         turn = turns[wish.dock]
         is_for_work = self._look.stopover is not None or prospect.due in self._look.before
-        self._stay = _Stay(wish.dock, turn.number, wish.until, is_for_work)
+        self._stay = _Stay(
+            wish.dock, turn.number, wish.until, is_for_work, report.pose, now.steady
+        )
         self._looked_at = None
         waited_s = round(now.steady - self._queued_at.get(turn.number, now.steady), 2)
         data = _about(self._stay, battery=report.battery, waited_s=waited_s)
@@ -344,6 +379,8 @@ class Charging:
         """Why the charge under way has to end; empty when it may go on."""
         stay = self._stay
         assert stay is not None, 'the robot is not charging'
+        if stay.is_blocked:
+            return BLOCKED
         turn = self._turns().get(stay.dock)
         if turn is None or turn.number != stay.number or not turn.is_granted:
             return f'{stay.dock} is not its own any more'
@@ -385,10 +422,15 @@ class Charging:
             if not prospect.has_work or is_patient:
                 nearest = self._nearest(report)
                 wish = Stopover(nearest, enough) if nearest else None
-        if wish is None or wish.dock in turns:
+        if wish is None:
+            return None
+        near = self._within_reach(report)
+        if near and wish.dock in self._open and wish.dock not in near:
+            wish = Stopover(self._nearest(report), wish.until)
+        if wish.dock in turns:
             return wish
         for dock, turn in turns.items():
-            if dock in self._open and (turn.is_granted or self._ledger.queues().get(wish.dock)):
+            if dock in near and (turn.is_granted or self._ledger.queues().get(wish.dock)):
                 return Stopover(dock, wish.until)
         return wish if wish.dock in self._open else None
 
@@ -397,7 +439,7 @@ class Charging:
         motion, roadmap = self._motion.at(report.pace), self._team.roadmap
         queues = self._ledger.queues()
         delays = {}
-        for dock in self._open:
+        for dock in self._within_reach(report):
             queue = queues.get(dock, ())
             ahead = queue.index(self._me) if self._me in queue else len(queue)
             way_s = roadmap.distance(report.pose, roadmap.places[dock]) / motion.speed

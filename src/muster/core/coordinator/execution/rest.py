@@ -44,6 +44,10 @@ class Rest:
         elif outcome is not Outcome.STOPPED:
             self.forget()
 
+    def extend(self, until: float) -> None:
+        """Count a failure that is sure to last, and rest until a steady time."""
+        self._until, self._failures = until, max(2, self._failures)
+
     def forget(self) -> None:
         """The body has recovered: what was before does not count."""
         self._until = -math.inf
