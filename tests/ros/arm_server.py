@@ -19,6 +19,7 @@ from muster_msgs.action import ExecuteTask
 from rclpy.action import ActionServer, CancelResponse
 from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.executors import MultiThreadedExecutor
+from rclpy.impl.implementation_singleton import rclpy_implementation
 from std_srvs.srv import SetBool
 
 LOG = Path(sys.argv[1])
@@ -57,6 +58,22 @@ def switch(request, response):
     return response
 
 
+def lose_once(method):
+    """Drop one answer if a file of the method's name exists, as DDS does before discovery."""
+    send = getattr(rclpy_implementation.ActionServer, method)
+
+    def send_unless_lost(*given):
+        if LOG.with_name(method).exists():
+            LOG.with_name(method).unlink()
+            note('lost', method)
+        else:
+            send(*given)
+
+    setattr(rclpy_implementation.ActionServer, method, send_unless_lost)
+
+
+lose_once('send_goal_response')
+lose_once('send_result_response')
 TURN = Twist()
 TURN.angular.z = 0.25
 rclpy.init()

@@ -114,6 +114,16 @@ def site(robots: RobotProcesses, wire: Wire, bodies: dict[str, Body]) -> Iterato
         one.kill_server()
 
 
+def test_work_is_done_once_although_the_answers_of_its_server_are_lost(site: Site) -> None:
+    answers = ['send_goal_response', 'send_result_response']
+    for answer in answers:
+        site.log.with_name(answer).touch()
+    site.submit('a', 'grasp', 'west', object='cup')
+    assert site.result('a') == (Task.DONE, 'about cup')
+    assert site.events('lost') == [[answer] for answer in answers]
+    assert site.events('started') == [['cup', 'west', 7]]
+
+
 def test_a_server_performs_tasks_and_stops_whenever_they_end(site: Site) -> None:
     wire = site.wire
     site.submit('a', 'grasp', 'west', object='cup')

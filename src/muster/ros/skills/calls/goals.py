@@ -52,6 +52,7 @@ class GoalWatch:
         self._prefix = prefix
         self._topic = f'{action}/_action/status'
         self._active: set[bytes] = set()
+        self._listed: set[bytes] = set()
         self._ended: deque[bytes] = deque(maxlen=64)
         self._requests: dict[bytes, tuple[float, Any]] = {}
         self._client: Any = node.create_client(CancelGoal, f'{action}/_action/cancel_goal')
@@ -68,6 +69,10 @@ class GoalWatch:
         """The goals that the server is working on; none while there is no server."""
         active = self._active.difference(self._ended)
         return active if active and self.is_connected else set()
+
+    def is_listed(self, goal_id: bytes) -> bool:
+        """Whether the server's status list shows a goal, ended or not: it has accepted it."""
+        return goal_id in self._listed
 
     def servers(self) -> set[bytes]:
         """An identity for each server in the ROS graph. A restarted server has a new one."""
@@ -104,6 +109,7 @@ class GoalWatch:
             self.forget(goal_id)
 
     def _on_status(self, message: GoalStatusArray) -> None:
+        self._listed = {bytes(one.goal_info.goal_id.uuid) for one in message.status_list}
         active = (one for one in message.status_list if one.status in _ACTIVE)
         ids = (bytes(one.goal_info.goal_id.uuid) for one in active)
         before, self._active = self._active, {one for one in ids if one.startswith(self._prefix)}

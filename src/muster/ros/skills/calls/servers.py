@@ -16,6 +16,7 @@ from typing import Any
 
 from action_msgs.msg import GoalStatus
 from rclpy.action import ActionClient
+from rclpy.action.client import ClientGoalHandle
 from rclpy.node import Node
 
 from muster.core.types import Outcome
@@ -100,19 +101,27 @@ class ActionCall(Call):
         if timeout_s and now - self._sent_at > timeout_s and self.end is None:
             self.end = End(Outcome.TASK_FAILED, f'{self.name} took more than {timeout_s:g} s')
             self.cancelled_at = min(self.cancelled_at, now)
+        watch = self._server.watch
+        if self._handle is None and watch.is_listed(self.goal_id):
+            # A server that has not discovered this client yet does the work and loses its answer.
+            accepted = self._mapping.type.Impl.SendGoalService.Response(accepted=True)
+            self._handle = ClientGoalHandle(self._server.client, as_uuid(self.goal_id), accepted)
+            self._ask_for_result()
         if self._handle is None:
             # If the server takes the goal up after all, the host cancels it as a leftover.
             if now - self._sent_at > ANSWER_S:
                 self._finish(Outcome.ROBOT_FAILED, f'{self.name} did not answer the goal')
             return
         if math.isfinite(self.cancelled_at):
-            self._server.watch.cancel(self.goal_id)
+            watch.cancel(self.goal_id)
         if not self._is_check_due():
             return
         if not self._server.is_ready():
             self._finish(Outcome.ROBOT_FAILED, f'the server of {self.name} is gone')
-        elif self._server.watch.servers() != self._servers:
+        elif watch.servers() != self._servers:
             self._ask_for_result()  # a restarted server answers that it does not know the goal
+        elif watch.is_listed(self.goal_id) and self.goal_id not in watch.active:
+            self._ask_for_result()  # it has ended, so the result may have been lost
 
     def _ask_for_result(self) -> None:
         self._handle.get_result_async().add_done_callback(self._server.fuse.guard(self._on_result))
@@ -121,7 +130,7 @@ class ActionCall(Call):
         handle = answer.result()
         if handle is None or not handle.accepted:
             self._finish(Outcome.ROBOT_FAILED, f'{self.name} rejected the goal')
-        elif self.is_running:
+        elif self.is_running and self._handle is None:
             self._handle = handle
             self._ask_for_result()
             self.tick()
