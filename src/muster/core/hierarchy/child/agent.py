@@ -31,6 +31,7 @@ from muster.core.hierarchy.child.wishes import Wishes
 from muster.core.learning.rounds import ROUND_S
 from muster.core.ledger.cargo import recent_notes
 from muster.core.ledger.commands import (
+    AmendTask,
     ClearStep,
     EnableFeatures,
     FollowDuty,
@@ -368,6 +369,7 @@ class Agent:
                 reason = 'the group above has taken it back'
             else:
                 reason = self._why_not_here(task, now)
+                self._follow_priority(task, order, now)
             if reason:
                 is_unwanted = task.id in self._stopped and self._stopped[task.id].is_unwanted
                 back = ReturnTask(task.id, task.order, reason, now.node, is_unwanted)
@@ -376,6 +378,16 @@ class Agent:
             due = [until for steps, until in self._grants if steps <= self._seen]
             self._grants = [one for one in self._grants if one[0] > self._seen]
             self._expires_at = max([self._expires_at, *due])
+
+    def _follow_priority(self, task: Task, order: OrderGiven, now: Instant) -> None:
+        """Pass on a priority that an operator has changed while the task was running."""
+        replica, spec = self.unit.replica, order.spec
+        if spec is None or spec.priority == (task.amended or task.spec).priority:
+            return
+        if replica.ledger.all_have(Feature.PATCHES):
+            request_id = f'{self.unit.name}:priority:{task.id}:{replica.applied_index}'
+            amend = AmendTask(request_id, task.id, spec, now.node, ('priority',))
+            replica.propose(f'priority {task.id}', amend)
 
     def _why_not_here(self, task: Task, now: Instant) -> str:
         if task.attempt - first_attempt(task.order) > 0.9 * ATTEMPTS_PER_ORDER:

@@ -33,6 +33,8 @@ class OrderBook:
         self._unit = unit
         self._told: dict[TaskId, int] = {}
         """Attempts that the unit has, and need not stop."""
+        self._priorities: dict[TaskId, int] = {}
+        """As they were told. That of a running task can change without a new attempt."""
         self._stopped: dict[TaskId, int] = {}
         """Those that it was told to stop."""
         self._steps: list[OrderGiven] = []
@@ -61,14 +63,18 @@ class OrderBook:
                 is_unwanted = self._unit in task.avoid
                 self._steps.append(OrderGiven(task.id, task.attempt, is_unwanted=is_unwanted))
         fresh = [task for task in wanted.values() if self._told.get(task.id) != task.attempt]
+        for task in wanted.values():
+            is_told = self._told.get(task.id) == task.attempt
+            if is_told and self._priorities[task.id] != task.spec.priority:
+                self._steps.append(OrderGiven(task.id, task.attempt, _ordered(ledger, task, ())))
+        self._priorities = {task.id: task.spec.priority for task in wanted.values()}
         fresh.sort(key=lambda task: (task.group, len(task.id), task.id))
         for group, members in groupby(fresh, lambda task: task.group):
             company = list(members)
             for place, task in enumerate(company):
                 before = tuple(one.id for one in company[:place]) if group else ()
                 size = len(company) if group and not place else 1
-                named = msgspec.structs.replace(task, spec=spec_for_attempt(ledger, task))
-                spec = as_ordered(named, before)
+                spec = _ordered(ledger, task, before)
                 self._steps.append(OrderGiven(task.id, task.attempt, spec, size))
                 self._told[task.id] = task.attempt
 
@@ -90,6 +96,10 @@ class OrderBook:
             self._sent += len(steps)
             self._sent_at = now
         return number, steps
+
+
+def _ordered(ledger: Ledger, task: Task, before: tuple[TaskId, ...]) -> TaskSpec:
+    return as_ordered(msgspec.structs.replace(task, spec=spec_for_attempt(ledger, task)), before)
 
 
 def as_ordered(task: Task, before: tuple[TaskId, ...]) -> TaskSpec:
