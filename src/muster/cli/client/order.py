@@ -36,6 +36,7 @@ def order(
     timeout: float,
     as_json: bool,
     sequel: Callable[[Client, str], str] | None = None,
+    connects_first: bool = False,
 ) -> None:
     """Put a request to the team.
 
@@ -43,6 +44,7 @@ def order(
     ----------
     said : what to say when it was accepted; `{task}` is the task that it was about.
     sequel : finds out more to say about that task.
+    connects_first : call `make` only when the team is heard, which can take seconds.
 
     Raises
     ------
@@ -53,6 +55,8 @@ def order(
 
     request_id = request_id or new_request_id()
     with Client() as team:
+        if connects_first:
+            team.now()
         response = ask(team, make(request_id), timeout)
         more = sequel(team, response.task_id) if sequel and not as_json else ''
     if as_json:

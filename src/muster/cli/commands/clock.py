@@ -49,7 +49,11 @@ def set_time(moment: TimeLeft | None, **how: Any) -> None:
     """
     from muster.core.types import SetTime
 
-    when = datetime.now().astimezone() if moment is None else moment.when
+    if moment is None:
+        said = "team time set to this computer's clock"
+        order(lambda name: SetTime(name, time.time()), said, connects_first=True, **how)
+        return
+    when = moment.when
     if not isinstance(when, datetime):
         raise click.UsageError('MOMENT is a duration, but must be a date: "2027-03-01 17:00"')
     to = when.timestamp()

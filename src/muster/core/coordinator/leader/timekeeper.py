@@ -115,7 +115,8 @@ class Timekeeper:
         heard, waited_s = sum(count for _, count in readings), time.now.steady - self._began_at
         if heard < robots and waited_s < (WAIT_ALL_S if 2 * heard > robots else WAIT_MOST_S):
             return False
-        later = [wall for wall, _ in readings if wall >= last and _is_plausible(wall, last)]
+        # After a quick restart, a clock that is right can be a little behind the last stamp.
+        later = [x for x, _ in readings if x >= last - TOLERANCE_S and _is_plausible(x, last)]
         at = _majority(readings, last, robots) or min(later, default=last)
         if not self._is_top:
             time.set(at, None)
