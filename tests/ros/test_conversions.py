@@ -10,6 +10,7 @@ import math
 from typing import Any
 
 import msgspec
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from muster_msgs import msg as ros
@@ -64,6 +65,7 @@ from muster.ros.base.conversions import (
     time_to_msg,
     warning_to_msg,
 )
+from muster.ros.coordinator.request_desk import is_check
 
 examples = settings(max_examples=30, deadline=None)
 
@@ -370,3 +372,10 @@ def test_any_spec_from_the_wire_can_be_handed_over(spec: TaskSpec) -> None:
     request = request_from_msg(over_the_wire(request_to_msg(Submit('a', spec))))
     assert isinstance(request, Submit)
     msgspec.msgpack.encode(request)
+
+
+@pytest.mark.parametrize('request_id', ['', 'a', 'four', 'größer', 'x' * 300, '\x13'])
+def test_a_check_is_recognised_without_decoding_it(request_id):
+    for operation in range(30):
+        message = ros.TaskRequest(request_id=request_id, operation=operation)
+        assert is_check(serialize_message(message)) == (operation == ros.TaskRequest.CHECK)

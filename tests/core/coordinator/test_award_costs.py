@@ -82,7 +82,7 @@ def test_an_award_in_a_burst_that_arrives_request_by_request(team):
 
     counts = team.meter(burst)
     assert counts['task_awarded'] == 300
-    assert not _excess(counts, 300, envelopes=7.1, bytes=1_670, calls=2_000, auction_closed=0.085)
+    assert not _excess(counts, 300, envelopes=3.0, bytes=930, calls=1_480, auction_closed=0.085)
 
 
 def test_an_endless_stream_of_requests_delays_no_award_for_long(team):

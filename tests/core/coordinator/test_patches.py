@@ -131,3 +131,19 @@ def test_a_request_of_an_earlier_release_is_recognised(ids):
     team = team_at_work()
     ask(team, Submit(ids[0], WAITING))
     assert ask(team, Submit(ids[1], WAITING, 'earliest_start_s=+900')).task_id == ID
+
+
+def test_a_patch_can_be_repeated_after_another_while_the_team_is_being_upgraded():
+    team = upgrading()
+    team.ask(Submit('q', WAITING))
+    team.run(0.3)
+    first = patch_of('a', ID, {'priority': 200})
+    for request in (first, patch_of('b', ID, {'retries': 0}), first):
+        team.ask(request)
+        team.run(0.3)
+    assert len(team.replies('a')) > 1
+    assert all(one.accepted for one in team.replies('a'))
+    team.ask(patch_of('a', ID, {'priority': 7}))
+    team.run(0.3)
+    assert not team.replies('a')[-1].accepted
+    assert (team.task(ID).spec.priority, team.task(ID).spec.retries) == (200, 0)

@@ -6,7 +6,9 @@
 from __future__ import annotations
 
 import math
+import random
 
+import numpy as np
 import pytest
 
 from muster.core.site.zones import Narrows, Zones
@@ -105,3 +107,16 @@ def test_what_cannot_be_a_zone_is_refused(
 def test_a_world_without_zones_has_none_anywhere() -> None:
     assert not Zones()
     assert Zones().at(PLACES['hall']) == Zones().ahead(list(PLACES.values()), 99.0)[0] == ''
+
+
+@pytest.mark.parametrize('seed', range(20))
+def test_a_pose_is_in_the_zone_whose_floor_it_is_on_for_any_lane(seed):
+    rng = random.Random(seed)
+    a, b = (Pose2D(rng.uniform(-9, 9), rng.uniform(-9, 9)) for _ in 'ab')
+    places = {'a': a, 'b': b, 'far': Pose2D(3 * b.x - 2 * a.x + 9, 3 * b.y - 2 * a.y)}
+    marked = {'narrow': Narrows((('a', 'b'),), rng.uniform(0.2, 2.0))}
+    zones = Zones(places, [('a', 'b'), ('b', 'far')], marked)
+    points = np.array([(rng.uniform(-11, 11), rng.uniform(-11, 11)) for _ in range(5000)])
+    expected = zones.at_points(points, '', 0.0)
+    assert 'narrow' in expected
+    assert [zones.at(Pose2D(x, y)) for x, y in points.tolist()] == expected

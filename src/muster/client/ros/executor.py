@@ -12,15 +12,21 @@ from __future__ import annotations
 
 import contextlib
 import time
+from collections import deque
 from typing import Any
+from weakref import WeakKeyDictionary
 
 from rclpy.context import Context
 from rclpy.exceptions import InvalidHandle
 from rclpy.executors import SingleThreadedExecutor, TimeoutObject
 from rclpy.subscription import Subscription
 
-BURST_S = 0.005
+BURST_S = 0.015
 """[s] for which one subscription is read before the next has its turn."""
+STREAM_MESSAGES, STREAM_S = 8, 0.04
+"""A subscription with so many messages within so long [s] is a stream."""
+PAUSE_S = 0.005
+"""[s] for which the messages of a stream are left to gather."""
 
 
 class ClientExecutor(SingleThreadedExecutor):
@@ -32,13 +38,17 @@ class ClientExecutor(SingleThreadedExecutor):
         """Given another timeout, rclpy starts again at the first subscription, so a busy one would
         starve the others. This object stays the same while its value changes."""
         self._served: object = None
+        self._arrivals: WeakKeyDictionary[Subscription[Any], deque[float]] = WeakKeyDictionary()
+        """The times at which the newest messages were taken."""
 
     def serve(self, timeout_s: float) -> None:
         """Run the callbacks of one endpoint, or wait for at most this long."""
         self._timeout.timeout, self._served = timeout_s, None
         self.spin_once(self._timeout)
         if isinstance(self._served, Subscription):
-            _read_burst(self._served)
+            arrivals = self._arrivals.setdefault(self._served, deque(maxlen=STREAM_MESSAGES))
+            arrivals.append(time.monotonic())
+            _read_burst(self._served, arrivals)
 
     def wait_for_ready_callbacks(self, *args: Any, **kwargs: Any) -> Any:
         ready = super().wait_for_ready_callbacks(*args, **kwargs)
@@ -46,13 +56,19 @@ class ClientExecutor(SingleThreadedExecutor):
         return ready
 
 
-def _read_burst(subscription: Any) -> None:
-    """rclpy takes one message for each wait, and a wait costs time for every endpoint."""
-    until = time.monotonic() + BURST_S
-    while time.monotonic() < until:
+def _read_burst(subscription: Any, arrivals: deque[float]) -> None:
+    """rclpy takes one message for each wait, and a wait costs time for every endpoint. For a
+    stream, a short sleep is much cheaper than a wait for each message."""
+    until, may_pause = time.monotonic() + BURST_S, True
+    while (now := time.monotonic()) < until:
         taken = None
         with contextlib.suppress(InvalidHandle), subscription.handle:  # its callback may end it
             taken = subscription.handle.take_message(subscription.msg_type, subscription.raw)
-        if taken is None:
+        if taken is not None:
+            arrivals.append(now)
+            subscription.callback(taken[0])
+        elif may_pause and len(arrivals) == STREAM_MESSAGES and now - arrivals[0] < STREAM_S:
+            time.sleep(PAUSE_S)
+        else:
             return
-        subscription.callback(taken[0])
+        may_pause = taken is not None

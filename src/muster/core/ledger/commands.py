@@ -51,7 +51,7 @@ class CancelTask(msgspec.Struct, frozen=True, tag='cancel'):
 
 
 class AmendTask(msgspec.Struct, frozen=True, tag='amend', omit_defaults=True):
-    """The task is changed. The fields after `at` are those of `muster.core.types.Patch`."""
+    """The task is changed. The four fields after `at` are those of `muster.core.types.Patch`."""
 
     request_id: RequestId
     task_id: TaskId
@@ -62,6 +62,9 @@ class AmendTask(msgspec.Struct, frozen=True, tag='amend', omit_defaults=True):
     keeps_labels: bool = False
     if_match: tuple[str, ...] = ()
     times: str = ''
+    work: int = 0
+    """The digest of the patch that this stands for, in a team that cannot record patches yet.
+    Earlier releases ignore it."""
 
 
 class TakeBackTask(msgspec.Struct, frozen=True, tag='take_back'):

@@ -17,7 +17,7 @@ from typing import Any
 
 import msgspec
 
-from muster.core.ledger.commands import Command, RefuseRequest, SetTime
+from muster.core.ledger.commands import AmendTask, Command, RefuseRequest, SetTime
 from muster.core.types import RequestId, Response, TaskId
 
 MOST_OF_TASKS = 250_000
@@ -43,7 +43,7 @@ def work_digest(command: Command) -> int:
     present time, so a repeated command line has later ones. The command's `times` tells
     whether the same were asked for. The moment to which team time is set does not count.
     """
-    if isinstance(command, RefuseRequest):
+    if isinstance(command, RefuseRequest) or (isinstance(command, AmendTask) and command.work):
         return command.work
     fields: dict[str, Any] = msgspec.to_builtins(command)
     del fields['request_id'], fields['at']

@@ -12,7 +12,7 @@ from __future__ import annotations
 import enum
 import math
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, KeysView
 from operator import attrgetter
 from typing import Any
 
@@ -29,6 +29,7 @@ from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
 from muster.core.time_steps import TimeStep
 from muster.core.types import (
+    TEAM,
     Blocker,
     Duty,
     GroupId,
@@ -300,8 +301,10 @@ class LedgerState:
         self.forgotten = Forgotten()
         self.seats_above: tuple[RobotId, ...] = ()
         """Who keeps the ledger of the group above; empty while they are those of the team file."""
-        self._open: dict[TaskId, None] = {}
-        self._waiting: dict[TaskId, None] = {}
+        self._open: dict[TaskId, Task] = {}
+        self._waiting: dict[TaskId, Task] = {}
+        self._is_waiting_sorted = True
+        self._special: dict[TaskId, Task] = {}
         self._held: dict[RobotId, dict[TaskId, None]] = {}
         self._schedules: dict[RobotId, tuple[tuple[TaskId, ...], tuple[Task, ...]]] = {}
         """What `held_by` last said, by robot, with the path from which it followed."""
@@ -385,7 +388,9 @@ class LedgerState:
         self.duty = contents.duty or Duty()
         self.overtaken = dict(contents.overtaken or {})
         self.forgotten = contents.forgotten or Forgotten()
-        for index in (self._open, self._waiting, self._held, self._schedules, self._groups):
+        for tasks in (self._open, self._waiting, self._special):
+            tasks.clear()
+        for index in (self._held, self._schedules, self._groups):
             index.clear()
         for task in contents.tasks:
             if task.is_held and not task.crew:
@@ -438,12 +443,28 @@ class LedgerState:
 
     def open_tasks(self) -> tuple[Task, ...]:
         """Tasks not yet ended, oldest first."""
-        return tuple(map(self.tasks.__getitem__, self._open))
+        return tuple(self._open.values())
+
+    def special_tasks(self) -> tuple[Task, ...]:
+        """The open tasks that have a deadline, name other tasks, or are the team's own. A leader
+        looks through these often, and most tasks of a long list are not among them."""
+        return tuple(self._special.values())
+
+    def held_tasks(self) -> list[Task]:
+        """Tasks that some robot has and has not ended, oldest first."""
+        held = {task_id for own in self._held.values() for task_id in own}
+        return [self.tasks[task_id] for task_id in _oldest_first(held)]
 
     def waiting_tasks(self) -> tuple[Task, ...]:
         """Tasks that nobody has and that are not interrupted, oldest first."""
-        oldest_first = sorted(sorted(self._waiting), key=len)  # by `_age`, without a call each
-        return tuple(map(self.tasks.__getitem__, oldest_first))
+        if not self._is_waiting_sorted:
+            self._waiting = {one: self._waiting[one] for one in _oldest_first(self._waiting)}
+            self._is_waiting_sorted = True
+        return tuple(self._waiting.values())
+
+    def waiting_ids(self) -> KeysView[TaskId]:
+        """The ids of `waiting_tasks`, in any order, without a copy."""
+        return self._waiting.keys()
 
     def held_by(self, robot: RobotId) -> tuple[Task, ...]:
         """Tasks that a robot has and has not ended, in the order in which it does them."""
@@ -616,6 +637,7 @@ class LedgerState:
             self._held.get(robot, {}).pop(task.id, None)
             self._schedules.pop(robot, None)
         self._waiting.pop(task.id, None)
+        self._special.pop(task.id, None)
         self.tasks[task.id] = moved
         if state.is_final:
             self._open.pop(task.id, None)
@@ -632,6 +654,7 @@ class LedgerState:
             members.update(self._groups.pop(former, ()) if former else (task_id,))
         for task_id in sorted(members):
             self.tasks[task_id] = msgspec.structs.replace(self.tasks[task_id], group=group)
+            self._index(self.tasks[task_id])
         self._schedules.clear()
         self._groups[group] = tuple(sorted(members))
         self._await_anew(self.tasks[mates[0]])
@@ -646,9 +669,13 @@ class LedgerState:
     def _index(self, task: Task) -> None:
         if task.state.is_final:
             return
-        self._open[task.id] = None
+        self._open[task.id], spec = task, task.spec
+        if spec.deadline_s or spec.predecessors or spec.starts_with or spec.requester == TEAM:
+            self._special[task.id] = task
         if task.state is TaskState.PENDING and not task.is_interrupted:
-            self._waiting[task.id] = None
+            newest = next(reversed(self._waiting), '')
+            self._is_waiting_sorted &= _age(newest) <= _age(task.id)
+            self._waiting[task.id] = task
         for robot in task.crew:
             if task.is_at_work(robot):
                 self._held.setdefault(robot, {})[task.id] = None
@@ -658,6 +685,11 @@ class LedgerState:
 def _age(task_id: TaskId) -> tuple[int, str]:
     """Sorts tasks as they were made: their ids count."""
     return len(task_id), task_id
+
+
+def _oldest_first(task_ids: Collection[TaskId]) -> list[TaskId]:
+    """Sorts by `_age`, without a call for each id."""
+    return sorted(sorted(task_ids), key=len)
 
 
 def lane(a: str, b: str) -> Lane:

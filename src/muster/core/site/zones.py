@@ -34,6 +34,8 @@ LANDING_M = 0.6
 """[m] before a lift's cabin that belong to its zone."""
 EDGE = 0.98
 """[1] of its width in which a floor must reach into another to overlap it."""
+CELL_M = 1.0
+"""[m] side of the grid cells by which places far from every zone are recognised quickly."""
 
 
 @dataclass(frozen=True)
@@ -162,9 +164,10 @@ class Zones:
 
     def at(self, pose: Pose2D) -> str:
         """The zone that a pose is in; empty when it is in none."""
-        if not self:
+        level = self._level_of(pose)
+        if (level, pose.x // CELL_M, pose.y // CELL_M) not in self._cells:
             return ''
-        inside = self._contains(np.array([[pose.x, pose.y]]), self._level_of(pose))[0]
+        inside = self._contains(np.array([[pose.x, pose.y]]), level)[0]
         return self._names[int(inside.argmax())] if inside.any() else ''
 
     def at_points(self, points: NDArray[np.float64], level: str, margin_m: float) -> list[str]:
@@ -182,7 +185,10 @@ class Zones:
             return '', math.inf
         level = self._level_of(way[0])
         before_lift = itertools.takewhile(lambda pose: self._level_of(pose) == level, way)
-        points = _points_on(list(before_lift), within_m)
+        probes = _points_on(list(before_lift), within_m)
+        if self._cells.isdisjoint([(level, x // CELL_M, y // CELL_M) for x, y in probes]):
+            return '', math.inf
+        points = np.array(probes)
         inside = self._contains(points, level)
         if besides:
             inside &= np.array(self._names) != besides
@@ -200,6 +206,9 @@ class Zones:
         self._ends = np.array([one.ends for one in strips])
         self._half = np.array([one.half for one in strips])
         self._level = np.array([one.level or self._first_level for one in strips], dtype=np.str_)
+        self._cells = {
+            (one.level or self._first_level, *cell) for one in strips for cell in _cells_of(one)
+        }
 
     def _level_of(self, pose: Pose2D) -> str:
         return pose.level or self._first_level
@@ -293,8 +302,17 @@ def _points_of(strip: _Strip) -> NDArray[np.float64]:
     return points
 
 
-def _points_on(way: Sequence[Pose2D], within_m: float) -> NDArray[np.float64]:
-    """Points (k, 2) along a way, from its start on, as far as that."""
+def _cells_of(strip: _Strip) -> set[tuple[float, float]]:
+    """All grid cells that the floor of a lane touches, and some beside them."""
+    points = _points_of(strip)
+    reach = PROBE_M + strip.half / 4  # more than half the diagonal between neighbouring points
+    shifts = np.linspace(-reach, reach, 2 + math.ceil(2 * reach / CELL_M))
+    shifted = (points + shift for shift in itertools.product(shifts, shifts))
+    return {(x, y) for one in shifted for x, y in np.unique(one // CELL_M, axis=0).tolist()}
+
+
+def _points_on(way: Sequence[Pose2D], within_m: float) -> list[tuple[float, float]]:
+    """Points along a way, from its start on, as far as that."""
     points = [(way[0].x, way[0].y)]
     left_m = within_m
     for a, b in itertools.pairwise(way):
@@ -305,4 +323,4 @@ def _points_on(way: Sequence[Pose2D], within_m: float) -> NDArray[np.float64]:
         left_m -= length
         if left_m <= 0:
             break
-    return np.array(points)
+    return points

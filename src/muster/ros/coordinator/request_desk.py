@@ -36,6 +36,14 @@ NO_OPERATORS = (
 )
 
 
+def is_check(serialized: bytes) -> bool:
+    """Whether a serialized TaskRequest is a CHECK. In CDR, four bytes of header are followed by
+    the length of the request id, that id, and the operation."""
+    is_little_endian = serialized[1:2] == b'\x01'
+    end = 8 + int.from_bytes(serialized[4:8], 'little' if is_little_endian else 'big')
+    return serialized[end : end + 1] == bytes((TaskRequest.CHECK,))
+
+
 class RequestDesk:
     """One robot's desk.
 
@@ -128,6 +136,8 @@ class RequestDesk:
         try:
             signed = deserialize_message(serialized, SignedRequest) if is_signed else None
             content = serialized if signed is None else bytes(signed.request)
+            if is_check(content) and not self._is_leader():
+                return  # nobody forwards a check, so it need not be decoded
             message: TaskRequest = deserialize_message(content, TaskRequest)
         except (RuntimeError, UnicodeDecodeError):  # these bytes are no request
             return

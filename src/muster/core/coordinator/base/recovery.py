@@ -14,13 +14,26 @@ import itertools
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 
-from muster.core.ledger.commands import RecoverTeam, decode_command
+from muster.core.ledger.commands import RecoverTeam, decode_command, encode_command
 from muster.core.membership.admission import Farewell
-from muster.core.raft.messages import Append, Entry, EntryKind, SnapshotChunk, Vote
+from muster.core.raft.log import encode_membership
+from muster.core.raft.membership import Membership
+from muster.core.raft.messages import Append, Entry, EntryKind, HardState, SnapshotChunk, Vote
 from muster.core.types import ProtocolError, RobotId
 
 TERMS_PER_S = 1000
 """A recovery's term is at least its wall time in milliseconds."""
+
+
+def recovery_records(audit: RecoverTeam) -> tuple[HardState | Entry, ...]:
+    """What a recovery appends to the log of one survivor."""
+    term, last = int(TERMS_PER_S * audit.at), audit.last_index
+    membership = encode_membership(Membership(audit.survivors))
+    return (
+        HardState(term),
+        Entry(last + 1, term, membership, EntryKind.MEMBERSHIP),
+        Entry(last + 2, term, encode_command(audit)),
+    )
 
 
 def recovery_in(records: Iterable[object]) -> RecoverTeam | None:

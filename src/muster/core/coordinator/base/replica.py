@@ -12,6 +12,7 @@ for the one that had it.
 from __future__ import annotations
 
 import itertools
+import math
 import random
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
@@ -286,6 +287,8 @@ class Replica:
         self._proposals: list[tuple[str, Command]] = []
         self._is_urgent = False
         """Somebody waits for one of the proposals."""
+        self._patience_s = math.inf
+        """For how long those may wait for others, even if nothing is being committed."""
         self._held_since = now
         self._under_way: dict[str, int] = {}
         self._term_of_proposals = 0
@@ -467,7 +470,9 @@ class Replica:
     def next_tick(self) -> float:
         """Steady time at which something is due, if nothing else happens."""
         due = self.raft.next_tick()
-        return min(due, self._held_since + HOLD_S) if self._is_urgent else due
+        if not self._is_urgent:
+            return due
+        return min(due, self._held_since + max(HOLD_S, self._patience_s))
 
     def owe(self, credit: CreditTask) -> None:
         """Remember, beyond a restart, what the next leader must be told."""
@@ -478,13 +483,17 @@ class Replica:
 
     # Proposing
 
-    def propose(self, key: str, command: Command, may_wait: bool = False) -> None:
+    def propose(
+        self, key: str, command: Command, may_wait: bool = False, patience_s: float = 0.0
+    ) -> None:
         """Have the leader append a command at the end of the step, unless one of that key is under
-        way. One that may wait leaves with whatever the leader says next, be it a heartbeat."""
+        way. One that may wait leaves with whatever the leader says next, be it a heartbeat.
+        One with patience waits at most so long for others."""
         if key not in self._under_way:
             self._under_way[key] = 0
             self._proposals.append((key, command))
-            self._is_urgent |= not may_wait
+            if not may_wait:
+                self._is_urgent, self._patience_s = True, min(self._patience_s, patience_s)
 
     def change_members(self, planned: Membership, now: float) -> None:
         """Have the leader begin a change of the group, if one is due and none is under way. One
@@ -611,7 +620,7 @@ class Replica:
     def _holds_back(self, now: float) -> bool:
         """Whether proposals wait for those before them: what comes in meanwhile goes together."""
         raft = self.raft
-        if self._proposals and not self._is_urgent and raft.is_leader:
+        if self._proposals and raft.is_leader and now < self._held_since + self._patience_s:
             return True
         if not self._proposals or not raft.is_leader or raft.commit_index >= raft.log.last_index:
             self._held_since = now
@@ -627,7 +636,7 @@ class Replica:
             return
         proposals, self._proposals = self._proposals, []
         self._held_since = now
-        is_urgent, self._is_urgent = self._is_urgent, False
+        is_urgent, self._is_urgent, self._patience_s = self._is_urgent, False, math.inf
         if not self.raft.is_leader:
             return
         commands = [encode_command(command) for _, command in proposals]

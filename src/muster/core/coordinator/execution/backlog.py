@@ -27,6 +27,7 @@ from muster.core.types import (
     Instant,
     Outcome,
     Outlook,
+    RobotProfile,
     RobotReport,
     TaskId,
     TaskState,
@@ -59,6 +60,7 @@ class Backlog:
         self._stood_by_for: set[TaskId] = set()
         self._sound: dict[TaskId, Task] = {}
         """Tasks of the schedule that stay in order while they and the robot do not change."""
+        self._profile: RobotProfile | None = None
 
     def choose(
         self, able: Sequence[Task], together: Task | None, has_promised: bool
@@ -86,7 +88,7 @@ class Backlog:
     def _keeps_its_place(self, task: Task) -> bool:
         """Whether the plan may have a reason to put a task before a more urgent one."""
         return bool(task.spec.deadline_s) or any(
-            task.id in other.spec.predecessors for other in self._replica.ledger.open_tasks()
+            task.id in other.spec.predecessors for other in self._replica.ledger.special_tasks()
         )
 
     def reason_to_interrupt(self, running: Running, chosen: Task | None) -> str:
@@ -109,7 +111,8 @@ class Backlog:
         if self._config.auction.trade_budget_s > 0 and self._batch.is_open(tasks, now):
             self.waits_until = self._batch.closes_at
             return True
-        urgent = {task.id for task in tasks if self._needs(task, now)}
+        high = [task for task in tasks if task.spec.priority >= HIGH_PRIORITY]
+        urgent = {task.id for task in high if self._needs(task, now)}
         self._stood_by_for &= urgent
         if self._state.has_lease and urgent - self._stood_by_for:
             if self._standby_until is None:
@@ -120,11 +123,10 @@ class Backlog:
         return False
 
     def _needs(self, task: Task, now: Instant) -> bool:
-        """Whether a task is urgent, waits only for a robot, and could be done by this one."""
+        """Whether a task waits only for a robot, and could be done by this one."""
         spec, me, tasks = task.spec, self._config.me, self._replica.ledger.tasks
         return (
-            spec.priority >= HIGH_PRIORITY
-            and task.state is not TaskState.EXECUTING
+            task.state is not TaskState.EXECUTING
             and spec.earliest_start_s <= now.node
             and spec.robots_needed <= 1
             and not task.is_interrupted
@@ -176,7 +178,8 @@ class Backlog:
             or self._state.charging.has_tasks_beyond_battery
             or self._alone.has_tried_any
         )
-        if not is_nominal or len(self._sound) > 2 * len(schedule):
+        known, self._profile = self._profile, self._replica.ledger.members.get(self._config.me)
+        if not is_nominal or known is not self._profile or len(self._sound) > 2 * len(schedule):
             self._sound.clear()
         for task in [one for one in schedule if self._sound.get(one.id) is not one]:
             reason = task.trouble or self._reason_to_drop(task, retires, now.node)

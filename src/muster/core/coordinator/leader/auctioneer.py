@@ -11,10 +11,10 @@ the next one.
 
 from __future__ import annotations
 
+import itertools
 import math
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from itertools import groupby
 from operator import attrgetter
 
 from muster.core.allocation.account import Account, encode_account, offers_of, sentence
@@ -146,7 +146,7 @@ class Auctioneer:
             return
         waiting = self._lots.waiting(now.node)
         if not waiting:
-            self._next_at = math.inf if not self._ledger.waiting_tasks() else self._next_try(now)
+            self._next_at = math.inf if not self._ledger.waiting_ids() else self._next_try(now)
             return
         self._next_at = self._next_try(now)
         self._make_room(now)
@@ -159,7 +159,7 @@ class Auctioneer:
             nobody = Account(
                 'auction', self._number, self._replica.raft.term, refusals=passed_over
             )
-            self._unplaced.update(dict.fromkeys((task.id for task in waiting), nobody))
+            self._unplaced.update(dict.fromkeys(map(attrgetter('id'), waiting), nobody))
         if not invited or self._promote_backups(waiting, with_space, now):
             return
         lots = tuple(task.id for task in self._lots.next_call(waiting, invited))
@@ -348,7 +348,7 @@ class Auctioneer:
         held = {slot for route in stated.routes for slot in route}
         absent = (slot for slot in range(len(stated.slots)) if slot not in held)
         plan = Plan(stated.routes, dict.fromkeys(absent, Reason.NOT_PLACED))
-        for urgency, alike in groupby(tasks, key=self._lots.urgency):
+        for urgency, alike in itertools.groupby(tasks, key=self._lots.urgency):
             slots = [slot for task in alike for slot in stated.slots_of(task.id)]
             slots += held & plan.unassigned.keys()
             roomy = with_room(stated, plan.routes, priorities, -urgency)
@@ -400,9 +400,10 @@ class Auctioneer:
         self, auction: Auction, awards: Sequence[Award], obstacles: Mapping[TaskId, str]
     ) -> None:
         awarded = {award.task_id for award in awards}
-        waiting = {task.id for task in self._ledger.waiting_tasks()} - awarded
-        self._unplaced = {one: kept for one, kept in self._unplaced.items() if one in waiting}
-        for task_id in waiting.intersection(auction.lots):
+        waiting = self._ledger.waiting_ids()
+        for task_id in (*itertools.filterfalse(waiting.__contains__, self._unplaced), *awarded):
+            self._unplaced.pop(task_id, None)
+        for task_id in [one for one in auction.lots if one in waiting and one not in awarded]:
             self._unplaced[task_id] = Account(
                 'auction',
                 auction.number,

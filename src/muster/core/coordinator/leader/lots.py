@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterable
+from operator import attrgetter
 
 from muster.core.allocation.config import AuctionConfig
 from muster.core.allocation.kernel import is_compiled
@@ -49,9 +51,13 @@ class Lots:
         at : [s] node time.
         """
         horizon = at + self._config.lookahead_s
-        tasks = self._ledger.tasks
+        tasks, waiting = self._ledger.tasks, self._ledger.waiting_tasks()
+        has_chains = any(task.spec.predecessors for task in self._ledger.special_tasks())
+        if not (has_chains or any(map(attrgetter('group'), waiting))):  # as most long lists are
+            due = [task for task in waiting if task.spec.earliest_start_s <= horizon]
+            return sorted(due, key=attrgetter('spec.priority'), reverse=True)
         ready: dict[TaskId, Task] = {}
-        for task in self._ledger.waiting_tasks():
+        for task in waiting:
             if task.spec.earliest_start_s <= horizon and (
                 not task.spec.predecessors
                 or all(
@@ -86,17 +92,21 @@ class Lots:
         ----------
         robots : who may get them.
         """
-        self._declined.intersection_update(task.id for task in waiting)
+        if self._declined:
+            self._declined.intersection_update(map(attrgetter('id'), waiting))
         if len(self._declined) == len(waiting):
             self._declined.clear()
-        by_turn = sorted(waiting, key=lambda task: task.id in self._declined)
+        by_turn = itertools.chain(
+            (task for task in waiting if task.id not in self._declined),
+            (task for task in waiting if task.id in self._declined),
+        )
         most = self._affordable(robots)
         chosen: set[TaskId] = set()
         for task in by_turn:
             if len(chosen) >= most:
                 break
             chosen.update(mate.id for mate in self._ledger.setting_out_with(task))
-        return [task for task in waiting if task.id in chosen]
+        return list(itertools.islice((x for x in waiting if x.id in chosen), len(chosen)))
 
     def _affordable(self, robots: Iterable[RobotId]) -> int:
         """Each task is tried at all places of all paths, and again in each path that has grown;

@@ -27,8 +27,8 @@ from muster.core.coordinator.planning.unknown import UnknownWork, missing_capabi
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId
 
-PERIOD_S = 1.0
-"""[s] between comparisons: each goes through all open tasks."""
+PERIOD_S, PER_TASK_S = 1.0, 0.001
+"""[s] between comparisons: at least, and for each open task, since each goes through them all."""
 MOST_NAMED = 5
 """Differences in one alert; the rest are counted."""
 
@@ -85,7 +85,8 @@ class FileCheck:
         """Compare, if it is time. Call it only while the ledger follows a leader."""
         if now < self._due:
             return
-        self._due = now + PERIOD_S
+        open_tasks = len(self._ledger.tasks) - self._ledger.count_ended
+        self._due = now + max(PERIOD_S, PER_TASK_S * open_tasks)
         if (text := _listed(self._peer_differences())) != self._of_peers:
             self._of_peers = text
             text = f'{text}. Give all robots the same files' if text else ''

@@ -24,9 +24,7 @@ def hopeless(ledger: Ledger, at: float) -> Iterator[FailTask]:
     ----------
     at : [s] node time.
     """
-    # This runs twenty times a second, and most tasks of a long list have neither.
-    bound = [one for one in ledger.open_tasks() if one.spec.deadline_s or one.spec.predecessors]
-    for task in bound:
+    for task in ledger.special_tasks():
         if task.state is not TaskState.PENDING or task.is_interrupted:
             continue
         reason = ''

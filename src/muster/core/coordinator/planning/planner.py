@@ -43,6 +43,7 @@ from muster.core.types import (
     Outlook,
     Pose2D,
     RobotId,
+    RobotProfile,
     RobotReport,
     TaskId,
     TaskSpec,
@@ -89,6 +90,7 @@ class Planner:
         self._declined: set[TaskId] = set()
         self._checked: set[tuple[TaskId, int]] = set()
         """Attempts for which the robot has all that its own files ask."""
+        self._checked_with: RobotProfile | None = None
 
     def _learned(self) -> Corrections:
         """The ledger's model; the same object until that changes."""
@@ -169,8 +171,8 @@ class Planner:
             when a robot set out, so the others count as if there had been no walk.
         """
         visits = []
-        for task in self._ledger.open_tasks():
-            if task.id in but or not task.is_held:
+        for task in self._ledger.held_tasks():
+            if task.id in but:
                 continue
             visit = visit_of(task.spec, self.team.outlines.of(task.spec), at)
             if visit is None:
@@ -215,6 +217,8 @@ class Planner:
     def shortcoming(self, report: RobotReport, task: Task) -> str:
         """Why this robot cannot do its part in a task that it has; empty when it can."""
         is_nominal = not report.lost_capabilities and not report.limits
+        if (profile := self._ledger.members.get(self._me)) is not self._checked_with:
+            self._checked, self._checked_with = set(), profile
         if is_nominal and (task.id, task.attempt) in self._checked:
             return ''
         me = RobotModel(robot=self._me, report=report, outlook=Outlook(report.pose))

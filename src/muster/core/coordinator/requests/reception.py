@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import math
+from collections import deque
 from collections.abc import Callable
 from itertools import islice
 
@@ -85,6 +86,9 @@ NO_TIME_STEPS = (
     'others, or have them leave'
 )
 NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
+STREAM_REQUESTS, STREAM_S = 4, 0.012
+"""While so many requests come within so long [s], each waits that long for others. Entries that
+travel together share their envelopes, answers and disk syncs, and compress well."""
 
 
 class Reception:
@@ -110,6 +114,7 @@ class Reception:
         self._backlog: dict[RequestId, Request] = {}
         """What came before the leader could judge it, and all that has come since, in order."""
         self._turn_due = -math.inf
+        self._proposed_at: deque[float] = deque(maxlen=STREAM_REQUESTS)
         self._waiting: dict[RequestId, Request] = {}
         """For `_joining` to be agreed on."""
         self._joining = ''
@@ -165,13 +170,18 @@ class Reception:
             command = RefuseRequest(request.request_id, reason, now.node, _work_of(request, now))
         elif not self._replica.ledger.all_have(Feature.PATCHES):
             command = _command_for(self._without_patches(request), now)
+            if isinstance(request, Patch) and isinstance(command, AmendTask):
+                command = replace(command, work=_work_of(request, now))
         else:
             command = _command_for(request, now)
         if isinstance(command, SetTime):
             command = replace(command, epoch=self._replica.ledger.time_epoch)
         if _ties_tasks(request):
             self._joining = key
-        self._replica.propose(key, command)
+        times = self._proposed_at
+        times.append(now.steady)
+        is_stream = len(times) == STREAM_REQUESTS and 0 < now.steady - times[0] < STREAM_S
+        self._replica.propose(key, command, patience_s=STREAM_S if is_stream else 0.0)
 
     def _recall(self, request_id: RequestId) -> tuple[Response, int] | None:
         """The answer to a request and its digest. Servers of release 0.2.0 put one slash before

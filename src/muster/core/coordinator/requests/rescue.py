@@ -17,7 +17,7 @@ import msgspec
 from muster.core.ledger.commands import CancelTask, Command, SubmitTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.watch import Watch
-from muster.core.types import TEAM, Instant, Pose2D, RobotId, Stop, TaskSpec
+from muster.core.types import TEAM, Instant, Pose2D, RobotId, Stop, TaskSpec, TaskState
 
 STAND_BY = 'stand_by'
 """The skill; its parameter `robot` names who has fallen."""
@@ -51,8 +51,9 @@ class Rescue:
                 yield f'{STAND_BY} {robot}', SubmitTask(request, _company_for(robot, at), now.node)
         for robot in self._fallen_since.keys() & standing:
             del self._fallen_since[robot]
-        for task in self._ledger.waiting_tasks():
-            if _is_about(task.spec, standing):
+        for task in self._ledger.special_tasks():
+            is_waiting = task.state is TaskState.PENDING and not task.is_interrupted
+            if is_waiting and _is_about(task.spec, standing):
                 request = f'{task.request_id} is up'
                 yield f'up {task.id}', CancelTask(request, task.id, now.node)
 
