@@ -10,10 +10,13 @@ from typing import Any
 
 import pytest
 
+from muster.core.coordinator.execution.hold_up import HoldUp
 from muster.core.ledger.task import Task
+from muster.core.patches import patch_of
 from muster.core.squads.sizes import SizeLimits
 from muster.core.types import Confirm, Step, Stop, Submit, TaskSpec, TaskState
 from muster.simulation.bodies import body
+from muster.simulation.faults import LateConfirmation
 from muster.simulation.run import TeamRun
 
 STOPS = (Stop(place='place_11'),)
@@ -125,3 +128,33 @@ def test_a_robot_keeps_what_names_it_and_takes_work_again_afterwards(squads, mon
     site.run.operators.ask(Confirm('confirm', stuck))
     site.until(lambda: all(site.task(one).state is TaskState.DONE for one in (named, later)), 10.0)
     assert site.awards(named) == site.awards(later) == [HELD_UP]
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+def test_the_robot_of_a_running_task_learns_its_new_priority_and_goes_on(squads, monkeypatch):
+    site = Site(squads, monkeypatch)
+    running = site.hold_up('overrun')
+    for priority in (250, 7):
+        site.run.operators.ask(patch_of(f'to_{priority}', running, {'priority': priority}))
+        site.wait(3.0)
+        own = site.run.robots[HELD_UP].coordinator.ledger.tasks[running]
+        assert (own.spec.priority, own.state) == (priority, TaskState.EXECUTING)
+    assert site.awards(running) == [HELD_UP]
+
+
+def late_run(seed: int, squads: int = 1):
+    faults = (LateConfirmation(1.0, 20.0),)
+    return TeamRun(seed, 2 + 2 * squads, 20.0, faults, squads, has_zones=False).run()
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+def test_work_goes_on_beside_a_late_confirmation(breadth, squads):
+    for seed in range(breadth(2, soak=20)):
+        result = late_run(seed, squads)
+        assert result.violation == '', seed
+        assert result.bites['seconds held up by a confirmation'] >= 15, seed
+
+
+def test_work_that_stays_behind_a_confirmation_is_caught(monkeypatch):
+    monkeypatch.setattr(HoldUp, 'tick', lambda *given, **named: None)
+    assert any(late_run(seed).violation.startswith('I4') for seed in range(10))

@@ -1,17 +1,36 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Robots that come back after the group above their squads was recovered form no second one."""
+"""Robots that come back after a recovery form no second team."""
 
-from muster.core.coordinator.base.replica import encode_records
-from muster.core.ledger.commands import RecoverTeam, encode_command
-from muster.core.raft import Entry, EntryKind, HardState, Membership
-from muster.core.raft.log import encode_membership
+import pytest
+
+from muster.core.coordinator.base.recovery import recovery_records
+from muster.core.coordinator.base.replica import Replica, encode_records
+from muster.core.ledger.commands import RecoverTeam
+from muster.simulation.faults import LostMajority
 from muster.simulation.referees.referee import Referee
 from muster.simulation.run import TeamRun
 
 AT = 1.8e9
-TERM = int(1000 * AT)
+
+
+@pytest.mark.parametrize('are_wiped', [False, True])
+@pytest.mark.parametrize(('robots', 'survivors'), [(3, 1), (5, 2)])
+def test_repaired_robots_are_turned_away_and_join_again(breadth, robots, survivors, are_wiped):
+    names = tuple(f'robot_{number + 1}' for number in range(survivors))
+    for seed in range(breadth(2, soak=20)):
+        fault = LostMajority(4.0, 4.0, names, are_wiped)
+        result = TeamRun(seed, robots, 14.0, (fault,), has_zones=False).run()
+        assert result.violation == '', seed
+        for bite in ('repaired robots turned away', 'repaired robots admitted'):
+            assert result.bites[bite] == robots - survivors, seed
+
+
+def test_a_second_team_is_caught(monkeypatch):
+    monkeypatch.setattr(Replica, 'turns_away', lambda *given: False)
+    fault = LostMajority(4.0, 4.0, ('robot_1',))
+    assert TeamRun(0, 3, 14.0, (fault,), has_zones=False).run().violation.startswith('I5')
 
 
 def test_former_voters_give_up_their_votes_and_work_under_the_recovered_group(monkeypatch):
@@ -26,11 +45,8 @@ def test_former_voters_give_up_their_votes_and_work_under_the_recovered_group(mo
     last = survivor.host.replicas[top.name].raft.log.last_index
     for robot in run.robots.values():
         robot.crash()
-    entries = (
-        Entry(last + 1, TERM, encode_membership(Membership((name,))), EntryKind.MEMBERSHIP),
-        Entry(last + 2, TERM, encode_command(RecoverTeam((name,), last, '', '', AT))),
-    )
-    survivor.disks[top.name].records += encode_records([HardState(TERM), *entries])
+    audit = RecoverTeam((name,), last, '', '', AT)
+    survivor.disks[top.name].records += encode_records(recovery_records(audit))
     for robot in run.robots.values():
         if robot is not survivor:
             robot.boot()

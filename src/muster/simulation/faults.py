@@ -33,6 +33,10 @@ MISTAKEN = 0.25
 """Share of the runs in which robots get other files, and of those in which an id is reused."""
 MISTIMED = 0.15
 """Share of the runs in which a robot boots with a wrong wall clock."""
+RECOVERED = 0.4
+"""Share of the runs of one squad with fixed members, logs and release that lose their majority."""
+UNCONFIRMED = 0.15
+"""Share of the runs in which a mission waits long for a confirmation."""
 CLOCK_ERRORS_S = (-1.8e9, -86_400.0, 3600.0, 5e6, 3.2e8)
 FILE_CHANGES = ('skill', 'requirement', 'place', 'tool', 'dock', 'capability', 'cost')
 
@@ -230,6 +234,26 @@ class WrongClock(msgspec.Struct, frozen=True, tag='wrong_clock'):
     by_s: float
 
 
+class LostMajority(msgspec.Struct, frozen=True, tag='lost_majority'):
+    """All other robots are taken away, and an operator has the survivors go on without them, as
+    `muster recover` does. At least `lasts_s` later the others are switched on again. They must be
+    turned away, and then join as new members."""
+
+    at: float
+    lasts_s: float
+    survivors: tuple[RobotId, ...]
+    are_wiped: bool = False
+    """The others return with empty data folders."""
+
+
+class LateConfirmation(msgspec.Struct, frozen=True, tag='late_confirmation'):
+    """An operator submits a mission that needs a confirmation, and lets its robot wait `lasts_s`
+    for that."""
+
+    at: float
+    lasts_s: float
+
+
 Fault: TypeAlias = (
     Crash
     | Partition
@@ -251,6 +275,8 @@ Fault: TypeAlias = (
     | OtherFiles
     | ReusedId
     | WrongClock
+    | LostMajority
+    | LateConfirmation
 )
 
 
@@ -325,6 +351,14 @@ def draw_schedule(
         at = round(rng.uniform(0.3, 0.6) * quiet_from_s, 3)
         lasts_s = round(0.3 * quiet_from_s, 3)
         faults.append(WrongClock(at, lasts_s, rng.choice(robots), rng.choice(CLOCK_ERRORS_S)))
+    if rng.random() < UNCONFIRMED:
+        at = round(rng.uniform(0.02, 0.3) * quiet_from_s, 3)
+        faults.append(LateConfirmation(at, round(0.7 * quiet_from_s, 3)))
+    is_fixed &= not any(isinstance(one, LostLog | OldRelease) for one in faults)
+    if is_fixed and len(robots) > 2 and rng.random() < RECOVERED:
+        at = round(rng.uniform(0.2, 0.7) * quiet_from_s, 3)
+        survivors = tuple(sorted(rng.sample(robots, rng.randint(1, len(robots) // 2))))
+        faults.append(LostMajority(at, round(quiet_from_s - at, 3), survivors, rng.random() < 0.5))
     return (*faults, *absences)
 
 

@@ -107,6 +107,8 @@ class SimulatedRobot:
     is_stalled: bool = False
     is_shut_out: bool = False
     """Its keys were revoked."""
+    is_away: bool = False
+    """It was taken off the site, and cannot be started."""
     has_lost_log: bool = False
     """Its disk was wiped or restored, and it does not vote and work again yet."""
     search_steps: int = SEARCH_STEPS
@@ -159,7 +161,7 @@ class SimulatedRobot:
 
     def boot(self) -> None:
         """Start the process from what is on the disk."""
-        if self.host is not None or self.applicant is not None:
+        if self.host is not None or self.applicant is not None or self.is_away:
             return
         self._lives += 1
         self.clock = replace(self.clock, skew_s=self.clock.skew_s + self._wall_set_by_s)

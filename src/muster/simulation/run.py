@@ -65,7 +65,9 @@ from muster.simulation.faults import (
     DiskFailure,
     Fault,
     HomeStay,
+    LateConfirmation,
     LostLog,
+    LostMajority,
     OldRelease,
     OtherFiles,
     Partition,
@@ -85,10 +87,12 @@ from muster.simulation.network import Network
 from muster.simulation.operators.clock_setter import ClockSetter
 from muster.simulation.operators.foreman import Foreman
 from muster.simulation.operators.jobs import EVERY_S, JobSystem
+from muster.simulation.operators.late_confirmer import LateConfirmer
 from muster.simulation.operators.locksmith import Locksmith
 from muster.simulation.operators.maintenance import Maintenance
 from muster.simulation.operators.mistakes import Mistakes
 from muster.simulation.operators.releases import ReleaseManager
+from muster.simulation.operators.repair_shop import RepairShop
 from muster.simulation.operators.turnover import Turnover
 from muster.simulation.operators.workload import PLACES, Operators
 from muster.simulation.referees.crowd import Crowd
@@ -251,11 +255,12 @@ class TeamRun:
         guests = tuple(fault.robot for fault in self.faults if isinstance(fault, Visit))
         timing = timing or self._stream('timing').choice((LAN, WIFI))
         self._has_zones, self._has_levels = has_zones or has_levels, has_levels
+        self._turnover = Turnover(self.agenda, self.robots, self.bites, self._newest)
+        self._repairs = RepairShop(self.shared, self._turnover.is_in_a_path)
         self._build((*names, *guests), timing)
         self._locksmith = None
         if any(isinstance(fault, Revocation) for fault in self.faults):
             self._locksmith = Locksmith(self.robots, self._stream('keys'))
-        self._turnover = Turnover(self.agenda, self.robots, self.bites, self._newest)
         self._foreman = Foreman(self.agenda, self.robots, self.bites)
         self._maintenance = Maintenance(self.shared, self.faults)
         self._mistakes = Mistakes(self.shared)
@@ -264,6 +269,7 @@ class TeamRun:
         asking = self._stream('operators')
         starts = self._stream('starts')
         self.operators = Operators(self.agenda, asking, self._hosts(), quiet_from, starts)
+        self._confirmer = LateConfirmer(self.shared, self.operators, self._newest)
         if has_operators:
             self.operators.begin()
         if has_jobs is None:
@@ -340,6 +346,7 @@ class TeamRun:
                 self._give_up_the_hopeless()
         self.referee.check_at_end(self._newest())
         self._maintenance.check_at_end()
+        self._repairs.check_at_end()
         self._clocks.check_at_end()
         if self._jobs is not None:
             self._jobs.check_at_end(EVERY_S)
@@ -479,6 +486,8 @@ class TeamRun:
     def _is_there(self, name: RobotId) -> bool:
         """A body is on the floor from when its robot comes until it has left the team."""
         host = self.robots[name].host
+        if name in self._repairs.missing and (host is None or name not in self._newest().members):
+            return False
         return name in self._founders if host is None else not host.coordinator.replica.has_left
 
     def _add(self, config: CoordinatorConfig, clock: Clock, body: SimulatedBody) -> None:
@@ -530,6 +539,10 @@ class TeamRun:
                 self._turnover.replace(fault)
             case LostLog():
                 self._maintenance.lose_log(fault)
+            case LostMajority():
+                self._repairs.lose_majority(fault)
+            case LateConfirmation():
+                self._confirmer.submit(fault)
             case OldRelease():
                 self._maintenance.upgrade(fault)
             case TeamPause():
@@ -631,7 +644,7 @@ class TeamRun:
 
     def _is_finished(self) -> bool:
         ledger = self._newest()
-        return not self._maintenance.recovering() and all(
+        return not (self._maintenance.recovering() or self._repairs.missing) and all(
             ledger.has_forgotten(answer.task_id)
             or (answer.task_id in ledger.tasks and ledger.tasks[answer.task_id].state.is_final)
             for answer in self.referee.acknowledged()

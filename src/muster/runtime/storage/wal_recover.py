@@ -18,12 +18,13 @@ from pathlib import Path
 
 import msgspec
 
+from muster.core.coordinator.base.recovery import recovery_records
 from muster.core.coordinator.base.replica import decode_records, encode_records
-from muster.core.ledger.commands import RecoverTeam, decode_command, encode_command
+from muster.core.ledger.commands import RecoverTeam, decode_command
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
-from muster.core.raft import Entry, EntryKind, HardState, Membership, RaftConfig, Snapshot
-from muster.core.raft.log import Log, encode_membership
+from muster.core.raft import Entry, EntryKind, HardState, RaftConfig, Snapshot
+from muster.core.raft.log import Log
 from muster.core.raft.restore import restore
 from muster.core.types import ConfigurationError, ProtocolError, RobotId, StorageError
 from muster.runtime.storage.system_calls import SystemCalls
@@ -115,16 +116,11 @@ def recover(
         right: nothing was changed. Or the disk refused.
     """
     report = _usable(calls, folder, voters)
-    term = unused_number(calls, folder, report.contents.term, now_s)
+    unused_number(calls, folder, report.contents.term, now_s)  # refuses a clock that is behind
     with WriteAheadLog(folder, report.owner, calls=calls) as log:
         last = _log_of(log.read()).last_index
         audit = RecoverTeam(voters, last, decided_by, reason, now_s)
-        membership = encode_membership(Membership(voters))
-        entries = (
-            Entry(last + 1, term, membership, EntryKind.MEMBERSHIP),
-            Entry(last + 2, term, encode_command(audit)),
-        )
-        log.append(encode_records([HardState(term), *entries]))
+        log.append(encode_records(recovery_records(audit)))
 
 
 def robot_in(owner: str) -> RobotId:

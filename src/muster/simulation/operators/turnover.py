@@ -57,7 +57,7 @@ class Turnover:
 
         def send_successor() -> None:
             robot = self._robots[replacement.robot]
-            if self._is_in_a_path(robot):
+            if self.is_in_a_path(robot):
                 self._agenda.after(REPEAT_S, send_successor)
                 return
             robot.crash()
@@ -70,7 +70,7 @@ class Turnover:
             replacement.robot, partial(self._agenda.after, replacement.lasts_s, send_successor)
         )
 
-    def _is_in_a_path(self, robot: SimulatedRobot) -> bool:
+    def is_in_a_path(self, robot: SimulatedRobot) -> bool:
         """Whether a walking body could not stop before this one, if it were put down now."""
         others = (one.body for one in self._robots.values() if one is not robot)
         return robot.config.floor is not None and any(

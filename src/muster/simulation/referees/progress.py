@@ -15,12 +15,15 @@ from muster.core.allocation.capabilities import shortfall, slots, unfilled
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
 from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskState
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
 CHECK_S = 0.25
+PROMPT_S = 1.0
+"""[s] A confirmation that is planned to take at most this long is checked as overdue at once."""
 CHARGED_ENOUGH = 0.3
 """[0..1] above which a robot can do any task, if it may charge on the way."""
 
@@ -140,6 +143,10 @@ class ProgressReferee:
             for one in mate.spec.predecessors
         ):
             return False
+        if _is_behind_confirmation(task, ledger) and self._could_be_taken(
+            mates, ledger, group, fit - {task.robot}
+        ):
+            return True
         if task.is_held:
             return any(robot not in fit for robot in task.crew if task.is_at_work(robot))
         if task.is_interrupted:
@@ -213,6 +220,18 @@ def _has_brought_its_clock(robot: SimulatedRobot) -> bool:
 
 def _is_held_up(robot: SimulatedRobot) -> bool:
     return robot.coordinator is not None and robot.coordinator.is_held_up
+
+
+def _is_behind_confirmation(task: Task, ledger: Ledger) -> bool:
+    """Whether a task is queued on a robot whose mission waits for an overdue confirmation."""
+    if task.state is not TaskState.AWARDED or task.sets_out_together:
+        return False
+    return any(
+        other is not task
+        and awaits_confirmation(other)
+        and all(0 < step.duration_s <= PROMPT_S for step in other.spec.steps)
+        for other in ledger.held_by(task.robot)
+    )
 
 
 def _has_earliest_start(task: Task, ledger: Ledger) -> bool:

@@ -197,6 +197,11 @@ class Referee:
 
     # Judging
 
+    def has_all_committed(self, robot: RobotId, group: GroupId) -> bool:
+        """Whether a running robot has applied every entry that was ever committed."""
+        seen = self._groups[group]
+        return seen.replicas[robot].applied_index >= seen.agreement.committed_index
+
     def acknowledged(self) -> list[Response]:
         """Answers that promise a task."""
         return [one for one in self._answers.values() if one.accepted and one.task_id]
