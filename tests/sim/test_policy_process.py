@@ -25,6 +25,7 @@ from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.verdict import Verdict
 from muster_sim.walking.policy_link import PolicyLink
 from muster_sim.walking.policy_messages import PolicyReply
+from muster_sim.walking.starvation import Starvation
 from muster_sim.world import World
 
 from .stage import open_floor
@@ -87,6 +88,21 @@ def test_it_walks_on_while_its_best_model_is_killed_and_it_is_starved(world: Wor
     assert link.process.cpu_affinity() == cores
     assert not any(one.is_running() for one in spinners)
     assert not world.is_down[0]
+
+
+@pytest.mark.slow
+def test_starvation_is_judged_only_after_its_busy_processes_have_started(
+    world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    walk(world, 1.0)
+    with monkeypatch.context() as patch:
+        patch.setattr(Starvation, 'has_begun', False)
+        world.submit(1, Failure('g1_2', 'cpu_starvation', severity=0.2))
+        walk(world, 6.0)
+        assert not world.verdicts()
+    while not (verdicts := world.verdicts()):
+        walk(world, 0.02)
+    assert verdicts[0][1].evidence['median_ms'] > 0
 
 
 @pytest.mark.parametrize(

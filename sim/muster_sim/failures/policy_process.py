@@ -20,7 +20,9 @@ from muster_sim.failures.networks import ModelKill, NetworkFailure
 LEAST_REPLIES = 25
 """That must have been measured under starvation."""
 SLOWER = 1.5
-"""Factor by which starvation must raise the median latency."""
+"""Factor by which starvation must raise the median or the mean latency. A simulation that outruns
+real time fits most of its requests into the pauses of the busy processes, which spares the
+median."""
 
 
 class CpuStarvation(Injury):
@@ -34,6 +36,7 @@ class CpuStarvation(Injury):
         if self._link.process is None or not self._link.latencies:
             raise ConfigurationError('its policy process does not run')
         self._before_s = statistics.median(self._link.latencies)
+        self._mean_before_s = statistics.fmean(self._link.latencies)
         self._replies = self._link.replies
         self._latencies: list[float] = []
 
@@ -42,12 +45,14 @@ class CpuStarvation(Injury):
 
     def look(self, motion: Motion) -> None:
         link = self._link
-        if link.replies > self._replies and link.starvation and link.starvation.has_begun:
+        if link.starvation and not link.starvation.has_begun:
+            self.elapsed_s = 0.0  # processes start in real time, which simulated time can outrun
+        elif link.starvation and link.replies > self._replies:
             self._latencies.append(link.latencies[-1])
         self._replies = link.replies
-        self.has_bitten = (
-            len(self._latencies) >= LEAST_REPLIES
-            and statistics.median(self._latencies) > SLOWER * self._before_s
+        self.has_bitten = len(self._latencies) >= LEAST_REPLIES and (
+            statistics.median(self._latencies) > SLOWER * self._before_s
+            or statistics.fmean(self._latencies) > SLOWER * self._mean_before_s
         )
 
     def proof(self) -> tuple[str, Mapping[str, float]]:
