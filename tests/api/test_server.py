@@ -267,7 +267,8 @@ def test_schemathesis_finds_nothing(server, tmp_path, breadth):
         *('--exclude-path', '/events', '--exclude-checks', 'positive_data_acceptance'),
         *('--suppress-health-check', 'all', '--generation-database', 'none', '--no-shrink'),
     ]
-    environment = {**os.environ, 'NO_COLOR': '1'}
+    hooks = str(Path(__file__).with_name('fuzz_hooks.py'))
+    environment = {**os.environ, 'NO_COLOR': '1', 'SCHEMATHESIS_HOOKS': hooks}
     run = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
     assert run.returncode == 0, run.stdout[-8000:]
     assert server.team.ledger.requests

@@ -25,7 +25,6 @@ pytestmark = [
 ]
 
 MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
-CLI_CRASH = 'on rare occasions, a command crashes in a native thread while it subscribes'
 SHORT = """
 title: two looks and the death of the leader
 team: warehouse
@@ -196,7 +195,6 @@ def standing(muster, tmp_path):
     assert process.returncode == 0
 
 
-@pytest.mark.rerun_once(cause=CLI_CRASH)
 def test_a_running_team_is_found_and_takes_work(muster, standing, tmp_path):
     assert standing.poll() is None
     team = json.loads(muster('status', '--json').stdout)
@@ -239,7 +237,6 @@ def test_a_robot_that_dies_under_up_is_started_again(muster, standing):
     pytest.fail(f'g1_3 did not come back: {team}')
 
 
-@pytest.mark.rerun_once(cause=CLI_CRASH)
 def test_the_tutorial_goes_as_it_says(muster, standing):
     """Its part with a team, word for word: `...` stands for what differs from run to run."""
     page = (DOCS / 'tutorial.md').read_text(encoding='utf-8')

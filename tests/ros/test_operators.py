@@ -45,7 +45,7 @@ def test_why_is_told_by_the_leader_while_a_task_waits_and_by_anybody_afterwards(
     text = hall.read_text().replace('bounds: [-1, -2, 6, 2]', 'bounds: [-1, -2, 12, 2]')
     text = text.replace('lanes:', '  far: {x: 10.0, y: 0.0}\nlanes:\n  - [east, far]')
     hall.write_text(text)
-    leader = start_all(robots, wire)
+    start_all(robots, wire)
     asked(wire, TaskRequest.CLOSE_LANE, lane_from='far', lane_to='east')
     late = ResourceObserver(wire.node)
     wire.until(lambda: late.closed_lanes == {('east', 'far')}, 'latecomers hear of the lane')
@@ -56,10 +56,13 @@ def test_why_is_told_by_the_leader_while_a_task_waits_and_by_anybody_afterwards(
     told: list[ExplainTask.Response] = []
 
     def is_ruled_out() -> bool:
-        told.append(ask(wire, leader, task_id))
+        # A leader hands over if its body is slow to report, so the first one may not stay.
+        wire.until(lambda: agreed_leader(wire), 'a leader that all follow')
+        told.append(ask(wire, agreed_leader(wire), task_id))
         return len(told[-1].explanation.refusals) == len(ALL)
 
     wire.until(is_ruled_out, 'an auction without offers')
+    leader = agreed_leader(wire)
     assert (told[-1].found, told[-1].is_leader, told[-1].answered_by) == (True, True, leader)
     waiting = told[-1].explanation
     assert set(refusals(waiting).values()) == {'there is no way to it on the roadmap'}

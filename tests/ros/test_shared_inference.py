@@ -85,6 +85,8 @@ class Pair:
 def pair(wire: Wire, tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Pair]:
     one = Pair(wire, tmp_path, getattr(request, 'param', 'predicted'))
     try:
+        # Until r1 has discovered r2, it counts r2 as refusing. Only r2 has this ladder.
+        wire.until(lambda: one.ask(0.0, 0.0, 0.0, ladder='twice').outputs, 'r2 is found')
         yield one
         for process in one.processes:
             process.send_signal(signal.SIGTERM)
@@ -140,7 +142,6 @@ def test_a_model_in_parts_is_answered_by_robots_that_have_them_though_one_fails(
 
 
 def test_rows_go_through_the_parts_in_micro_batches(pair: Pair) -> None:
-    pair.wire.until(lambda: pair.ask(0.0, 0.0, 0.0, ladder='twice').outputs, 'r2 is found')
     rows = Tensor(shape=[5, 3], values=[float(row) for row in range(5) for _ in range(3)])
     request = Infer.Request(ladder='twice|sums', inputs=[rows], within_s=20.0, micro_batches=3)
     future = pair.clients[0].call_async(request)

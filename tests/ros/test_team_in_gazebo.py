@@ -93,7 +93,7 @@ def test_a_scenario_is_played_with_the_faults_that_need_no_physics(
 def test_people_walk_are_sensed_and_turn_round_before_a_robot(
     wire: Wire, team_file: Path, tmp_path: Path
 ) -> None:
-    furnish(team_file, 'people: [{places: [west, east], rests_s: 0}]')
+    furnish(team_file, 'people: [{places: [east, west], rests_s: 0}]')
     sensed: list[float] = []
     wire.node.create_subscription(
         PoseArray,

@@ -246,8 +246,12 @@ class RobotProcesses:
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        for robot in list(self._running):
+        for robot, process in list(self._running.items()):
+            status = process.poll()
             self.kill(robot)
+            # pytest shows this output only if the test has failed.
+            print(f'{robot} was running' if status is None else f'{robot} had ended with {status}')
+            print(*self.log_file(robot).read_text(errors='replace').splitlines()[-15:], sep='\n')
 
     def only(self, robot: str) -> None:
         """Make it a team of one."""
