@@ -103,7 +103,8 @@ def estop_figures(open_page: Callable[[str], Any], rounds: int) -> dict[str, flo
             if stop is by_click:
                 page = open_page(answer('dashboard', '--port', '0')['address'])
                 page.get_by_role('tab', name='Robots').click()
-                page.get_by_text(ROBOTS[-1]).first.wait_for(timeout=1000 * PATIENCE_S)
+                row = page.get_by_text(ROBOTS[-1]).filter(visible=True)  # hidden tabs name it too
+                row.first.wait_for(timeout=1000 * PATIENCE_S)
             for _ in range(rounds):
                 bodies.until_walking()
                 stop()
