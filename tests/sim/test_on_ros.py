@@ -26,15 +26,16 @@ from muster_msgs.srv import InjectFailure
 from nav_msgs.msg import Odometry
 from rcl_interfaces.msg import Parameter, ParameterType, ParameterValue
 from rcl_interfaces.srv import SetParameters
-from rclpy.experimental import EventsExecutor
 from rclpy.qos import DurabilityPolicy, QoSProfile, qos_profile_sensor_data
 from rosgraph_msgs.msg import Clock
 from sensor_msgs.msg import BatteryState, Imu, JointState
 from std_msgs.msg import Bool, Float32MultiArray, UInt8MultiArray
 from std_srvs.srv import SetBool, Trigger
 
+from muster.client.ros.executor import ClientExecutor
 from muster.client.ros.readings import seconds
 from muster.ros.base import names
+from muster.ros.base.nodes import BaseNode
 
 PROGRAM = str(Path(sys.executable).with_name('muster_sim'))
 pytestmark = [pytest.mark.ros, pytest.mark.physics]
@@ -69,7 +70,7 @@ class Probe:
         self.simulator = subprocess.Popen(
             [PROGRAM, '--team', str(team), *options], stderr=subprocess.PIPE, text=True
         )
-        self.node = rclpy.create_node('probe')
+        self.node = BaseNode('probe')
         self.newest: dict[str, Any] = {}
         self.counts: dict[str, int] = {}
         for name, kind in TOPICS.items():
@@ -81,7 +82,7 @@ class Probe:
         self._clients = {inject: self.node.create_client(InjectFailure, inject)}
         self._command: Twist | None = None
         self.node.create_timer(0.05, self._publish)
-        self._executor = EventsExecutor()
+        self._executor = ClientExecutor(self.node.context)
         self._executor.add_node(self.node)
 
     def close(self) -> None:
@@ -96,7 +97,7 @@ class Probe:
         while not condition():
             assert time.monotonic() < deadline, f'waited in vain for {what}'
             assert self.simulator.poll() is None, self.simulator.communicate()[1]
-            self._executor.spin_once(timeout_sec=0.1)
+            self._executor.serve(0.1)
 
     def end_simulator(self, number: signal.Signals) -> str:
         """Send it a signal, and go on talking to it until it is gone; returns its last words."""
@@ -104,7 +105,7 @@ class Probe:
         deadline = time.monotonic() + DEADLINE_S
         while self.simulator.poll() is None:
             assert time.monotonic() < deadline, 'the simulator does not end'
-            self._executor.spin_once(timeout_sec=0.1)
+            self._executor.serve(0.1)
         return self.simulator.communicate(timeout=DEADLINE_S)[1]
 
     def call(self, kind: type, service: str, request: object) -> Any:
