@@ -58,8 +58,12 @@ def test_a_killed_squads_work_goes_to_another(
     first = the_task(wire).robot
     doomed = next(robot for robot, squad in SQUADS.items() if squad == first)
     assert (tmp_path / doomed / 'groups' / 'trio').is_dir(), 'the team has a log of its own'
+    wire.until(lambda: bodies[doomed].is_moving, 'its robot on the way')
     robots.kill(doomed)
     wire.until(lambda: squads_alive(wire) == set(SQUADS.values()) - {first}, 'the loss is seen')
+    # The dead robot still holds the floor up to the goal, until an operator has taken it away.
+    clear = TaskRequest(request_id='clear', operation=TaskRequest.CLEAR_FLOOR, robot=doomed)
+    assert wire.ask(clear).accepted
     wire.until(lambda: the_task(wire).state == Task.DONE, 'the task done')
     assert the_task(wire).robot in set(SQUADS.values()) - {first}
     assert the_task(wire).attempt > 1

@@ -99,3 +99,22 @@ def test_a_team_without_traffic_control_refuses(monkeypatch: pytest.MonkeyPatch)
     answer = run.operators.answers['alice/1']
     assert not answer.accepted
     assert 'until every robot has run a release with traffic control' in answer.reason
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.parametrize('after_s', [2.0, 3.5])
+def test_floor_that_is_cleared_soon_after_a_death_stays_free(squads: int, after_s: float) -> None:
+    run = team_run(squads, SUBMITTED_AT + 35.0)
+    go = TaskSpec(kind='go_to', stops=(Stop(place='goal'),), robot='walker')
+    dead = run.robots['dead'].body
+
+    def carry_away_and_clear() -> None:
+        dead.carried_to(Pose2D(13.0, 3.0))
+        run.traffic.crowd.appears('dead', dead.pose)
+        run.operators.ask(ClearFloor('clear', 'dead'))
+
+    run.agenda.at(DIES_AT + after_s, carry_away_and_clear)
+    run.agenda.at(SUBMITTED_AT, lambda: run.operators.ask(Submit('go', go)))
+    assert run.run().violation == ''
+    assert run.operators.answers['clear'].accepted
+    assert run.ledger.tasks[run.operators.answers['go'].task_id].state is TaskState.DONE

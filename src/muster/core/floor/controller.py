@@ -63,6 +63,7 @@ class TrafficController:
         self._now = now
         for robot, hold in holds.items():
             self._admit(robot, hold, now)
+            self.walkers[robot].was_recorded = True
 
     def expect(self, starts: Mapping[RobotId, Pose2D], now: float) -> None:
         """Begin on a floor of which the ledger knows nothing. No floor is given out until all
@@ -87,6 +88,7 @@ class TrafficController:
         before, walker.request = walker.request, request
         was_silent, walker.is_silent = walker.is_silent, False
         walker.heard_at, walker.can_make_room = now, report.can_make_room
+        walker.was_recorded = False
         if walker.is_acknowledged:
             walker.number, walker.granted = request.number, ()
         elif not walker.granted:  # it has restarted, and the last grant is not for this process
@@ -139,6 +141,9 @@ class TrafficController:
         self.dispatcher.round(now, is_settling)
         changed: dict[RobotId, Hold] = {}
         for walker in self.walkers.values():
+            if walker.was_recorded and walker.name not in recorded:
+                continue  # it is forgotten once it is silent, unless it reports again
+            walker.was_recorded = walker.name in recorded
             strip = None
             if walker.is_acknowledged and not walker.is_silent:
                 strip = self._extend(walker) if walker.is_led else self._follow_path(walker, now)

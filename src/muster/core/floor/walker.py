@@ -35,6 +35,9 @@ class Walker:
     """The floor of grants that the robot has not acknowledged."""
     shapes: list[tuple[list[complex], float]] = field(default_factory=list)
     """The lines and rooms of all floor that it may be on."""
+    was_recorded: bool = False
+    """The ledger has had a record of it since its last report. If that record is gone, an operator
+    has cleared its floor."""
 
     is_led: bool = False
     """It follows a planned route. Otherwise its skill steers."""
