@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
 from collections.abc import Iterator
 from contextlib import closing
@@ -36,7 +37,15 @@ START = RobotStart('g1_2', (0.0, 0.0, 0.0), policy_address='\0unused')
 
 
 @pytest.fixture
-def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[World]:
+def last_core(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    """Every starvation uses the same core. Two at once leave it no pause, and both robots fall."""
+    with (tmp_path_factory.getbasetemp().parent / 'last_core.lock').open('w') as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
+@pytest.fixture
+def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, last_core: None) -> Iterator[World]:
     """With the robot's process, started as a team starts it."""
     monkeypatch.setenv('ROS_DOMAIN_ID', f'test{os.getpid()}')  # only a part of the address here
     team_file = find_config('onboard', 'teams')
