@@ -67,6 +67,13 @@ def test_teams_with_only_odometry_do_all_their_work_under_faults(breadth, part):
         assert result.bites or not case.faults
 
 
+@pytest.mark.soak
+def test_a_queue_for_a_long_dead_end_holds_up_nobody_for_long():
+    case = draw_case(175, None, 60.0, False)
+    result = run_case(case)
+    assert (result.violation, result.tasks) == ('', {'DONE': len(case.tasks)})
+
+
 def test_a_contact_is_found_and_shrunk_to_the_robots_and_the_task_that_make_it(monkeypatch):
     """The third robot, two of the tasks and the fault have no part in it."""
     monkeypatch.setattr(Avoidance, 'choose', lambda self, here, wanted, around: wanted)

@@ -57,6 +57,24 @@ def closet():
     return world | {'lanes': [['west', 'before'], ['before', 'east']]}
 
 
+def dead_end():
+    """Two halls with a one-lane corridor between them. A one-lane spur of 9 m leads from the
+    eastern hall to `end`."""
+    solids = [(6, 0, 12, 2.4), (6, 3.6, 12, 6), (0, 6, 13.4, 15), (14.6, 6, 18, 15)]
+    boxes = [
+        {'name': f'b{n}', 'center': [(x + u) / 2, (y + v) / 2], 'size': [u - x, v - y, 1.6]}
+        for n, (x, y, u, v) in enumerate(solids)
+    ]
+    places = {'west': (1, 3), 'middle': (9, 3), 'fork': (14, 3), 'east': (17, 3), 'end': (14, 14)}
+    return {
+        'name': 'w',
+        'bounds': [0, 0, 18, 15],
+        'boxes': boxes,
+        'places': {name: {'x': x, 'y': y} for name, (x, y) in places.items()},
+        'lanes': [['west', 'middle'], ['middle', 'fork'], ['fork', 'east'], ['fork', 'end']],
+    }
+
+
 def hall(columns, rows):
     """Open floor with places `pX_Y`, 2 m apart."""
     cells = list(itertools.product(range(columns), range(rows)))

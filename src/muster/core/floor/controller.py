@@ -331,8 +331,9 @@ class TrafficController:
         """A robot that is near a skill's path, or will be."""
         others = {one.name: one for one in self._others(walker)}
         plan = self._table.plans[walker.name]
-        steering = [x for x in others.values() if x.path and not (x.is_led or x.is_silent)]
-        for other in steering if walker.path else ():
+        heard = (x for x in others.values() if x.path and not x.is_silent)
+        unplanned = (x for x in heard if not (x.is_led and self.dispatcher.serves_goals(x)))
+        for other in unplanned if walker.path else ():
             if self._touch(walker.path, WIDE_M, other.path, WIDE_M):
                 return other
         for step in (x for own in plan if own.is_held for x in own.conflicts):
@@ -356,6 +357,11 @@ class TrafficController:
         for before, step in zip(plan[held - 1 :], plan[held:], strict=False):
             if metres > AHEAD_M or before is last:
                 break
+            if self._now + metres / walker.request.speed < step.not_before:
+                ahead = (x.robot for one in plan[held:] for x in self._table.ahead_of(one))
+                walker.waits_for = next(ahead, '')
+                if walker.waits_for:
+                    break
             first = next(self._table.ahead_of(step), None)
             walker.waits_for = (
                 first.robot if first else self._in_the_way(walker, (step.a, step.b), TRACK_M, True)

@@ -19,6 +19,7 @@ import numpy as np
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats, Segment, is_near, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, ON_LANE_S, FloorGraph
+from muster.core.floor.long_waits import PULL, waiting_query, with_waits_beside_lanes
 from muster.core.floor.search import MOST_VISITS, Query, Search
 from muster.core.floor.timetable import Step, Timetable
 from muster.core.floor.walker import Walker
@@ -47,8 +48,8 @@ STUCK_S = 5.0
 """[s] without a route, after which all who stand on lanes make room."""
 OWN_WAY_S = 3.0
 """[s] for which a skill steers if the graph has no route to its goal."""
-PULL = 1.5
-"""Seconds that a waiting robot walks in order to be one second nearer to its goal."""
+MOVE_UP_S = 15.0
+"""[s] between looks for a waiting spot that is nearer to the goal."""
 IN_THE_WAY_S = 500.0
 """The cost of waiting on a route that is to be cleared."""
 NOT_PARKING_S = 50.0
@@ -160,15 +161,16 @@ class Dispatcher:
 
     def _mend(self, walker: Walker, may_search: bool) -> None:
         """Replace a plan that leads through a robot which will not move."""
-        steps = None
+        query, steps = None, None
         if may_search and walker.can_be_led and self.serves_goals(walker):
             self._retime(walker.name)
+            self._restore_order(walker)
             if (query := self._query(walker)) is not None:
                 steps = self._search(query)
-        if steps is None:
+        if query is None or steps is None:
             self.drop_plan(walker)
         else:
-            self._adopt(walker, steps)
+            self._adopt(walker, query, steps)
             if walker.name in self._table.stranded():
                 self.drop_plan(walker)
 
@@ -193,7 +195,10 @@ class Dispatcher:
         table.retime(self._now, dict.fromkeys(table.plans.keys() - {walker.name}, pause_s))
         query, by = self._query(walker), before[walker] - GAIN_S
         steps = self._search(replace(query, by=by), REVIEW_VISITS) if query is not None else None
-        if steps and any(x.stay_s is not None and x.b == plan[index].b for x in steps):
+        if query and steps and any(x.stay_s is not None and x.b == plan[index].b for x in steps):
+            steps = with_waits_beside_lanes(self._graph, self._search, query, steps)
+            for step in steps:
+                step.not_before -= pause_s
             table.replace(walker.name, held, steps)
             table.retime(self._now, {})
             losses = {one: at - before[one] for one, at in self._arrivals().items()}
@@ -217,6 +222,8 @@ class Dispatcher:
         if not self._connects(rest, walker.goals, open_floor):
             walker.must_steer_until, walker.checks_at = self._now + OWN_WAY_S, -math.inf
             return
+        if walker.waits_for_goals != walker.goals:
+            self._restore_order(walker)
         is_taken = self._is_taken_by_crew(walker)
         query = None if is_taken or walker.request.waits else self._query(walker)
         if query is None:
@@ -230,6 +237,24 @@ class Dispatcher:
             walker.plans_at += min(2.0, (self._now - walker.fails_since) / 5)
             self._wait(walker, open_floor[0], way)
             self._clear_lanes(walker, way)
+
+    def _restore_order(self, walker: Walker) -> None:
+        """Drop the plans of robots that asked later and are to stay at one of a robot's goals,
+        unless they get there before it could."""
+        for other in self._walkers.values():
+            end = self._table.plans[other.name][-1]
+            if other.wants_since <= walker.wants_since or end.is_held:
+                continue
+            if self._claims(other, walker.stops) and not self._is_movable(other):
+                query = self._rest_query(walker)
+                metres, spots = self._to(end.b, query), self._spots_at(query.start, query.level)
+                if any(query.at + metres[spot] / query.speed < end.ends for spot in spots):
+                    self.drop_plan(other)
+
+    def _claims(self, walker: Walker, goals: Sequence[complex]) -> bool:
+        """Whether a robot's plan ends with a long stay at one of some goals."""
+        end, spacing_m = self._table.plans[walker.name][-1].b, self._graph.config.spacing_m
+        return walker.stays_long and any(abs(end - goal) < spacing_m for goal in goals)
 
     def _lead(self, walker: Walker, query: Query) -> list[Segment] | None:
         """Give a robot a plan through its goals. If that fails, return the route that it needs."""
@@ -247,7 +272,7 @@ class Dispatcher:
                 break
         if steps is None:
             return way
-        self._adopt(walker, steps)
+        self._adopt(walker, query, steps)
         return None
 
     def _drop_if_stale(self, walker: Walker) -> None:
@@ -257,7 +282,8 @@ class Dispatcher:
             self.drop_plan(walker)
             walker.plans_at = plans_at
 
-    def _adopt(self, walker: Walker, steps: list[Step]) -> None:
+    def _adopt(self, walker: Walker, query: Query, steps: list[Step]) -> None:
+        steps = with_waits_beside_lanes(self._graph, self._search, query, steps)
         held = self._table.held(walker.name)
         last = self._table.plans[walker.name][held - 1]
         is_there = all(step.stay_s is None for step in steps)
@@ -280,22 +306,20 @@ class Dispatcher:
         walker.is_beside = (
             is_close and plan[0].a == plan[-1].b and abs(plan[0].a - goal) < BESIDE_M
         )
-        is_new = walker.waits_for_goals != walker.goals
+        is_due = walker.waits_for_goals != walker.goals or self._now >= walker.moves_up_at
         is_far = is_close and abs(plan[-1].b - goal) >= BESIDE_M
-        if not (is_new or is_far or end is None or end in in_the_way or self._is_on_lane(end)):
+        if not (is_due or is_far or end in in_the_way or self._graph.is_on_lane(end)):
             return
+        walker.moves_up_at = self._now + MOVE_UP_S
         self._retime(walker.name)
         query, rest_s = self._rest_query(walker), self._graph.rest_s
-        pull = (3 * PULL if is_close else PULL) / query.speed
 
-        def cost(spot: int) -> float:
-            if spot < 0:
-                return math.inf
-            harm_s = 0.0 if is_close else rest_s[spot] + IN_THE_WAY_S * (spot in in_the_way)
-            return harm_s + pull * min(to_goal[spot], 1e4)
+        def harm_s(spot: int) -> float:
+            if is_close:
+                return 2 * PULL * min(to_goal[spot], 1e4) / query.speed
+            return rest_s[spot] + IN_THE_WAY_S * (spot in in_the_way)
 
-        estimate = np.minimum(to_goal, 1e4) / query.speed
-        steps = self._search(replace(query, rest_s=cost, to_rest_s=estimate.tolist()))
+        steps = self._search(waiting_query(query, to_goal, harm_s))
         if steps is None:
             self._drop_if_stale(walker)
             return
@@ -308,9 +332,6 @@ class Dispatcher:
         """Whether the end of its plan is where it merely waits."""
         end = self._table.plans[walker.name][-1]
         return walker.can_be_led and not (walker.stays_long and walker.goals[-1:] == [end.b])
-
-    def _is_on_lane(self, spot: int | None) -> bool:
-        return spot is None or self._graph.rest_s[spot] >= ON_LANE_S / 2
 
     def _blockers(self, walker: Walker, steps: Sequence[Step]) -> list[Walker]:
         """The robots whose plans end in the way of some steps before those are taken."""
@@ -335,9 +356,11 @@ class Dispatcher:
         """Make room for a robot that has failed to get a plan, now that it steps aside itself."""
         blockers = self._ending_on(way, self._graph.config.spacing_m + 0.01)
         if self._now - walker.fails_since > STUCK_S:
-            spot_at, plans = self._graph.spot_at, self._table.plans
+            graph, plans = self._graph, self._table.plans
             others = (x for x in self._walkers.values() if x not in blockers)
-            blockers += (x for x in others if self._is_on_lane(spot_at.get(plans[x.name][-1].b)))
+            blockers += (
+                x for x in others if graph.is_on_lane(graph.spot_at.get(plans[x.name][-1].b))
+            )
         self._make_room([one for one in blockers if one is not walker], way)
 
     def _make_room(
@@ -465,15 +488,14 @@ class Dispatcher:
 
     def _fixed(self, walker: Walker) -> list[Step]:
         """The steps at which other robots will stay for long, as far as they concern a robot."""
-        fixed, spacing_m = [], self._graph.config.spacing_m
+        fixed = []
         for other in self._walkers.values():
             plan = self._table.plans[other.name]
             if other is walker or self._is_movable(other):
                 continue
-            is_claim = any(abs(plan[-1].b - goal) < spacing_m for goal in walker.goals)
             if other.is_silent:
                 fixed += plan
-            elif plan[-1].is_held or (is_claim and other.stays_long):
+            elif plan[-1].is_held or self._claims(other, walker.goals):
                 fixed.append(plan[-1])
         return fixed
 

@@ -214,6 +214,10 @@ class FloorGraph:
 
     # Queries
 
+    def is_on_lane(self, spot: int | None) -> bool:
+        """Whether a robot on a spot blocks a lane. None stands for a point off the graph."""
+        return spot is None or self.rest_s[spot] >= ON_LANE_S / 2
+
     def _conflicts(self, a: complex, b: complex, reach_m: float) -> dict[int, bool]:
         keys = np.array(self._within(a, b, reach_m + TOLERANCE_M), dtype=np.intp)
         at_end = np.abs(b - feet(b, self._a[keys], self._b[keys])) < reach_m + TOLERANCE_M

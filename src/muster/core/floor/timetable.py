@@ -40,6 +40,8 @@ class Step:
     is_held: bool = False
     stay_s: float | None = None
     """The expected stay at its end, if that is the robot's last goal."""
+    not_before: float = -math.inf
+    """The time until which its robot waits at its start, so that it does not wait on a lane."""
     ends: float = 0.0
     leaves: float = math.inf
     """When the robot leaves its end."""
@@ -149,7 +151,7 @@ class Timetable:
             ready[robot] = at + (last[robot].stay_s or 0.0) + late.get(robot, 0.0)
         waiting.sort(key=lambda step: step.starts)
         for step in waiting:
-            starts = ready[step.robot]
+            starts = max(ready[step.robot], step.not_before)
             for other in step.conflicts:
                 if other.ends + HEADWAY_S > starts:
                     starts = other.ends + HEADWAY_S

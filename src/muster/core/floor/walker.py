@@ -51,6 +51,8 @@ class Walker:
     """When it is next checked whether its skill may steer."""
     waits_for_goals: list[complex] = field(default_factory=list)
     """The goals for which its plan leads to a waiting spot."""
+    moves_up_at: float = -math.inf
+    """When it next looks for a better waiting spot."""
     reviews: int = 0
     yielded_s: float = 0.0
     """By how much its present plan has been delayed in favour of others."""
