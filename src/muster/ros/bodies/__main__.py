@@ -25,7 +25,7 @@ from muster.core.types import ConfigurationError
 from muster.ros.bodies import link
 from muster.ros.bodies.node import BodyNode
 from muster.runtime.files.share import find_config
-from muster.runtime.files.team_file import read_team
+from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.processes.companion import Companion
 from muster.runtime.processes.dds_profile import robot_environment
 
@@ -39,11 +39,15 @@ def main() -> int:
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: stopping.set())
     try:
-        node = _node(options.team, options.robot)
+        team, _ = read_team(find_config(options.team, 'teams'))
+        node = _node(team, options.robot)
     except ConfigurationError as error:
         print(error, file=sys.stderr)
         return os.EX_CONFIG
     settings = {'model': options.model, 'interface': options.interface, 'domain': options.domain}
+    if options.model == 'unitree_g1':
+        entry = next(one for one in team.robots if one.name == options.robot)
+        settings['options'] = {'walking_states': entry.walking_states}
     node.link = companion = Companion(link.MODULE, settings)
     executor = SingleThreadedExecutor()
     executor.add_node(node)
@@ -61,8 +65,7 @@ def main() -> int:
     return os.EX_SOFTWARE
 
 
-def _node(team_name: str, robot: str) -> BodyNode:
-    team, _ = read_team(find_config(team_name, 'teams'))
+def _node(team: Team, robot: str) -> BodyNode:
     known = [one.name for one in team.robots]
     if robot not in known:
         raise ConfigurationError(

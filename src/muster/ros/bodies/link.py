@@ -137,7 +137,7 @@ def main() -> int:
     parent, settings = join_parent()
     maker = MAKERS[settings['model']]
     try:
-        robot = maker(settings['interface'], settings['domain'])
+        robot = maker(settings['interface'], settings['domain'], **settings.get('options', {}))
     except ConfigurationError as error:
         print(error, file=sys.stderr)
         return os.EX_CONFIG

@@ -7,12 +7,14 @@
 from __future__ import annotations
 
 import socket
+from collections.abc import Collection
 from typing import Any, ClassVar
 
 import psutil
 
 from muster.core.types import ConfigurationError
 from muster.ros.bodies.maker import Record, Velocity, import_library
+from muster.runtime.files.team_file import G1_NOT_WALKING
 
 REMEDY = "install unitreerobotics/unitree_sdk2_python from the maker's GitHub repository"
 INTERNAL_NETWORK = '192.168.123.'
@@ -21,8 +23,9 @@ CALL_TIMEOUT_S = 0.1
 send a command after its time."""
 FALLEN_RAD = 1.0
 """[rad] of roll or pitch. The G1 does not report falls."""
-NOT_WALKING = {0: 'zero torque', 1: 'damping', 3: 'sitting'}
-"""By the id of the state in the robot's state machine."""
+WALKING_STATES = frozenset({200, 500, 501, 801})
+"""The ids in the robot's state machine in which it follows velocities: main control of older
+firmware, walking, walking with a waist of three joints, and running."""
 _UNANSWERED = (3102, 3104)
 """Error codes of the client: not sent, and timed out."""
 
@@ -32,7 +35,8 @@ class UnitreeG1:
 
     COMMANDS_EXPIRE: ClassVar[bool] = True
 
-    def __init__(self, interface: str, domain: int) -> None:
+    def __init__(self, interface: str, domain: int, walking_states: Collection[int] = ()) -> None:
+        self._walking_states = WALKING_STATES.union(walking_states)
         self._channel = import_library('unitree_sdk2py.core.channel', REMEDY)
         loco = import_library('unitree_sdk2py.g1.loco.g1_loco_client', REMEDY)
         if not hasattr(loco.LocoClient, 'GetFsmId'):
@@ -80,9 +84,14 @@ class UnitreeG1:
                 f'the G1 does not answer on {self._interface} (error {code}); check that it is '
                 'on, and not in debug mode'
             )
-        if state in NOT_WALKING:
-            return f'the G1 is in its {NOT_WALKING[state]} state; put it into its walking mode'
-        return ''
+        if state in self._walking_states:
+            return ''
+        if doing := G1_NOT_WALKING.get(state):
+            return f'the G1 is in state {state} ({doing}); put it into its walking mode'
+        return (
+            f'the G1 is in state {state}, which is not known to walk; put it into its walking '
+            "mode, or add the state to the robot's walking_states in the team file"
+        )
 
 
 def _internal_interface() -> str:

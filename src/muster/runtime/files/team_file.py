@@ -85,6 +85,18 @@ class BodyBounds(Strict):
     """[m/s^2] with which the body can always brake."""
 
 
+G1_NOT_WALKING = {
+    0: 'zero torque',
+    1: 'damping',
+    2: 'squatting',
+    3: 'sitting',
+    4: 'standing with locked joints',
+    702: 'getting up',
+    706: 'squatting or rising from a squat',
+}
+"""The states of a Unitree G1 that are known not to walk, by id."""
+
+
 class RobotEntry(Strict):
     """One robot."""
 
@@ -112,6 +124,8 @@ class RobotEntry(Strict):
     """In a simulation, the ladder that its own process walks by; empty: the simulator's."""
     ladders: tuple[str, ...] | None = None
     """Ladder files that its inference node serves; left out, the team's."""
+    walking_states: tuple[Annotated[int, Field(ge=0)], ...] = ()
+    """Further ids of a real G1's state machine in which it follows velocity commands."""
 
     @property
     def own_motion(self) -> dict[str, float]:
@@ -304,6 +318,13 @@ class Team(Strict):
         for number, robot in enumerate(self.robots):
             if robot.motion is not None and (flaw := self.motion_of(robot).flaw):
                 yield f'robots[{number}].motion: {flaw}'
+            if robot.walking_states and robot.model != 'unitree_g1':
+                yield f'robots[{number}].walking_states is only for a unitree_g1; remove it'
+            for state in sorted(G1_NOT_WALKING.keys() & robot.walking_states):
+                yield (
+                    f'robots[{number}].walking_states has {state} ({G1_NOT_WALKING[state]}), in '
+                    'which a G1 cannot walk; remove it'
+                )
             if robot.squad == self.team or robot.squad.startswith(f'{self.team}_'):
                 yield (
                     f'robots[{number}].squad is {robot.squad!r}, but {self.team!r} and names that '

@@ -1,0 +1,87 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A G1 is fit only in a state that is known to walk. Unitree's library is replaced by a mock."""
+
+import os
+import subprocess
+import sys
+from unittest.mock import MagicMock
+
+import pytest
+from muster_msgs.msg import BodyLimits
+
+from muster.core.types import ConfigurationError
+from muster.ros.base import qos
+from muster.ros.bodies import unitree_g1
+from muster.runtime.files.team_file import read_team
+
+MOCK = """
+import sys
+from pathlib import Path
+from unittest.mock import MagicMock
+
+library = MagicMock(__spec__=None)
+library.LocoClient().GetFsmId = lambda: (0, int(Path(__file__).with_name('state').read_text()))
+for name in (
+    'core.channel', 'g1.loco.g1_loco_client', 'idl.unitree_go.msg.dds_', 'idl.unitree_hg.msg.dds_'
+):
+    sys.modules['unitree_sdk2py.' + name] = library
+"""
+
+
+def add_to_r2(team_file, fields):
+    team_file.write_text(team_file.read_text().replace('{name: r2,', f'{{name: r2, {fields},'))
+
+
+def test_only_states_that_are_known_to_walk_are_fit(monkeypatch):
+    library = MagicMock()
+    monkeypatch.setattr(unitree_g1, 'import_library', lambda name, remedy: library)
+    robot, fit = unitree_g1.UnitreeG1('lo', 0), set()
+    for state in (None, *range(1000)):
+        library.LocoClient().GetFsmId = lambda state=state: (0, state)
+        if not robot.check():
+            fit.add(state)
+    assert fit == {200, 500, 501, 801}
+
+
+@pytest.mark.parametrize(
+    'fields',
+    [
+        'walking_states: [802, 706]',
+        'walking_states: [-1]',
+        'walking_states: [run]',
+        'walking_states: [802], model: booster_t1',
+    ],
+)
+def test_a_team_file_cannot_add_a_state_that_does_not_walk(team_file, fields):
+    add_to_r2(team_file, fields)
+    with pytest.raises(ConfigurationError, match='walking_states'):
+        read_team(team_file)
+
+
+@pytest.mark.ros
+@pytest.mark.slow
+def test_a_body_node_is_fit_in_a_state_of_the_team_file_and_not_in_a_squat(
+    wire, team_file, tmp_path
+):
+    def enter(state):
+        (tmp_path / 'next').write_text(str(state))
+        (tmp_path / 'next').replace(tmp_path / 'state')
+
+    add_to_r2(team_file, 'walking_states: [802]')
+    (tmp_path / 'sitecustomize.py').write_text(MOCK)
+    enter(802)
+    paths = os.pathsep.join(filter(None, (str(tmp_path), os.environ.get('PYTHONPATH'))))
+    heard = []
+    wire.node.create_subscription(BodyLimits, '/r2/limits', heard.append, qos.SENSORS)
+    command = [sys.executable, '-m', 'muster.ros.bodies', 'unitree_g1', '--team', team_file]
+    command += ['--robot', 'r2', '--interface', 'lo']
+    with subprocess.Popen(command, env=os.environ | {'PYTHONPATH': paths}) as node:
+        try:
+            wire.until(lambda: heard and heard[-1].speed_factor == 1.0, 'a fit robot', 30)
+            enter(706)
+            wire.until(lambda: heard[-1].speed_factor == 0.0, 'an unfit robot')
+            assert '706' in heard[-1].reason
+        finally:
+            node.terminate()
