@@ -80,6 +80,8 @@ def test_a_controller_hears_needs_and_their_end_and_is_heard(bench):
     state = BuildingState(open_doors=['a'], shut_doors=['b'], lifts=['Lift1'], lift_levels=['L2'])
     bench.until(lambda: bench.status.lift_open_at, telling=[(states, state)])
     assert bench.status == BuildingStatus({'a': True, 'b': False}, {'Lift1': 'L2'})
+    bench.status.expire(time.monotonic())
+    assert bench.status == BuildingStatus({'a': False, 'b': False}, {'Lift1': ''})
 
 
 def test_open_rmf_is_asked_for_a_door(bench):

@@ -8,13 +8,15 @@ import dataclasses
 import pytest
 
 from muster.core.types import Outcome, Pose2D
+from muster.execution.authority import Authority
 from muster.execution.building_access import (
     DOOR_PATIENCE_S,
     LIFT_PATIENCE_S,
     BuildingAccess,
     Needs,
 )
-from muster.execution.skills import SkillStep, Twist2D
+from muster.execution.executor import SkillExecutor
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.runtime.files.world_file import World
 from muster.skills.carry_parcel import CarryParcel
 from muster_sim.scene.doors import PASSABLE
@@ -105,6 +107,31 @@ def test_a_lift_is_called_only_by_the_robot_that_has_leased_it(access):
     assert (step.command, access.is_held) == (Twist2D(), True)
     access.status.lift_open_at['lift'] = 'ground'
     assert access.let(SkillStep(WALK, path=UP), before, 'lift', 1.0).command == WALK
+
+
+@pytest.mark.parametrize(
+    ('here', 'path', 'doors', 'lifts'),
+    [
+        (Pose2D(6.2, 0, 0, 'ground'), UP, {}, {'lift': 'ground'}),
+        (Pose2D(3, 0, 3.1, 'top'), UP[2:], {'ward_door': True}, {}),
+    ],
+    ids=['lift', 'door'],
+)
+def test_a_body_does_not_walk_on_an_old_report_of_an_open_way(access, here, path, doors, lifts):
+    executor = SkillExecutor(HOUSE, {}, Authority(), HOUSE.one_at_a_time())
+    access.status = executor.building
+
+    def walks_at(now):
+        executor.step(BodyView(now, here, Twist2D(), 1.0, False), now)
+        return access.let(SkillStep(WALK, path=path), here, 'lift', now).command == WALK
+
+    walks_at(100.0)
+    access.status.hear(doors, lifts)
+    assert [walks_at(now) for now in (100.1, 102.0, 104.0, 139.0)] == [True, True, False, False]
+    access.status.hear(doors, lifts)
+    assert walks_at(139.1)
+    access.status.hear(doors, lifts)  # while the executor is not stepped
+    assert not walks_at(178.0)
 
 
 def test_a_ride_ends_on_its_level_although_the_attempt_was_stopped(access):

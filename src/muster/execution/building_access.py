@@ -13,7 +13,7 @@ from __future__ import annotations
 import dataclasses
 import itertools
 import math
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from muster.core.site.zones import Zones
@@ -35,6 +35,8 @@ LIFT_LATE_S = 20.0
 """[s] beyond the longest journey of a cabin, after which the team is told to avoid its lift."""
 LIFT_PATIENCE_S = 120.0
 """[s] of waiting for lifts without a ride, after which the attempt fails."""
+STATE_S = 3.0
+"""[s] after which a door or a lift whose state has not been repeated counts as shut."""
 
 
 @dataclass(frozen=True)
@@ -54,6 +56,27 @@ class BuildingStatus:
     is_door_open: dict[str, bool] = field(default_factory=dict)
     lift_open_at: dict[str, str] = field(default_factory=dict)
     """The level at which each lift stands open for this team; empty if at none."""
+    _doors_heard_at: dict[str, float] = field(default_factory=dict, compare=False, init=False)
+    _lifts_heard_at: dict[str, float] = field(default_factory=dict, compare=False, init=False)
+    _now: float = field(default=-math.inf, compare=False, init=False)
+
+    def hear(self, doors: Mapping[str, bool], lifts: Mapping[str, str]) -> None:
+        """Take a controller's report. It is dated to the last call of `expire`, so it never seems
+        newer than it is."""
+        self.is_door_open.update(doors)
+        self.lift_open_at.update(lifts)
+        self._doors_heard_at.update(dict.fromkeys(doors, self._now))
+        self._lifts_heard_at.update(dict.fromkeys(lifts, self._now))
+
+    def expire(self, now: float) -> None:
+        """Take the doors and lifts whose controllers have fallen silent to be shut."""
+        self._now = now
+        for door, heard_at in self._doors_heard_at.items():
+            if abs(now - heard_at) > STATE_S:
+                self.is_door_open[door] = False
+        for lift, heard_at in self._lifts_heard_at.items():
+            if abs(now - heard_at) > STATE_S:
+                self.lift_open_at[lift] = ''
 
 
 @dataclass(frozen=True)

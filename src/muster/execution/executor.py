@@ -188,6 +188,7 @@ class SkillExecutor:
         site_now = now if site_now is None else site_now
         execution, cleared = self.execution, self._authority.cleared(now)
         here = view.pose
+        self._access.status.expire(site_now)
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None

@@ -71,6 +71,5 @@ class BuildingLink:
             self._rmf.ask(needs)
 
     def _on_state(self, state: BuildingState) -> None:
-        self._status.is_door_open |= dict.fromkeys(state.open_doors, True)
-        self._status.is_door_open |= dict.fromkeys(state.shut_doors, False)
-        self._status.lift_open_at |= zip(state.lifts, state.lift_levels, strict=False)
+        doors = dict.fromkeys(state.open_doors, True) | dict.fromkeys(state.shut_doors, False)
+        self._status.hear(doors, dict(zip(state.lifts, state.lift_levels, strict=False)))

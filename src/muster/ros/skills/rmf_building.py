@@ -98,7 +98,7 @@ class RmfBuilding:
 
     def _on_door(self, state: Any) -> None:
         is_open = state.current_mode.value == self._doors.DoorMode.MODE_OPEN
-        self._status.is_door_open[state.door_name] = is_open
+        self._status.hear({state.door_name: is_open}, {})
 
     def _on_lift(self, state: Any) -> None:
         is_ready = (
@@ -108,4 +108,4 @@ class RmfBuilding:
             and state.current_mode
             not in (state.MODE_FIRE, state.MODE_OFFLINE, state.MODE_EMERGENCY)
         )
-        self._status.lift_open_at[state.lift_name] = state.current_floor if is_ready else ''
+        self._status.hear({}, {state.lift_name: state.current_floor if is_ready else ''})
