@@ -87,6 +87,23 @@ def test_a_driver_works_or_the_robot_says_why_not(wire: Wire, robots: RobotProce
     wire.until(lambda: wire.status['r1'].is_fit, 'a body that moves again')
 
 
+def test_a_robot_obeys_its_speed_limit(wire: Wire, robots: RobotProcesses) -> None:
+    text = robots.team_file.read_text()
+    robots.team_file.write_text(text.replace('{name: r1,', '{name: r1, max_speed: 0.25,'))
+    robots.only('r1')
+    robots.start('r1')
+    odometry, heard = Odometry(), []
+    odometry.header.frame_id = 'map'
+    repeat(wire, '/r1/odom', odometry)
+    wire.node.create_subscription(Twist, '/r1/cmd_vel', heard.append, qos.SENSORS)
+    wire.until(lambda: wire.team and wire.requests.get_subscription_count(), 'a leader')
+    spec = TaskSpec(kind='go_to', stops=[Stop(place='east')])
+    request = TaskRequest(request_id='one', spec=spec)
+    wire.node.create_timer(0.5, lambda: wire.requests.publish(request))
+    wire.until(lambda: sum(one.linear.x > 0.0 for one in heard) > 20, 'a walk')
+    assert max(math.hypot(x.linear.x, x.linear.y) for x in heard) == pytest.approx(0.25)
+
+
 def test_diagnostics_of_stock_drivers_are_read(wire: Wire, robots: RobotProcesses) -> None:
     robots.only('r1')
     (robots.team_file.parent / 'mine.yaml').write_text(

@@ -48,7 +48,7 @@ from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
 from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
-from muster.execution.speed_limit import within_speed_limit
+from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import traffic_of
 
@@ -90,6 +90,7 @@ class SkillExecutor:
     piloting : how skills walk on a robot that has a pilot.
     traffic : the aisles and waiting spots; by default those of the world.
     floor : the bounds on the body; None for one that takes up no room.
+    max_speed : [m/s] that no command exceeds.
     """
 
     def __init__(
@@ -101,6 +102,7 @@ class SkillExecutor:
         piloting: PilotAccess | None = None,
         traffic: tuple[Aisles, Spots | None] | None = None,
         floor: FloorConfig | None = None,
+        max_speed: float | None = None,
     ) -> None:
         self.execution: Execution | None = None
         """The attempt under way."""
@@ -112,6 +114,7 @@ class SkillExecutor:
         self._piloting = piloting
         self._places = {name: world.pose_of(name) for name in world.places}
         self._limited_roadmap = world.roadmap() if world.speed_limits else None
+        self._max_speed = math.inf if max_speed is None else max_speed
         self._fence = Fence()
         self._gate = Gate(zones, *(traffic or traffic_of(world)))
         self._access = BuildingAccess(world, zones)
@@ -213,6 +216,7 @@ class SkillExecutor:
             is_led=guard is not None and guard.is_led,
             is_goal_taken=guard is not None and guard.is_beside,
             piloting=self._piloting,
+            top_speed=min(view.top_speed, self._max_speed),
         )
         step = execution.step(view, now)
         if guard is not None:
@@ -244,6 +248,7 @@ class SkillExecutor:
         step = self._keep_lift_clear(self._use_building(step, here, cleared.zone, now), view)
         if self._limited_roadmap is not None:
             step = within_speed_limit(step, here, self._limited_roadmap)
+        step = no_faster_than(step, self._max_speed)
         return step if step.path is path else replace(step, path=path)
 
     def _use_building(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Holds a body to the speed limit of its lane, whatever its skill commands (no ROS in here)."""
+"""Holds a body to its own speed limit and that of its lane, whatever its skill commands."""
 
 from __future__ import annotations
 
@@ -16,13 +16,19 @@ from muster.execution.skills import SkillStep, Twist2D
 def within_speed_limit(step: SkillStep, here: Pose2D, roadmap: Roadmap) -> SkillStep:
     """The step with its linear velocity scaled down to the limit in the direction of travel."""
     command = step.command
-    speed = math.hypot(command.vx, command.vy)
-    if not speed:
+    if not (command.vx or command.vy):
         return step
     heading = here.yaw + math.atan2(command.vy, command.vx)
     towards = Pose2D(here.x + math.cos(heading), here.y + math.sin(heading))
-    share = roadmap.speed_limit(here, towards) / speed
-    if share >= 1.0:
+    return no_faster_than(step, roadmap.speed_limit(here, towards))
+
+
+def no_faster_than(step: SkillStep, limit: float) -> SkillStep:
+    """The step with its linear velocity scaled down to a limit [m/s]."""
+    command = step.command
+    speed = math.hypot(command.vx, command.vy)
+    if speed <= limit:
         return step
+    share = limit / speed
     slower = Twist2D(share * command.vx, share * command.vy, command.wz)
     return dataclasses.replace(step, command=slower)

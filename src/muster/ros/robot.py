@@ -148,6 +148,7 @@ class Robot:
             verifier,
             lambda records: self._coordinator.archive(records),
             config.floor.config if config.floor is not None else None,
+            config.max_speed,
         )
         if interfaces is not None:
             self._skills.use_nav2(interfaces)

@@ -22,7 +22,14 @@ from muster.core.types import ConfigurationError, GroupId, Pose2D, RobotId, Robo
 from muster.runtime.costs import load_costs, with_granted
 from muster.runtime.cron import next_cron
 from muster.runtime.files.floor import floor_of
-from muster.runtime.files.team_file import Allocation, Coordination, Motion, SkillEntry, Team
+from muster.runtime.files.team_file import (
+    Allocation,
+    Coordination,
+    Motion,
+    RobotEntry,
+    SkillEntry,
+    Team,
+)
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import floor_graph_of, traffic_of
 
@@ -85,6 +92,7 @@ def coordinator_config(
         trains=team.trains,
         robot_kind=team.robots[names.index(robot)].model,
         floor=floor_graph_of(world, FloorConfig(**team.body.model_dump())),
+        max_speed=team.robots[names.index(robot)].max_speed,
         aisles=aisles,
         spots=spots,
         starts={name: team.start_pose(name) for name in names},
@@ -142,10 +150,16 @@ def _profiles(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, RobotProfi
             squad=entry.squad,
             capabilities=capabilities[entry.name],
             quantities=entry.quantities,
-            motion=entry.own_motion,
+            motion=_own_motion(team, entry),
         )
         for entry in team.robots
     }
+
+
+def _own_motion(team: Team, robot: RobotEntry) -> dict[str, float]:
+    """The numbers in which a robot differs from the team, also because of its speed limit."""
+    speed = team.motion_of(robot).speed
+    return robot.own_motion | ({'speed': speed} if robot.max_speed is not None else {})
 
 
 def _with_granted(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, tuple[str, ...]]:

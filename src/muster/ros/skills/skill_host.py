@@ -48,6 +48,7 @@ class SkillHost:
     motion_timeout_s : [s] of ignored commands after which the body is unfit.
     piloting : how skills walk on a robot that has a pilot.
     floor : the bounds on the body, for the floor that it holds.
+    max_speed : [m/s] that no command exceeds.
     """
 
     def __init__(
@@ -64,10 +65,13 @@ class SkillHost:
         motion_timeout_s: Callable[[], float],
         piloting: Piloting | None = None,
         floor: FloorConfig | None = None,
+        max_speed: float | None = None,
     ) -> None:
         self.stepped_at = 0.0
         """Steady time of the newest step."""
-        self.executor = SkillExecutor(world, skills, authority, zones, piloting, floor=floor)
+        self.executor = SkillExecutor(
+            world, skills, authority, zones, piloting, floor=floor, max_speed=max_speed
+        )
         self._node = node
         self._body = body
         self._limits = limits

@@ -89,6 +89,7 @@ class SkillsNode(BaseLifecycleNode):
     verifier : of operators' signatures, if the team requires them.
     archive : queues records for the robot's archive.
     floor : the bounds on the body, for the floor that it holds.
+    max_speed : [m/s] that no command exceeds.
     """
 
     def __init__(
@@ -107,12 +108,14 @@ class SkillsNode(BaseLifecycleNode):
         verifier: Verifier | None = None,
         archive: Callable[[Archive], None] = lambda records: None,
         floor: FloorConfig | None = None,
+        max_speed: float | None = None,
     ) -> None:
         self.fuse = fuse
         super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
         declare(self, *PARAMETERS)
         self._world = world
         self._floor = floor
+        self._max_speed = max_speed
         self._skills = dict(skills)
         self._authority = authority
         self._event_log = event_log
@@ -214,6 +217,7 @@ class SkillsNode(BaseLifecycleNode):
             lambda: number(self, MOTION_TIMEOUT),
             self._piloting,
             self._floor,
+            self._max_speed,
         )
         if self._brake.is_pulled:
             self._host.freeze(STOPPED)

@@ -85,6 +85,8 @@ class BodyBounds(Strict):
     """[m/s^2] with which the body can always brake."""
 
 
+MEAN_OVER_TOP = 0.55 / 0.6
+"""The mean speed of a walk with its turns and stops, divided by its top speed."""
 G1_NOT_WALKING = {
     0: 'zero torque',
     1: 'damping',
@@ -124,6 +126,8 @@ class RobotEntry(Strict):
     """In a simulation, the ladder that its own process walks by; empty: the simulator's."""
     ladders: tuple[str, ...] | None = None
     """Ladder files that its inference node serves; left out, the team's."""
+    max_speed: float | None = Field(default=None, ge=0.1, le=10, allow_inf_nan=False)
+    """[m/s] that no command of any skill exceeds."""
     walking_states: tuple[Annotated[int, Field(ge=0)], ...] = ()
     """Further ids of a real G1's state machine in which it follows velocity commands."""
 
@@ -346,7 +350,10 @@ class Team(Strict):
 
     def motion_of(self, robot: RobotEntry) -> Motion:
         """How one robot moves: as the team does, but for what its entry names."""
-        return self.motion.model_copy(update=robot.own_motion)
+        motion = self.motion.model_copy(update=robot.own_motion)
+        if robot.max_speed is None or motion.speed <= MEAN_OVER_TOP * robot.max_speed:
+            return motion
+        return motion.model_copy(update={'speed': MEAN_OVER_TOP * robot.max_speed})
 
     def ladders_of(self, robot: RobotEntry | str) -> tuple[str, ...]:
         """The ladder files of a robot, given by its entry or its name, as the file writes them."""

@@ -23,7 +23,7 @@ HONOURED: Mapping[str, str] = {
     'retention learning body',
     'BodyBounds': 'radius_m pose_error_m reaction_s deceleration',
     'Retention': 'request_days',
-    'RobotEntry': 'name squad start level home capabilities quantities motion battery',
+    'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed',
     'Motion': 'speed battery_j idle_w walking_w battery_reserve charge_w charge_below',
     'SkillEntry': 'requires stops duration_s power_w needs tools interruptible',
     'Coordination': 'timing heartbeat_s election_min_s election_max_s report_s detection_s '
@@ -75,6 +75,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'walks_by': "muster's own navigator walks",
         'ladders': _NO_MODELS,
         'tier': _NO_PHYSICS,
+        'walking_states': 'bodies have no firmware',
     },
     'SkillEntry': {'ros': _NO_SERVERS},
     'World': {'stairs': 'they are walked like level floor'},

@@ -170,6 +170,7 @@ class ExecutorBody(SimulatedBody):
             config.zones,
             traffic=(config.aisles, config.spots),
             floor=config.floor.config if config.floor is not None else None,
+            max_speed=config.max_speed,
         )
         self._silent_since = None
         self._step()

@@ -104,6 +104,8 @@ class CoordinatorConfig:
     """Where bodies can stand and walk; None for bodies that take up no room."""
     starts: Mapping[RobotId, Pose2D] = field(default_factory=dict)
     """Where robots are taken to stand until they have reported for the first time."""
+    max_speed: float | None = None
+    """[m/s] to which this robot's skill executor limits every command."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:
