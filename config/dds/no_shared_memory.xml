@@ -15,4 +15,20 @@
       </propertiesPolicy>
     </rtps>
   </participant>
+  <!-- A datagram that is longer than the queue of a slow link is lost each time it is repeated.
+       Task lists are therefore sent in parts, which are repeated singly. -->
+  <data_writer profile_name="/team/tasks">
+    <propertiesPolicy>
+      <properties>
+        <property><name>fastdds.max_message_size</name><value>4096</value></property>
+      </properties>
+    </propertiesPolicy>
+  </data_writer>
+  <data_writer profile_name="/team/task_changes">
+    <propertiesPolicy>
+      <properties>
+        <property><name>fastdds.max_message_size</name><value>4096</value></property>
+      </properties>
+    </propertiesPolicy>
+  </data_writer>
 </profiles>

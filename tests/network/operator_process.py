@@ -23,10 +23,12 @@ SLICE_S = 0.02
 
 def main(pipe: Connection, robots: list[RobotId]) -> None:
     desk = RequestDesk()
+    operations: dict[str, str] = {}
     with RosSession('operator', {}) as session:
 
         def note(kind: str, request_id: str, **fields: Any) -> None:
-            data = {'request_id': request_id, 'operation': 'submit', **fields.pop('data', {})}
+            operation = operations[request_id]
+            data = {'request_id': request_id, 'operation': operation, **fields.pop('data', {})}
             now, steady = session.now(), time.monotonic()
             pipe.send(Record(at=now, steady=steady, kind=kind, data=data, **fields))
 
@@ -46,7 +48,9 @@ def main(pipe: Connection, robots: list[RobotId]) -> None:
         while True:
             session.spin(SLICE_S)
             while pipe.poll():
-                desk.ask(pipe.recv())
+                request = pipe.recv()
+                operations[request.request_id] = type(request).__name__.lower()
+                desk.ask(request)
             requester.work()
             for name, value in {
                 'team': observer.team,

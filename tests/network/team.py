@@ -22,7 +22,7 @@ from types import TracebackType
 
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
-from muster.core.types import Pose2D, Stop, Submit, TaskSpec, TaskState
+from muster.core.types import Cancel, Pose2D, Stop, Submit, TaskSpec, TaskState
 from muster.dashboard.recorder import Recorder
 from muster.invariants import ProgressBounds, Record, check_all
 from muster.invariants.record import ALERT_RAISED, PROCESS_EXITED, PROCESS_STARTED
@@ -240,6 +240,17 @@ class HostedTeam:
         )
         self._pipe.send(Submit(request_id, spec))
         return request_id
+
+    def lengthen_task_list(self, length: int) -> None:
+        """Submit and cancel tasks until the ledger has so many."""
+        begins = time.time() + 3000.0
+        missing = range(length - len(self._tasks))
+        added = [self.submit('a', earliest_start_s=begins) for _ in missing]
+        self.until(lambda: all(map(self.task, added)), 'the added tasks')
+        for task in self._tasks:
+            if task.request_id in added:
+                self._pipe.send(Cancel(f'cancel {task.request_id}', task.id))
+        self.until(lambda: all(task.state.is_final for task in self._tasks), 'no open work')
 
     def task(self, request_id: str) -> Task | None:
         """As the leader last told it."""

@@ -86,3 +86,11 @@ def test_a_leader_on_a_thin_link_leads(team: HostedTeam) -> None:
     with team.hosts[team.leader(team.names)].is_throttled(256):
         team.finish(*[team.submit(place) for place in 'ce'])
     team.judge()
+
+
+def test_a_long_task_list_gets_through_a_thin_link(team: HostedTeam) -> None:
+    """The list is longer than the link's queue, so it could never pass as one datagram."""
+    team.lengthen_task_list(80)
+    with team.hosts[team.leader(team.names)].is_throttled(256):
+        team.finish(team.submit('b', 'd'))
+    team.judge()
