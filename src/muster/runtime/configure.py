@@ -92,7 +92,7 @@ def coordinator_config(
         trains=team.trains,
         robot_kind=team.robots[names.index(robot)].model,
         floor=floor_graph_of(world, FloorConfig(**team.body.model_dump())),
-        max_speed=team.robots[names.index(robot)].max_speed,
+        max_speed=team.robot(robot).max_speed,
         aisles=aisles,
         spots=spots,
         starts={name: team.start_pose(name) for name in names},

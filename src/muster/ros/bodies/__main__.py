@@ -46,8 +46,7 @@ def main() -> int:
         return os.EX_CONFIG
     settings = {'model': options.model, 'interface': options.interface, 'domain': options.domain}
     if options.model == 'unitree_g1':
-        entry = next(one for one in team.robots if one.name == options.robot)
-        settings['options'] = {'walking_states': entry.walking_states}
+        settings['options'] = {'walking_states': team.robot(options.robot).walking_states}
     node.link = companion = Companion(link.MODULE, settings)
     executor = SingleThreadedExecutor()
     executor.add_node(node)

@@ -85,8 +85,8 @@ class BodyBounds(Strict):
     """[m/s^2] with which the body can always brake."""
 
 
-MEAN_OVER_TOP = 0.55 / 0.6
-"""The mean speed of a walk with its turns and stops, divided by its top speed."""
+TOP_OVER_MEAN = 0.6 / 0.55
+"""The top speed of a walk, divided by its mean speed with turns and stops."""
 G1_NOT_WALKING = {
     0: 'zero torque',
     1: 'damping',
@@ -351,9 +351,9 @@ class Team(Strict):
     def motion_of(self, robot: RobotEntry) -> Motion:
         """How one robot moves: as the team does, but for what its entry names."""
         motion = self.motion.model_copy(update=robot.own_motion)
-        if robot.max_speed is None or motion.speed <= MEAN_OVER_TOP * robot.max_speed:
+        if robot.max_speed is None or motion.speed <= robot.max_speed / TOP_OVER_MEAN:
             return motion
-        return motion.model_copy(update={'speed': MEAN_OVER_TOP * robot.max_speed})
+        return motion.model_copy(update={'speed': robot.max_speed / TOP_OVER_MEAN})
 
     def ladders_of(self, robot: RobotEntry | str) -> tuple[str, ...]:
         """The ladder files of a robot, given by its entry or its name, as the file writes them."""

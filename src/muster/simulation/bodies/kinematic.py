@@ -20,7 +20,8 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.pilot import STANDING
-from muster.execution.skills import TOP_SPEED, BodyView, Skill, SkillFactory, SkillStep
+from muster.execution.skills import BodyView, Skill, SkillFactory, SkillStep
+from muster.runtime.files.team_file import TOP_OVER_MEAN
 from muster.runtime.files.world_file import DOCK, SEAT, World
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.executor_body import PERIOD_S, ExecutorBody, Setting
@@ -30,8 +31,6 @@ from muster.simulation.bodies.stand_in import VisitStops
 from muster.skills.navigation import Navigator
 from muster.skills.routing import Router
 
-TOP_OVER_MEAN = TOP_SPEED / 0.55
-"""A body's top speed over the speed in its team file, which includes stops and turns."""
 AT_DOCK_M = 0.5
 AT_SEAT_M = 0.35
 WALKING_M_S = 0.05
