@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 import pytest
@@ -57,9 +58,10 @@ def test_a_repaired_file_does_not_change_the_file_it_was_linked_from(tmp_path: P
 def test_a_file_that_is_whole_is_left_alone(tmp_path: Path) -> None:
     path = tmp_path / 'whole.cmake'
     path.write_text(REPAIRED)
-    before = path.stat()
+    os.utime(path, ns=(0, 0))  # Any write would now show, however coarse the clock is.
+    inode = path.stat().st_ino
     assert not repair_file(path, '/here/include', '/here/numpy')
-    assert path.stat() == before
+    assert (path.stat().st_ino, path.stat().st_mtime_ns) == (inode, 0)
 
 
 @pytest.mark.parametrize('name', ['_core', 'core'])
