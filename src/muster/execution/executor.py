@@ -41,7 +41,8 @@ from muster.core.types import (
     separation,
 )
 from muster.execution.authority import Authority
-from muster.execution.building_access import BuildingAccess, BuildingStatus, Needs
+from muster.execution.building_access import BuildingAccess
+from muster.execution.building_status import BuildingStatus, Needs
 from muster.execution.execution import Execution, Limits
 from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
@@ -194,6 +195,7 @@ class SkillExecutor:
         self._access.status.expire(site_now)
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
+        self._access.heed(self._authority.floor, here, now)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
             view = replace(view, pose=here) if level else view
@@ -218,7 +220,7 @@ class SkillExecutor:
             piloting=self._piloting,
             top_speed=min(view.top_speed, self._max_speed),
         )
-        step = execution.step(view, now)
+        step = self._access.lead_out(execution.step(view, now), view)
         if guard is not None:
             step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
         step = self._obey_site(step, view, cleared, site_now)
