@@ -153,6 +153,13 @@ class BuildingAccess:
         """Whether something that a body sets down here would lie in a cabin or its doorway."""
         return any(separation(here, at) < half_m + DOORWAY_M for _, at, half_m in self._cabins)
 
+    def shut(self, level: str) -> frozenset[str]:
+        """The doors and lifts that a body on a level cannot walk into at present."""
+        status = self.status
+        doors = (name for name, is_open in status.is_door_open.items() if not is_open)
+        lifts = (name for name in self._late_s if status.lift_open_at.get(name) != level)
+        return frozenset((*doors, *lifts))
+
     def arrival(self) -> str:
         """The level at which a ride has just ended; otherwise empty."""
         if self._ride is None or self.status.lift_open_at.get(self._ride[0]) != self._ride[1]:

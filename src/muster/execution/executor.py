@@ -216,6 +216,7 @@ class SkillExecutor:
             is_led=guard is not None and guard.is_led,
             is_goal_taken=guard is not None and guard.is_beside,
             piloting=self._piloting,
+            shut_doors=self._access.shut(here.level),
             top_speed=min(view.top_speed, self._max_speed),
         )
         step = execution.step(view, now)

@@ -102,6 +102,9 @@ class BodyView:
     `is_held` is then set too. Keep reporting a path from where the body is."""
     is_goal_taken: bool = False
     """Another robot of the same task has the goal, and the body is as near to it as it can get."""
+    shut_doors: frozenset[str] = frozenset()
+    """The automatic doors that the building reports as not open, and the lifts that do not stand
+    open for this robot on its level."""
 
 
 @dataclass(frozen=True)
