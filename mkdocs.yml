@@ -53,6 +53,7 @@ nav:
   - Guides:
       - installing.md
       - deploying.md
+      - bodies.md
       - humanoids.md
       - sites.md
       - security.md

@@ -19,3 +19,6 @@
     transform_timeout_s: 3.0
     battery_scale: 0.0
     nav2_docking: true
+    obstacle_clearance_m: 0.15
+    obstacle_min_height_m: 0.15
+    obstacle_max_height_m: 1.8

@@ -84,6 +84,10 @@ class MadeUpContact:
         self.stopped_by.append(by)
         return ['g1_2 has not answered: it may still move'] if self.is_deaf else []
 
+    async def operate(self, robot, operation, stop, *, by):
+        self.asked.append((robot, operation, stop))
+        return f'{robot} has done it'
+
     async def inject(self, failure: Failure) -> str:
         self.asked.append(failure)
         return 'dv 0.4 m/s'

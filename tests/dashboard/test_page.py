@@ -225,6 +225,25 @@ def test_a_robot_is_sent_home_and_called_back(page: Any, stage: PageStage) -> No
     assert orders == [True, False]
 
 
+def test_a_robot_is_located_and_told_to_get_up(page: Any, stage: PageStage) -> None:
+    show = Show(stage)
+    page.keyboard.press('2')
+    page.locator('.robot-row', has_text='g1_3').click()
+    for where, answer in (('1,nan', 'x,y,yaw'), ('1,-2,0', 'g1_3 has done it')):
+        page.get_by_label('Where the robot stands').fill(where)
+        page.keyboard.press('Enter')
+        expect(page.locator('.message').last).to_contain_text(answer)
+    expect(page.get_by_text('Have it get up …')).to_be_hidden()
+    show.team.change('g1_3', is_fit=False, unfit_reason='fallen')
+    show.go_on()
+    page.get_by_text('Have it get up …').click()
+    with page.expect_response('**/body'):
+        page.locator('#confirm .primary').click()
+    located, got_up = stage.contact.asked
+    assert (*located[:2], located[2].pose.y) == ('g1_3', 'locate', -2.0)
+    assert got_up == ('g1_3', 'get_up', None)
+
+
 def test_a_squad_stops_as_one(page: Any, stage: PageStage) -> None:
     show = Show(stage, robots=10)
     page.locator('.squad-name', has_text='squad_2').click()

@@ -18,7 +18,7 @@ from .pages import REFERENCE, table, unquoted
 PAGE = REFERENCE / 'topics.md'
 SERVICES = {
     *(names.ESTOP, names.EXECUTE_TASK, names.EXPLAIN_TASK, names.GRIP, names.INFER),
-    names.INFER_TENSORS,
+    *(names.INFER_TENSORS, names.OPERATE_BODY, names.GET_UP, names.LOAD_MAP),
     *(names.NAVIGATE_TO_POSE, names.DOCK_ROBOT, names.UNDOCK_ROBOT, names.READ_ARCHIVE, names.SIT),
 }
 NODES = {names.COORDINATOR_NODE, names.INFERENCE_NODE, names.MODELS_NODE, names.SKILLS_NODE}

@@ -45,6 +45,16 @@ def test_only_states_that_are_known_to_walk_are_fit(monkeypatch):
     assert fit == {200, 500, 501, 801}
 
 
+@pytest.mark.parametrize(('code', 'states'), [(0, [1, 702]), (7301, [1])])
+def test_a_g1_gets_up_through_damping(monkeypatch, code, states):
+    library, entered = MagicMock(), []
+    library.LocoClient().SetFsmId = lambda state: entered.append(state) or code
+    monkeypatch.setattr(unitree_g1, 'import_library', lambda name, remedy: library)
+    monkeypatch.setattr(unitree_g1, 'DAMPING_S', 0.0)
+    assert bool(unitree_g1.UnitreeG1('lo', 0).get_up()) == bool(code)
+    assert entered == states
+
+
 @pytest.mark.parametrize(
     'fields',
     [

@@ -149,6 +149,17 @@ def test_a_world_comes_back_with_what_was_broken_in_it() -> None:
     assert runs[0] == runs[1]
 
 
+def test_drifting_odometry_gains_its_error_steadily() -> None:
+    world, sensors, errors = _world(1), SensorSuite(1, seed=0), []
+    world.submit(0, Failure('r0', 'sensor_drift', severity=300.0))
+    for _ in range(50):
+        _walk(world, 0.0, 0.02)
+        state = world.snapshot()
+        errors.append(sensors.read(state).position[0, 0] - state.position[0, 0])
+    assert errors[-1] - errors[0] == pytest.approx(0.3, abs=0.03)
+    assert np.abs(np.diff(errors)).max() < 0.02
+
+
 def test_topics_show_what_broken_sensors_show() -> None:
     world = _world(4)
     sensors = SensorSuite(4, seed=0)

@@ -20,7 +20,7 @@ from typing import Any
 import psutil
 import pytest
 import rclpy
-from geometry_msgs.msg import PoseArray, Twist, Vector3
+from geometry_msgs.msg import PoseArray, PoseWithCovarianceStamped, Twist, Vector3
 from muster_msgs.msg import Event, RobotStatus, SensedObjects
 from muster_msgs.srv import InjectFailure
 from nav_msgs.msg import Odometry
@@ -76,6 +76,7 @@ class Probe:
         for name, kind in TOPICS.items():
             self._listen(name, kind, f'/one/{name}')
         self._listen('clock', Clock, '/clock')
+        self._listen('initialpose', PoseWithCovarianceStamped, '/one/initialpose')
         self._velocity = self.node.create_publisher(Twist, '/one/cmd_vel', qos_profile_sensor_data)
         # Made early and kept: Fast DDS drops the response to a client that it has not matched yet.
         inject = '/sim/inject_failure'
@@ -279,6 +280,8 @@ def test_a_saved_moment_is_restored_and_the_clock_goes_on(probe: Probe) -> None:
     assert restored.success, restored.message
     probe.wait(lambda: probe.x < began + 0.2, 'the robot to be back')
     assert probe.time_s > walked_s
+    probe.wait(lambda: 'initialpose' in probe.newest, 'the new pose')
+    assert probe.newest['initialpose'].pose.pose.position.x == pytest.approx(began, abs=0.2)
 
 
 @pytest.mark.slow

@@ -105,6 +105,7 @@ class Site:
         is_kinematic=True,
         has_neighbours=True,
         has_old_member=False,
+        pose_error_m=0.0,
         **more,
     ):
         robots = [
@@ -123,6 +124,7 @@ class Site:
         poses = {name: team.start_pose(name) for name in configs}
         real = {'world': self.world, 'skills': REAL_SKILLS} if is_kinematic else {}
         real['has_neighbours'] = has_neighbours
+        real |= {'pose_error_m': pose_error_m, 'pose_lag_s': 0.1 if pose_error_m else 0.0}
         given = GivenTeam(configs, upper_groups(team), poses, batteries or {}, **real)
         self.run = run = GivenTeamRun(given, seed, 1e9)
         self.rng, self.asked = random.Random(seed), 0

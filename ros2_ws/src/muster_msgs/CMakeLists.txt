@@ -42,6 +42,7 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   srv/Infer.srv
   srv/InferTensors.srv
   srv/InjectFailure.srv
+  srv/OperateBody.srv
   DEPENDENCIES action_msgs builtin_interfaces
 )
 

@@ -32,6 +32,7 @@ from muster_sim.failures.push import Push
 from muster_sim.failures.sensing import (
     CameraBlackout,
     SensorBias,
+    SensorDrift,
     SensorDropout,
     SensorFailure,
     SensorFreeze,
@@ -59,6 +60,7 @@ INJURIES: Mapping[str, type[Injury]] = {
     'sensor_dropout': SensorDropout,
     'sensor_freeze': SensorFreeze,
     'sensor_bias': SensorBias,
+    'sensor_drift': SensorDrift,
     'sensor_noise': SensorNoise,
     'sensor_nan': SensorNan,
     'camera_blackout': CameraBlackout,

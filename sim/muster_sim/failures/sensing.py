@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""sensor_dropout, _freeze, _bias, _noise, _nan, and camera_blackout: senses that fail.
+"""sensor_dropout, _freeze, _bias, _drift, _noise, _nan, and camera_blackout: senses that fail.
 
 What a broken sensor shows instead of the truth is computed in `muster_sim.sensors.faulty`.
 """
@@ -77,6 +77,12 @@ class SensorBias(SensorFailure):
     """By the same amount along every axis."""
 
     shows = Shows.SHIFTED
+
+
+class SensorDrift(SensorFailure):
+    """Too slowly for a jump, so only the end of the failure shows as one."""
+
+    shows = Shows.DRIFTING
 
 
 class SensorNoise(SensorFailure):

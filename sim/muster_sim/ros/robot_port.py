@@ -9,12 +9,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from geometry_msgs.msg import PoseArray, Twist, WrenchStamped
+from geometry_msgs.msg import PoseArray, PoseWithCovarianceStamped, Twist, WrenchStamped
 from muster_msgs.msg import BodyLimits, SensedObjects
 from nav_msgs.msg import Odometry
 from rclpy.node import Node
 from rclpy.publisher import Publisher
 from rclpy.qos import qos_profile_sensor_data
+from rclpy.serialization import deserialize_message
 from sensor_msgs.msg import BatteryState, Imu, JointState, Temperature
 from std_msgs.msg import Bool, String
 
@@ -127,6 +128,17 @@ class RobotPort:
         ]
         node.create_subscription(
             Twist, f'/{body.name}/cmd_vel', self._on_velocity, qos_profile_sensor_data
+        )
+        # The simulator is the robot's localiser, and knows better than any pose that it is given.
+        kind, topic_name = PoseWithCovarianceStamped, f'/{body.name}/initialpose'
+        node.create_subscription(kind, topic_name, lambda _: None, qos_profile_sensor_data)
+        self._initial_pose = node.create_publisher(kind, topic_name, 1)
+
+    def announce_pose(self, state: Snapshot) -> None:
+        """Tell the robot that it was put elsewhere, so that it trusts the jump of its pose."""
+        odometry = deserialize_message(TOPICS['odom'].message(state, self._body), Odometry)
+        self._initial_pose.publish(
+            PoseWithCovarianceStamped(header=odometry.header, pose=odometry.pose)
         )
 
     def publish(self, tick: int, state: Snapshot) -> None:

@@ -85,6 +85,8 @@ class SimulatorNode(BaseNode):
         self._clock_publisher.publish(Clock(clock=stamp(state.time_s)))
         for port in self._ports:
             port.publish(frame.number, state)
+            if frame.is_put_back and isinstance(port, RobotPort):
+                port.announce_pose(state)
         for event in frame.events:
             if event.change is not None:
                 robot = self._setup.robots[event.robot]

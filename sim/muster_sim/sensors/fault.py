@@ -21,6 +21,7 @@ class Shows(enum.Enum):
     SHIFTED = enum.auto()
     SCATTERED = enum.auto()
     NO_NUMBERS = enum.auto()
+    DRIFTING = enum.auto()
 
 
 @dataclass(frozen=True)

@@ -12,11 +12,14 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from muster_sim import rotations
+from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.sensors import fuel_gauge, imu, joints, odometry
 from muster_sim.sensors.fault import SensorFault, Shows
 
 Array = NDArray[np.float64]
 
+DRIFT_S = 10.0
+"""[s] in which a drifting sensor gains the error of its fault."""
 ORIENTATION = 'orientation'
 """The field that holds quaternions; its error is one of heading."""
 
@@ -95,6 +98,9 @@ class FaultySensors:
             return np.full_like(reading, np.nan)
         if fault.shows is Shows.SCATTERED:
             error = error * self._random.standard_normal(np.shape(reading) or None)
+        if fault.shows is Shows.DRIFTING:
+            grown = self._last.get((fault, field), 0.0) + error * TICK_S / DRIFT_S
+            error = self._last[fault, field] = np.asarray(grown)
         if field == ORIENTATION:
             turn = rotations.upright(float(np.mean(error)))
             return rotations.multiply(turn[np.newaxis], reading[np.newaxis])[0]

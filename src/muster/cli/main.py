@@ -37,7 +37,10 @@ GROUPS = {
         *('submit', 'mission', 'submit-all', 'schedule', 'confirm', 'amend', 'interrupt'),
         *('take-back', 'cancel', 'open-rmf'),
     ),
-    'Control the team': ('pause', 'resume', 'estop', 'home', 'lane', 'floor', 'squads', 'leave'),
+    'Control the team': (
+        *('pause', 'resume', 'estop', 'locate', 'get-up', 'home', 'lane', 'floor', 'squads'),
+        'leave',
+    ),
     'Watch the team': ('status', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
     'Record and report': ('record', 'replay', 'report'),
     'Models': ('model', 'learning', 'split', 'statistics'),

@@ -12,6 +12,7 @@ from contextlib import suppress
 from itertools import pairwise
 from typing import Any
 
+from muster_msgs.msg import RobotStatus
 from nav_msgs.msg import Odometry
 from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from sensor_msgs.msg import BatteryState
@@ -19,11 +20,11 @@ from std_msgs.msg import Bool
 
 from muster.client.ros.ros_session import RosSession
 from muster.doctor.findings import Finding
-from muster.ros.base import names
+from muster.ros.base import names, qos
 from muster.ros.skills.battery import SILENCE_S, BatteryGauge
 from muster.ros.skills.localisation import Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError
-from muster.ros.skills.velocity_output import find_receivers
+from muster.ros.skills.velocity_output import find_receivers, other_commanders
 
 TYPES = {
     names.ODOMETRY: 'nav_msgs/msg/Odometry',
@@ -36,6 +37,9 @@ TYPES = {
     names.IS_FALLEN: 'std_msgs/msg/Bool',
     names.IS_HOLDING: 'std_msgs/msg/Bool',
     names.IS_SITTING: 'std_msgs/msg/Bool',
+    names.SCAN: 'sensor_msgs/msg/LaserScan',
+    names.POINTS: 'sensor_msgs/msg/PointCloud2',
+    names.POSE_ESTIMATE: 'geometry_msgs/msg/PoseWithCovarianceStamped',
     names.LEVEL: 'std_msgs/msg/String',
     names.DIAGNOSTICS.lstrip('/'): 'diagnostic_msgs/msg/DiagnosticArray',
     names.TRANSFORMS: 'tf2_msgs/msg/TFMessage',
@@ -79,6 +83,9 @@ class RobotTopics:
         )
         for kind, name, hear in sources:
             self._node.create_subscription(kind, self._topic(name), hear, EVERY_MESSAGE)
+        self._is_located = False
+        status = self._topic(names.STATUS)
+        self._node.create_subscription(RobotStatus, status, self._on_status, qos.STATE)
 
     def examine(self, timeout_s: float, listen_s: float) -> list[Finding]:
         """Wait up to `timeout_s` for the drivers, then measure for `listen_s`."""
@@ -108,6 +115,9 @@ class RobotTopics:
     def _on_battery(self, message: BatteryState) -> None:
         self._battery = message
         self._gauge.read(message, time.monotonic())
+
+    def _on_status(self, message: RobotStatus) -> None:
+        self._is_located = message.is_fit
 
     def _on_fallen(self, message: Bool) -> None:
         self.is_fallen = message.data
@@ -159,9 +169,13 @@ class RobotTopics:
         try:
             pose = self._localisation.in_map(message.pose.pose, frame)
         except TransformError as error:
+            if self._is_located:
+                detail = f'odometry in {frame!r} counts from where an operator located the robot'
+                return Finding('frames', True, detail)
             cause, _, remedy = str(error).rpartition(': ')
             if 'tf:=/tf' in remedy:
                 remedy += ' and check with --global-tf'
+            remedy += '; or start the robot, and say where it stands with `muster locate`'
             return Finding('frames', False, cause, remedy)
         source = f'in {frame!r}' if frame else 'without a frame_id'
         place = f' at x {pose.x:.2f}, y {pose.y:.2f}' if pose else ''
@@ -172,6 +186,9 @@ class RobotTopics:
         if problem:
             cause, _, remedy = problem.rpartition(': ')
             return Finding('commands', False, cause, remedy)
+        if others := other_commanders(self._node, self.command_topic, self.namespace):
+            cause = f'{self.command_topic} is also published by {others}, past every stop'
+            return Finding('commands', False, cause, f'end {others}, or remap its output')
         drivers = ', '.join(sorted(one.node_name for one in receivers))
         return Finding('commands', True, f'{self.command_topic} as {kind.__name__} to {drivers}')
 

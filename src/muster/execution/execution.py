@@ -69,9 +69,9 @@ class Execution:
         self._authority = authority
         self._limits = limits
 
-    def step(self, body: BodyView, now: float) -> SkillStep:
+    def step(self, body: BodyView, now: float, pose_problem: str = '') -> SkillStep:
         """One period of work; `now` is steady time. The last step is the one with an outcome."""
-        step = self._step(body, now)
+        step = self._step(body, now, pose_problem)
         if body.is_holding and step.outcome not in (None, Outcome.SUCCEEDED):
             # Whoever takes the task over could not take the thing out of this robot's hands.
             step = dataclasses.replace(step, grip=False)
@@ -97,7 +97,7 @@ class Execution:
             at = body.objects.get(self.cargo.name, body.pose)
             self.cargo = msgspec.structs.replace(self.cargo, left_at=_where(at, self._places))
 
-    def _step(self, body: BodyView, now: float) -> SkillStep:
+    def _step(self, body: BodyView, now: float, pose_problem: str) -> SkillStep:
         if self.stop_reason:
             return self._end(Outcome.STOPPED, self.stop_reason)
         lapse = self._authority.why_not(
@@ -111,6 +111,12 @@ class Execution:
         if body.sensed_age_s > self._limits.sensing_timeout_s:
             detail = f'no odometry for {body.sensed_age_s:.1f} s'
             return self._end(Outcome.ROBOT_FAILED, detail, Trouble.NO_ODOMETRY)
+        if body.is_localising:
+            return SkillStep(progress=self.last.progress, activity='waiting to be localised')
+        if pose_problem:
+            return self._end(Outcome.ROBOT_FAILED, pose_problem, Trouble.NOT_LOCALISED)
+        if body.fault:
+            return self._end(Outcome.ROBOT_FAILED, body.fault, Trouble.SENSOR_FAILED)
         try:
             step = self._skill.step(body)
             flaw = _flaw(step)

@@ -11,7 +11,8 @@ A driver has these duties:
 4. Report `whereabouts`, `obstacles` and `cargo` to the coordinator.
 
 Each step applies, in this order: a stop, the lease, the body's fitness, the skill, collision
-monitoring, zones, doors and lifts, speed limits, and the floor that the body holds.
+monitoring, zones, doors and lifts, speed limits, the floor that the body holds, place keeping, and
+the range sensors.
 """
 
 from __future__ import annotations
@@ -46,7 +47,10 @@ from muster.execution.execution import Execution, Limits
 from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
+from muster.execution.obstacle_stop import stop_before_obstacles
 from muster.execution.pilot import STANDING
+from muster.execution.place_keeper import PlaceKeeper
+from muster.execution.pose_check import PoseCheck
 from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.runtime.files.world_file import World
@@ -54,6 +58,8 @@ from muster.runtime.site_traffic import traffic_of
 
 IDLE = SkillStep()
 AT_STOP_M = 0.5
+FRESH_S = 0.4
+"""[s] age of the odometry up to which a body keeps its place by it."""
 
 
 class NotHereError(MusterError):
@@ -77,6 +83,8 @@ class Output:
     """The doors and the lift to ask the building for."""
     level: str = ''
     """The level at which a lift ride has just ended; otherwise empty."""
+    is_keeping_place: bool = False
+    """The body is to stand, and the command only undoes its drift."""
 
 
 class SkillExecutor:
@@ -122,6 +130,12 @@ class SkillExecutor:
         self._owes_release = False
         self._zones = zones
         self.guard = FloorGuard(floor, zones, authority.floor) if floor is not None else None
+        self._body = floor or FloorConfig()
+        self._keeper = PlaceKeeper()
+        self.pose_check = PoseCheck(self._body.pose_error_m)
+        """While it has a problem, the robot is unfit."""
+        self.keeps_place = True
+        """The driver clears this while nothing may be commanded, as in an emergency stop."""
 
     @property
     def floor_request(self) -> FloorRequest | None:
@@ -189,9 +203,39 @@ class SkillExecutor:
         site_now : [s] time that passes as fast as the site does; by default `now`.
         """
         site_now = now if site_now is None else site_now
+        self._access.status.expire(site_now)
+        if self._access.is_riding or view.is_localising:
+            self.pose_check.accept()
+        pose = view.pose if self.guard is None else self.pose_check.update(view, site_now)
+        if pose is not view.pose:
+            view = replace(view, pose=pose)
+        output = self._advance(view, now, site_now)
+        step = self._keep_place(output.step, view, site_now)
+        is_keeping_place = step is not output.step
+        if view.ranges is not None:
+            step = stop_before_obstacles(step, view.ranges, self._body)
+        if step is output.step:
+            return output
+        return replace(output, step=step, is_keeping_place=is_keeping_place)
+
+    def _keep_place(self, step: SkillStep, view: BodyView, now: float) -> SkillStep:
+        """Add a correction to a step that lets the body stand."""
+        is_seated = view.is_sitting or step.sit
+        is_lost = view.is_localising or self.pose_check.problem or view.sensed_age_s > FRESH_S
+        if not self.keeps_place or view.is_fallen or view.fault or is_seated or is_lost:
+            self._keeper.release()
+            return step
+        held = self.guard.held if self.guard is not None else None
+        floor = held.line if held is not None and not held.is_wide else ()
+        command = self._keeper.correct(step.command, view.pose, floor, now)
+        if command is step.command or step.outcome is not None:
+            return step
+        return no_faster_than(replace(step, command=command), self._max_speed)
+
+    def _advance(self, view: BodyView, now: float, site_now: float) -> Output:
+        """Step the attempt, if there is one, within the rules of the site and the floor."""
         execution, cleared = self.execution, self._authority.cleared(now)
         here = view.pose
-        self._access.status.expire(site_now)
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
@@ -218,7 +262,7 @@ class SkillExecutor:
             piloting=self._piloting,
             top_speed=min(view.top_speed, self._max_speed),
         )
-        step = execution.step(view, now)
+        step = execution.step(view, now, self.pose_check.problem)
         if guard is not None:
             step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
         step = self._obey_site(step, view, cleared, site_now)

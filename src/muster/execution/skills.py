@@ -18,6 +18,9 @@ from dataclasses import dataclass, field
 from importlib.metadata import entry_points
 from typing import Any, Protocol
 
+import numpy as np
+from numpy.typing import NDArray
+
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution.pilot import STANDING, DockingPilot, Leg
@@ -42,6 +45,17 @@ class Sight:
     """[s] when the image was taken. A new value means a new image."""
     things: tuple[tuple[str, Pose2D], ...] = ()
     """The kind of each detection, such as `parcel`, and its pose in the map frame."""
+
+
+@dataclass(frozen=True)
+class Ranges:
+    """What a robot's range sensors last saw."""
+
+    points: NDArray[np.complex128]
+    """[m] in base_link: the real part is ahead, and the imaginary part to the left."""
+    age_s: float = 0.0
+    clearance_m: float = 0.15
+    """[m] that the body keeps between itself and a point ahead."""
 
 
 class PilotAccess(Protocol):
@@ -102,6 +116,17 @@ class BodyView:
     `is_held` is then set too. Keep reporting a path from where the body is."""
     is_goal_taken: bool = False
     """Another robot of the same task has the goal, and the body is as near to it as it can get."""
+    ranges: Ranges | None = None
+    """Set on a robot that has a laser scanner or a depth sensor. The executor stops before what
+    they show."""
+    pose_sigma_m: float = 0.0
+    """[m] standard deviation of the position, where its source states one."""
+    pose_time_s: float | None = None
+    """[s] when the pose was measured, on any steady clock; None if it is current."""
+    fault: str = ''
+    """Why the body must not move, such as a silent range sensor. It ends the attempt."""
+    is_localising: bool = False
+    """The robot has changed level, and stands until it is localised there."""
 
 
 @dataclass(frozen=True)

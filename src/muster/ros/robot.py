@@ -149,6 +149,7 @@ class Robot:
             lambda records: self._coordinator.archive(records),
             config.floor.config if config.floor is not None else None,
             config.max_speed,
+            folder / 'located.json',
         )
         if interfaces is not None:
             self._skills.use_nav2(interfaces)

@@ -21,6 +21,9 @@ NEAR_RAD = math.radians(5.0)
 GOOD_M = 0.13
 GOOD_RAD = math.radians(9.0)
 """What is good enough once the body stands."""
+AT_PLACE_M, STRAYS_M = 0.25, 0.1
+"""[m] from a goal within which a body is at it. One whose walk had to end further away may stray
+by the second value from that."""
 SETTLE_S = 0.8
 """[s] until a body that is told to stand does."""
 REST_M_S = 0.03
@@ -69,6 +72,12 @@ class Arrival:
         return Twist2D(
             speed * math.cos(heading), speed * math.sin(heading), math.copysign(rate, turn)
         )
+
+
+def tolerance_m(arrived_m: float) -> float:
+    """How far from its goal a body may be when it reports success, if its walk ended so far
+    away."""
+    return max(AT_PLACE_M, arrived_m + STRAYS_M)
 
 
 def _within(value: float, limits: tuple[float, float]) -> float:

@@ -11,9 +11,9 @@ from msgspec.structs import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution.skill_parameters import YAW, final_yaw
-from muster.execution.skills import BodyView, SkillStep
+from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.runtime.files.world_file import WAYPOINT, World
-from muster.skills.arrival import Arrival
+from muster.skills.arrival import Arrival, tolerance_m
 from muster.skills.fitness import failed, unfit_step
 from muster.skills.navigation import OCCUPIED_M, Getting, Navigator
 from muster.skills.routing import Router, gap, span
@@ -48,6 +48,7 @@ class GoTo:
         is_passed = last is not None and last.kind == WAYPOINT and not last.yaw
         self._arrival = Arrival(self._goals[-1], faces=yaw is not None or not is_passed)
         self._there_s: float | None = None
+        self._tolerance_m = 0.0
         self._later: tuple[object, tuple[Pose2D, ...]] = (None, ())
 
     def step(self, body: BodyView) -> SkillStep:
@@ -67,6 +68,7 @@ class GoTo:
                 return _done(f'at {name} {leg.detail}')
             if self._at == len(self._goals):
                 self._there_s = body.now_s
+                self._tolerance_m = tolerance_m(gap(body.pose, self._goals[-1]))
                 return self._take_stand(body, body.now_s)
             self._navigator = Navigator(self._router, self._goals[self._at], self._is_alone)
             return self.step(body)
@@ -97,6 +99,9 @@ class GoTo:
         is_taken = any(gap(other, goal) < OCCUPIED_M for other in body.neighbours)
         command = self._arrival.step(body)
         if command is None or is_taken or body.now_s - since_s > TAKES_STAND_S:
+            if (metres := gap(body.pose, goal)) > self._tolerance_m:
+                detail = f'{name}: the robot came to rest {metres:.2f} m from it'
+                return failed(detail, Trouble.OFF_PLACE, self._progress)
             return _done(f'at {name}')
         return SkillStep(
             command=command,

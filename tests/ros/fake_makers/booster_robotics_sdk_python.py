@@ -21,6 +21,9 @@ class B1LocoClient:
         self.Init = lambda: None
         self.GetMode = lambda: Values(mode=2)
 
+    def GetUp(self):  # noqa: N802
+        (FOLDER / 'fallen').unlink()
+
     def MoveCommand(self, vx, vy, wz):  # noqa: N802
         with (FOLDER / 'commands').open('a') as file:
             file.write(f'{time.monotonic()} {vx} inf\n')

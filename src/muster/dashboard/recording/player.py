@@ -18,7 +18,10 @@ from muster.ros.base import names, qos
 
 AHEAD_S = 2.0
 """[s] from the making of a publisher to its first message: listeners need a moment to find it."""
-STEERING = (names.INBOX, names.COMMAND, 'task_requests', 'signed_requests', names.ESTOP)
+STEERING = (
+    *(names.INBOX, names.COMMAND, 'task_requests', 'signed_requests', names.ESTOP),
+    names.INITIAL_POSE,
+)
 """Last parts of topics that would have robots do something; they are not published."""
 
 

@@ -17,12 +17,13 @@ from visualization_msgs.msg import MarkerArray
 
 from muster.client.asynchronous import AsyncClient
 from muster.client.errors import FailedError, OutcomeUnknownError, RefusedError
+from muster.client.ros.body_operations import operate
 from muster.client.ros.requester import Bite, Injector
 from muster.client.ros.team_link import Job, TeamLink, until
 from muster.client.ros.transport import RosTransport
 from muster.client.transport import ANSWER_S
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.types import Request, Response, RobotId, TaskId, TaskSpec
+from muster.core.types import Request, Response, RobotId, Stop, TaskId, TaskSpec
 from muster.dashboard.markers import markers_of
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
@@ -201,6 +202,11 @@ class Follower:
         self, robots: Collection[RobotId], *, is_stopped: bool, by: str
     ) -> Sequence[str]:
         return (await self.transport.estop(tuple(robots), is_stopped, by)).troubles
+
+    async def operate(self, robot: RobotId, operation: str, stop: Stop | None, *, by: str) -> str:
+        return await self.transport.run(
+            lambda link: operate(link.session.node, robot, operation, by, stop)
+        )
 
     async def inject(self, failure: Failure) -> str:
         return await self.transport.run(lambda link: self._inject(failure))

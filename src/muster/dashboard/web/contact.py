@@ -9,7 +9,7 @@ from collections.abc import Collection, Sequence
 from typing import Protocol
 
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.types import Request, Response, RobotId, TaskId, TaskSpec
+from muster.core.types import Request, Response, RobotId, Stop, TaskId, TaskSpec
 from muster.runtime.faults.failures import Failure
 
 
@@ -38,6 +38,9 @@ class Contact(Protocol):
 
         Returned is what is not as was asked for, in words.
         """
+
+    async def operate(self, robot: RobotId, operation: str, stop: Stop | None, *, by: str) -> str:
+        """Locate a robot, or have it get up. Returned is what it says."""
 
     async def inject(self, failure: Failure) -> str:
         """Have the simulator break something; what it has measured of that."""

@@ -12,6 +12,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Callable
+from typing import Literal
 
 import msgspec
 from aiohttp import web
@@ -30,6 +31,7 @@ from muster.dashboard.web.contact import Contact
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.visitor import VISITOR, Visitor
 from muster.runtime.faults.failures import Failure, offences
+from muster.runtime.files.stops import stop_of
 
 BODY_BYTES = 64 * 1024
 """No request is longer."""
@@ -49,6 +51,15 @@ class Estop(msgspec.Struct, frozen=True):
     is_stopped: bool
     robots: tuple[RobotId, ...] = ()
     """Empty: all."""
+
+
+class BodyOperation(msgspec.Struct, frozen=True):
+    """A robot is told where it stands, or to get up."""
+
+    robot: RobotId
+    operation: Literal['locate', 'confirm', 'get_up']
+    where: str = ''
+    """As `muster locate` takes it."""
 
 
 class Desk:
@@ -115,6 +126,20 @@ class Desk:
         troubles = await self._contact.stop(wanted.robots, is_stopped=wanted.is_stopped, by=name)
         return answer({'troubles': troubles})
 
+    async def body(self, request: web.Request) -> web.StreamResponse:
+        """Locate a robot, or have it get up."""
+        wanted = understood(await _body_of(request), BodyOperation)
+        self._check(request, wanted)
+        if wanted.operation == 'locate' and not wanted.where:
+            raise ConfigurationError('say where the robot stands: a place, or x,y,yaw')
+        try:
+            stop = stop_of(wanted.where) if wanted.where else None
+        except ValueError as error:
+            raise ConfigurationError(str(error)) from None
+        name = request[VISITOR].name
+        said = await self._contact.operate(wanted.robot, wanted.operation, stop, by=name)
+        return answer({'detail': said})
+
     async def failure(self, request: web.Request) -> web.StreamResponse:
         """Have the simulator break something."""
         wanted = understood(await _body_of(request), Failure)
@@ -127,7 +152,7 @@ class Desk:
     def _check(
         self,
         request: web.Request,
-        wanted: Request | Estop | Failure,
+        wanted: Request | Estop | BodyOperation | Failure,
         reason_not_to: Callable[[Visitor], str] = reason_not_to_act,
         *,
         is_urgent: bool = False,

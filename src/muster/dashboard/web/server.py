@@ -65,6 +65,7 @@ def application(
     app.router.add_post('/sign-out', desk.sign_out)
     app.router.add_post('/requests', desk.request)
     app.router.add_post('/estop', desk.estop)
+    app.router.add_post('/body', desk.body)
     app.router.add_post('/failures', desk.failure)
     app.on_startup.append(_add_files)
     app.on_shutdown.append(server.close)

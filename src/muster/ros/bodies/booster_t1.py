@@ -66,6 +66,13 @@ class BoosterT1:
             return f'the T1 is in the mode {mode.name}; put it into its walking mode'
         return ''
 
+    def get_up(self) -> str:
+        try:
+            self._client.GetUp()
+        except RuntimeError as error:
+            return f'the T1 has not confirmed that it gets up ({error})'
+        return ''
+
 
 def _address_of(interface: str) -> str:
     """The library wants an address of this computer, and accepts any other in silence."""

@@ -4,8 +4,10 @@
 
 """The process that runs a maker's library for a body node, and stops the robot without it.
 
-Each command is `[velocity, until]`, on the machine's clock. The link commands zero when that time
-passes or its parent ends. A robot whose commands expire also stops if the link is killed. For any
+Each command is `[velocity, until]`, on the machine's clock, or `[GET_UP, until]`. The link
+commands zero when that time passes or its parent ends.
+
+A robot whose commands expire also stops if the link is killed. For any
 other robot, the link starts a second one as a standby, which only ever commands zero: when the
 link's last command runs out, or the link ends.
 """
@@ -22,7 +24,7 @@ from typing import Any
 
 from muster.core.types import ConfigurationError
 from muster.ros.bodies.booster_t1 import BoosterT1
-from muster.ros.bodies.maker import STANDING, Maker, Velocity
+from muster.ros.bodies.maker import GET_UP, STANDING, Maker, Velocity
 from muster.ros.bodies.unitree_g1 import UnitreeG1
 from muster.runtime.processes.companion import Channel, Companion, join_parent, machine_time
 
@@ -78,6 +80,9 @@ class Link:
             if self._standby is not None and self._standby.receive():
                 self._is_protected = True
             commands = self._parent.receive(PERIOD_S)
+            for _, until in (one for one in commands if one[0] == GET_UP):
+                self._get_up(until)
+            commands = [one for one in commands if one[0] != GET_UP]
             if commands and not self._parent.is_closed:
                 self._obey(tuple(commands[-1][0]), commands[-1][1])
             now = machine_time()
@@ -99,6 +104,12 @@ class Link:
         self._moves_until, self._stops_until = until, until + STOPPING_S
         if refusal := self._robot.move(velocity, until - now):
             self._readings.record('fault', refusal)
+
+    def _get_up(self, until: float) -> None:
+        """The routine begins by going limp, so it is never started late or while walking."""
+        is_due = self._moves_until <= machine_time() < until
+        refusal = self._robot.get_up() if is_due else 'the request came too late; ask again'
+        self._readings.record(GET_UP, refusal)
 
     def _tell_standby(self, until: float) -> None:
         if self._standby is not None:

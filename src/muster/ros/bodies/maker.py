@@ -15,6 +15,8 @@ from muster.core.types import ConfigurationError
 Velocity = tuple[float, float, float]
 """[m/s, m/s, rad/s] forward, left, counterclockwise."""
 STANDING: Velocity = (0.0, 0.0, 0.0)
+GET_UP = 'get_up'
+"""The command that starts the routine, and the reading that holds the robot's refusal."""
 
 Record = Callable[[str, Any], None]
 """Takes a reading, on any thread: `pose` as [x, y, yaw] in the robot's odometry frame, `battery`
@@ -22,7 +24,7 @@ as [percent, degrees Celsius or nan], or `is_fallen`."""
 
 
 class Maker(Protocol):
-    """One robot. No method changes its mode: standing up is left to its operator."""
+    """One robot. Only `get_up` changes its mode, and only an operator has that called."""
 
     COMMANDS_EXPIRE: ClassVar[bool]
     """The robot stops by itself when the duration of a command is over."""
@@ -38,6 +40,9 @@ class Maker(Protocol):
 
     def check(self) -> str:
         """Why the robot cannot walk; empty when it can. May wait for an answer."""
+
+    def get_up(self) -> str:
+        """Start the maker's routine for a fallen robot. Returns the refusal, or nothing."""
 
 
 def import_library(name: str, remedy: str) -> Any:

@@ -14,15 +14,18 @@ from typing import Any
 from geometry_msgs.msg import TransformStamped, Twist
 from muster_msgs.msg import BodyLimits
 from nav_msgs.msg import Odometry
+from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.node import Node
+from rclpy.task import Future
 from sensor_msgs.msg import BatteryState
 from std_msgs.msg import Bool
+from std_srvs.srv import Trigger
 
 from muster.core.types import Pose2D
 from muster.ros.base import names, qos
 from muster.ros.base.parameters import Number, Switch, declare, number, switch
 from muster.ros.base.steady_timer import steady_timer
-from muster.ros.bodies.maker import STANDING
+from muster.ros.bodies.maker import GET_UP, STANDING
 from muster.runtime.processes.companion import Channel, machine_time
 
 MAX_SPEED = Number('max_speed', 0.8, 0.0, 3.0, '[m/s] faster commands are scaled down to this.')
@@ -67,6 +70,10 @@ class BodyNode(Node):
         self._limits = self.create_publisher(BodyLimits, names.LIMITS, 10)
         self._tf = self._tf_publisher() if switch(self, PUBLISH_TF) and not self._origin else None
         self.create_subscription(Twist, names.COMMAND, self._on_command, qos.COMMANDS)
+        self._getting_up: Future[str] | None = None
+        # In a group of its own, so that the timer runs while a call waits for the link.
+        serve: Any = self._on_get_up
+        self.create_service(Trigger, names.GET_UP, serve, callback_group=ReentrantCallbackGroup())
         steady_timer(self, PERIOD_S, self._poll)
 
     def _tf_publisher(self) -> Any:
@@ -75,7 +82,7 @@ class BodyNode(Node):
         except ImportError:
             self.get_logger().warning(
                 'tf2_msgs is not installed, so no localiser can place the robot in the map; '
-                'install it, or set the parameter origin_is_start'
+                'install it, or use `muster locate`'
             )
             return None
         return self.create_publisher(kind, names.TRANSFORMS, 10)
@@ -92,12 +99,28 @@ class BodyNode(Node):
             velocity = (scale * vx, scale * vy, scale * wz)
         self.link.send([velocity, now + self._hold_s])
 
+    async def _on_get_up(self, _: Trigger.Request, response: Trigger.Response) -> Trigger.Response:
+        is_sensed = bool(self._poses) and machine_time() - self._poses[-1][0] < self._hold_s
+        if not (self._is_fallen and is_sensed):
+            response.message = 'the robot does not report that it lies on the floor'
+        elif self._getting_up is not None:
+            response.message = 'the robot has just been told to get up'
+        else:
+            answer = self._getting_up = Future(executor=self.executor)
+            self.link.send([GET_UP, machine_time() + self._hold_s])
+            response.message = await answer or ''
+        response.success = not response.message
+        return response
+
     def _poll(self) -> None:
         now = machine_time()
         if now - self._polled_at >= self._hold_s:
             self._deaf_until = now + STATE_S
         self._polled_at = now
         readings = {name: one for batch in self.link.receive() for name, one in batch.items()}
+        if GET_UP in readings and self._getting_up is not None:
+            self._getting_up.set_result(readings[GET_UP][1])
+            self._getting_up = None
         if 'pose' in readings:
             self._publish_pose(readings['pose'][0], Pose2D(*readings['pose'][1]))
         if 'battery' in readings:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import socket
+import time
 from collections.abc import Collection
 from typing import Any, ClassVar
 
@@ -26,6 +27,8 @@ FALLEN_RAD = 1.0
 WALKING_STATES = frozenset({200, 500, 501, 801})
 """The ids in the robot's state machine in which it follows velocities: main control of older
 firmware, walking, walking with a waist of three joints, and running."""
+DAMPING, LIE_TO_STAND, DAMPING_S = 1, 702, 0.5
+"""The states in which a G1 gets up from its back, and the time [s] between them."""
 _UNANSWERED = (3102, 3104)
 """Error codes of the client: not sent, and timed out."""
 
@@ -92,6 +95,14 @@ class UnitreeG1:
             f'the G1 is in state {state}, which is not known to walk; put it into its walking '
             "mode, or add the state to the robot's walking_states in the team file"
         )
+
+    def get_up(self) -> str:
+        # The library's Damp() and Lie2StandUp() drop the robot's answer.
+        if code := self._client.SetFsmId(DAMPING):
+            return f'the G1 does not go into damping (error {code})'
+        time.sleep(DAMPING_S)
+        code = self._client.SetFsmId(LIE_TO_STAND)
+        return '' if code in (0, *_UNANSWERED) else f'the G1 does not get up (error {code})'
 
 
 def _internal_interface() -> str:

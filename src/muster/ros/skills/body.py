@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import math
+from collections import deque
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from geometry_msgs.msg import PoseArray
@@ -20,17 +22,24 @@ from sensor_msgs.msg import BatteryState, Temperature
 from std_msgs.msg import Bool, String
 
 from muster.core.health.handicaps import Handicap, Handicaps
-from muster.core.types import LEVEL_MARK, Pose2D, RobotReport
+from muster.core.types import LEVEL_MARK, Pose2D, RobotReport, separation
 from muster.execution.skills import BodyView, Sight, Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.battery import BatteryGauge
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
+from muster.ros.skills.locator import Locator
 from muster.ros.skills.transform_tree import TransformError
 
 NEIGHBOURS_S = 2.0
 """[s] for which a message on `neighbours` shows that the robot senses others."""
+MOTION_S = 0.25
+"""[s] of poses that show whether the body moves."""
+STILL_M_S, STILL_RAD_S = 0.12, 0.15
+"""Up to which a body stands: a humanoid may sway and step on the spot."""
+AT_M, AT_RAD = 0.3, 0.3
+"""Within which a localiser has taken a pose that it was given."""
 
 
 class Body:
@@ -47,6 +56,7 @@ class Body:
     levels : of the world.
     transform_timeout_s : [s] age at which a transform expires.
     battery_scale : the `percentage` of a full battery; 0 to detect it.
+    fix_file : keeps where an operator has located the robot, for its next process.
     """
 
     def __init__(
@@ -58,6 +68,7 @@ class Body:
         map_frame: str = MAP,
         transform_timeout_s: Callable[[], float] = lambda: TIMEOUT_S,
         battery_scale: Callable[[], float] = lambda: 0.0,
+        fix_file: Path | None = None,
     ) -> None:
         is_simulated = bool(node.get_parameter('use_sim_time').value)
         self.time = partial(_node_time, node) if is_simulated else steady_now
@@ -65,6 +76,14 @@ class Body:
         self.localisation = Localisation(
             node, node.get_namespace(), self.time, map_frame, transform_timeout_s, fuse.guard
         )
+        self.locator = Locator(node, self.localisation, self.time, fuse.guard, fix_file)
+        self.is_localising = False
+        """It has changed level, and is not localised there yet."""
+        self.lost = ''
+        """Why that has failed."""
+        self._track: deque[tuple[float, Pose2D]] = deque()
+        """The newest poses, on a clock that is at least as fast as their stamps."""
+        self._stamp_s = math.inf
         self.frame_problem = ''
         """Why the newest odometry could not be placed in the map."""
         self.base_frame = 'base_link'
@@ -144,12 +163,35 @@ class Body:
         return not (self._is_fallen or self._is_sitting)
 
     @property
+    def is_fallen(self) -> bool:
+        return self._is_fallen
+
+    def motion(self) -> str:
+        """How the body moves, in words; empty if it stands, or has no current odometry."""
+        if len(self._track) < 2 or self.sensed_age() > 2 * MOTION_S:
+            return ''
+        (then, before), (now, pose) = self._track[0], self._track[-1]
+        seconds = max(now - then, MOTION_S)
+        speed = math.hypot(pose.x - before.x, pose.y - before.y) / seconds
+        rate = abs(math.remainder(pose.yaw - before.yaw, math.tau)) / seconds
+        is_still = speed <= STILL_M_S and rate <= STILL_RAD_S
+        return '' if is_still else f'{speed:.1f} m/s and {rate:.1f} rad/s'
+
+    def is_at(self, pose: Pose2D) -> bool:
+        """Whether the robot has taken a pose that it was given."""
+        is_turned = abs(math.remainder(pose.yaw - self._pose.yaw, math.tau)) > AT_RAD
+        is_open = is_turned or bool(self.frame_problem) or self.locator.awaits_estimate
+        return separation(pose, self._pose) <= AT_M and not is_open
+
+    @property
     def pose(self) -> Pose2D:
         """As last sensed."""
         return self._pose
 
     def change_level(self, level: str) -> None:
         """The robot is on another level of the world now."""
+        if level != self._pose.level:
+            self.locator.change_level(level)
         self._pose = Pose2D(self._pose.x, self._pose.y, self._pose.yaw, level)
 
     def view(self, now_s: float) -> BodyView:
@@ -173,6 +215,10 @@ class Body:
             sensed_age_s=self.sensed_age(),
             lost_capabilities=bodily.lost_capabilities,
             senses_others=steady_now() - self._neighbours_at < NEIGHBOURS_S,
+            pose_sigma_m=self.locator.sigma_m,
+            pose_time_s=self._track[-1][0] if self._track else None,
+            fault=self.lost,
+            is_localising=self.is_localising,
         )
 
     def report(self, flaw: str) -> RobotReport:
@@ -206,6 +252,8 @@ class Body:
             return f'its driver reports the level {self._unknown_level!r}; the world has {known}'
         if self._is_fallen:
             return 'fallen'
+        if self.lost:
+            return self.lost
         if self.battery.charge < least_battery:
             return f'battery below {least_battery:.0%}'
         handicap = self.handicap()
@@ -214,19 +262,30 @@ class Body:
         return ''
 
     def _on_odometry(self, message: Odometry) -> None:
+        self.base_frame = message.child_frame_id or self.base_frame
         try:
-            pose = self.localisation.in_map(message.pose.pose, message.header.frame_id)
+            pose = self.locator.place(message)
         except TransformError as error:
             self.frame_problem = f'not localised: {error}'
             return
         self.frame_problem = ''
-        self.base_frame = message.child_frame_id or self.base_frame
         twist = message.twist.twist
         velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
         if pose is not None and all(map(math.isfinite, (velocity.vx, velocity.vy, velocity.wz))):
-            self._pose = Pose2D(pose.x, pose.y, pose.yaw, self._pose.level)
+            level, self.locator.restored_level = self.locator.restored_level, ''
+            level = level if level in self._levels else self._pose.level
+            self._pose = Pose2D(pose.x, pose.y, pose.yaw, level)
             self._velocity = velocity
+            self._extend_track(message.header.stamp.sec + 1e-9 * message.header.stamp.nanosec)
             self._sensed_at = self.time()
+
+    def _extend_track(self, stamp_s: float) -> None:
+        """Messages that were held up arrive together, so their stamps count too."""
+        track, passed_s = self._track, max(self.sensed_age(), stamp_s - self._stamp_s)
+        track.append((track[-1][0] + passed_s if track else 0.0, self._pose))
+        self._stamp_s = stamp_s
+        while len(track) > 2 and (track[-1][0] - track[1][0] >= MOTION_S or len(track) > 500):
+            track.popleft()
 
     def _on_level(self, message: String) -> None:
         self._unknown_level = '' if message.data in self._levels else message.data

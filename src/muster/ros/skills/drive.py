@@ -1,7 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Sends a body its velocities, and reports a driver that does not hear or follow them."""
+"""Sends a body its velocities, and reports a driver that does not hear or follow them, or that
+another node commands too."""
 
 from __future__ import annotations
 
@@ -17,7 +18,7 @@ from muster.ros.base import names
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.body import Body
-from muster.ros.skills.velocity_output import VelocityOutput
+from muster.ros.skills.velocity_output import VelocityOutput, other_commanders
 
 MATCH_S = 0.5
 """[s] between looks at the subscribers while a driver listens."""
@@ -25,6 +26,7 @@ ALERT_AFTER_S = 3.0
 """[s] that a problem lasts before the alert: drivers and localisers take time to be discovered."""
 FRESH_S = 0.5
 """[s] age of the odometry up to which it shows whether the body moves."""
+RIVAL_GONE = 'only muster commands the body'
 
 
 class Drive:
@@ -38,6 +40,11 @@ class Drive:
     def __init__(
         self, node: Node, body: Body, event_log: EventLog, timeout_s: Callable[[], float]
     ) -> None:
+        self.rival = ''
+        """Says which other nodes publish on the topic; empty if none does."""
+        self._rival_since = math.inf
+        self._told_rival = ''
+        self._node = node
         self._body = body
         self._event_log = event_log
         self._timeout_s = timeout_s
@@ -55,6 +62,7 @@ class Drive:
     def destroy(self) -> None:
         self._output.destroy()
         self._show('')
+        self._event_log.end(['second_commander'], 'the skill server has ended')
 
     def retry(self) -> None:
         """Give a body that did not move another try."""
@@ -84,6 +92,20 @@ class Drive:
         self._output.match()
         if self._output.receivers - before:
             self.retry()
+        self._look_for_rivals(now)
+
+    def _look_for_rivals(self, now: float) -> None:
+        topic = self._output.topic
+        others = other_commanders(self._node, topic, self._node.get_namespace())
+        self.rival = others and f'{others} can move it by {topic}, past every stop and limit'
+        self._rival_since = min(self._rival_since, now) if others else math.inf
+        if self.rival == self._told_rival or (others and now - self._rival_since < ALERT_AFTER_S):
+            return
+        self._told_rival = self.rival
+        text = f'{self.rival}: end that node, or remap its output' if others else RIVAL_GONE
+        self._event_log.warn(
+            Warn('second_commander', bool(others), text, is_critical=bool(others))
+        )
 
     def _report(self, problem: str) -> None:
         now = steady_now()

@@ -5,11 +5,13 @@
 
 Anybody may stop the robot. In a team with `operators`, a release must be signed together with a
 challenge that changes at every stop and every restart, so a recorded release is useless later.
+A robot stops at once, but answers on the topic only when its body stands, or has failed to.
 The robot records each stop and release as an event and in its archive.
 """
 
 from __future__ import annotations
 
+import math
 import secrets
 from collections.abc import Callable, Collection
 
@@ -23,6 +25,7 @@ from muster.core.ledger.history import Action, Archive
 from muster.core.types import RequestId, RobotId, Severity, asked_by
 from muster.ros.base import names, qos
 from muster.ros.base.event_log import EventLog
+from muster.ros.base.steady import steady_now
 from muster.runtime.access.signers import UNSIGNED, Role, Verifier
 from muster.runtime.access.signing_key import release_content
 from muster.runtime.brake import Brake
@@ -31,6 +34,8 @@ REMEMBERED = 256
 """Requests whose repetitions are recognised."""
 ID_LENGTH = 256
 """Characters of a request id that are remembered and recorded."""
+BRAKING_S = 1.6
+"""[s] that a body has to come to rest. Clients wait 2 s for an answer."""
 
 
 class EstopServer:
@@ -42,6 +47,8 @@ class EstopServer:
     roster : the members of the team that the robot knows.
     verifier : None where releases need no signature.
     archive : queues records for the robot's archive.
+    motion : says how the body moves; nothing if it stands.
+    rival : says who else can command the body; nothing if nobody can.
     """
 
     def __init__(
@@ -54,7 +61,11 @@ class EstopServer:
         roster: Callable[[], Collection[RobotId]],
         verifier: Verifier | None,
         archive: Callable[[Archive], None],
+        motion: Callable[[], str] = str,
+        rival: Callable[[], str] = str,
     ) -> None:
+        self._motion = motion
+        self._rival = rival
         self._robot = robot
         self._brake = brake
         self._event_log = event_log
@@ -63,7 +74,7 @@ class EstopServer:
         self._verifier = verifier
         self._archive = archive
         self._challenge = secrets.token_hex(16)
-        self._done: dict[tuple[RequestId, bool], None] = {}
+        self._done: dict[tuple[RequestId, bool], float] = {}
         self._responses = node.create_publisher(
             EstopResponse, names.of_team(node, names.TEAM_ESTOP_RESPONSES), qos.INBOX
         )
@@ -95,6 +106,12 @@ class EstopServer:
         response = EstopResponse(request_id=request.request_id, robot=self._robot)
         if not request.release:
             response.success, response.message = True, self._stop(request_id)
+            if motion := self._motion():
+                if steady_now() - self._done.get((request_id, False), -math.inf) < BRAKING_S:
+                    return  # The request is repeated until it is answered.
+                moves = f'muster has stopped, but the body still moves at {motion}'
+                parts = (f'{moves}: use its own emergency stop', response.message)
+                response.success, response.message = False, '; '.join(filter(None, parts))
         elif (request_id, True) in self._done:
             # A late copy must not undo a newer stop.
             response.success = not self._brake.is_pulled
@@ -127,7 +144,8 @@ class EstopServer:
                 Report('robot_stopped', Severity.WARNING, subject=self._robot, data=data)
             )
         flaw = self._brake.write_down()
-        return f'it would forget that if it were restarted: {flaw}' if flaw else ''
+        forgets = f'it would forget that if it were restarted: {flaw}' if flaw else ''
+        return '; '.join(filter(None, (self._rival(), forgets)))
 
     def _release(self, request_id: RequestId) -> str:
         """Returns why the robot stays stopped, or nothing."""
@@ -141,7 +159,7 @@ class EstopServer:
     def _note(self, request_id: RequestId, *, is_release: bool) -> dict[str, object]:
         """Remember and archive a request; returns the data of its event."""
         if request_id:
-            self._done[request_id, is_release] = None
+            self._done[request_id, is_release] = steady_now()
             if len(self._done) > REMEMBERED:
                 del self._done[next(iter(self._done))]
         by, is_verified = asked_by(request_id), is_release and self._verifier is not None

@@ -21,7 +21,7 @@ from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 
 from muster.core.types import Pose2D
 from muster.ros.base import names
-from muster.ros.skills.transform_tree import TransformError, TransformTree, frame_name
+from muster.ros.skills.transform_tree import Matrix, TransformError, TransformTree, frame_name
 
 MAP = 'map'
 TIMEOUT_S = 3.0
@@ -72,10 +72,7 @@ class Localisation:
         frame, flat = frame_name(frame_id), pose_from_msg(pose)
         if flat is None or frame in ('', self.map_frame):
             return flat
-        self.follow(self._namespace)
-        is_named = frame.startswith((f'{self._robot}/', f'{self._robot}_'))
-        if is_named:
-            self.follow('')
+        is_named = self._follow_frame(frame)
         if self._message_type is None:
             raise TransformError(
                 f'frame {frame!r} is not {self.map_frame!r}, and tf2_msgs is not installed: '
@@ -92,6 +89,30 @@ class Localisation:
             elif topic != '/tf' and self._node.count_publishers('/tf'):
                 remedy += ", or remap muster's tf:=/tf and tf_static:=/tf_static"
             raise TransformError(f'{error}: {remedy}') from None
+
+    def between(self, source: str, target: str) -> Matrix:
+        """The transform between two frames of the robot. An empty `source` stands for `target`.
+
+        Raises
+        ------
+        TransformError
+            if it is not known.
+        """
+        source, target = frame_name(source or target), frame_name(target)
+        if source != target:
+            self._follow_frame(source)
+        try:
+            return self._tree.between(source, target, self._time() - self._timeout_s())
+        except TransformError as error:
+            raise TransformError(f'{error}: publish it on {names.FIXED_TRANSFORMS}') from None
+
+    def _follow_frame(self, frame: str) -> bool:
+        """Subscribe to the topics that a frame may be on. Returns whether `/tf` is among them."""
+        self.follow(self._namespace)
+        is_named = frame.startswith((f'{self._robot}/', f'{self._robot}_'))
+        if is_named:
+            self.follow('')
+        return is_named
 
     def follow(self, namespace: str) -> None:
         """Subscribe to the tf topics of a namespace, if tf2_msgs is installed."""

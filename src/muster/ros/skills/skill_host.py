@@ -3,7 +3,7 @@
 
 """Drives the skill executor on ROS 2: goals go in, and commands go to the body and the building.
 
-Without an execution the body is commanded to hold still. The events `execution_started` and
+Without an execution the body is commanded to keep its place. The events `execution_started` and
 `execution_ended` enclose every command that is sent for an attempt: invariant I1 is checked on
 them.
 """
@@ -11,14 +11,15 @@ them.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 
 from muster_msgs.action import ExecuteTask
 from rclpy.lifecycle import LifecycleNode
 
-from muster.core.coordinator.base.effects import Report
+from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.floor.config import FloorConfig
 from muster.core.site.zones import Zones
-from muster.core.types import Outcome
+from muster.core.types import Outcome, Pose2D, separation
 from muster.execution.authority import Authority
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import SkillExecutor
@@ -32,9 +33,14 @@ from muster.ros.base.steady import steady_now
 from muster.ros.skills.body import Body
 from muster.ros.skills.building_link import BuildingLink
 from muster.ros.skills.drive import Drive
+from muster.ros.skills.level_change import LevelChange
+from muster.ros.skills.range_sensors import RangeSensors
 from muster.ros.skills.skill_server import SkillServer
 from muster.ros.skills.switch import Switch
 from muster.runtime.files.world_file import World
+
+DRIFTED_M = 0.25
+"""[m] of drift under an emergency stop after which the robot says where it is, each time."""
 
 
 class SkillHost:
@@ -49,6 +55,7 @@ class SkillHost:
     piloting : how skills walk on a robot that has a pilot.
     floor : the bounds on the body, for the floor that it holds.
     max_speed : [m/s] that no command exceeds.
+    sensors : the range sensors that the body stops by.
     """
 
     def __init__(
@@ -66,6 +73,7 @@ class SkillHost:
         piloting: Piloting | None = None,
         floor: FloorConfig | None = None,
         max_speed: float | None = None,
+        sensors: RangeSensors | None = None,
     ) -> None:
         self.stepped_at = 0.0
         """Steady time of the newest step."""
@@ -74,6 +82,10 @@ class SkillHost:
         )
         self._node = node
         self._body = body
+        self._sensors = sensors
+        self._level_change = LevelChange(node, body, world)
+        self._stopped_at: tuple[Pose2D, Pose2D] | None = None
+        """Where the body came to rest under an emergency stop, and its last reported pose."""
         self._limits = limits
         self._event_log = event_log
         self._commanded_at = 0.0
@@ -91,6 +103,7 @@ class SkillHost:
         self._server.destroy()
         self._gripper.destroy()
         self._seat.destroy()
+        self._level_change.close()
         if self._building is not None:
             self._building.destroy()
         self.drive.destroy()
@@ -113,7 +126,8 @@ class SkillHost:
 
     def thaw(self) -> None:
         """Go on as before."""
-        self._is_frozen = False
+        self._is_frozen, self._stopped_at = False, None
+        self._event_log.end(['drifted'], 'the robot was released')
         self.drive.retry()
         self._server.is_open = self._is_open
         self._gripper.want(self._owed_grip)
@@ -128,10 +142,17 @@ class SkillHost:
         """One period of work, or of holding still."""
         self.stepped_at = steady_now()
         node_time, body = self._node_time(), self._body
-        output = self.executor.step(body.view(node_time), self.stepped_at, body.time())
+        self._level_change.step()
+        view, sensors = body.view(node_time), self._sensors
+        if sensors is not None:
+            view = replace(view, ranges=sensors.ranges(), fault=view.fault or sensors.problem)
+        self.executor.keeps_place = self._is_open and not self._is_frozen
+        output = self.executor.step(view, self.stepped_at, body.time())
         step, execution = output.step, output.execution
         if output.level:
-            body.change_level(output.level)
+            self._level_change.begin(output.level)
+        if self._is_frozen and body.is_localised:
+            self._watch_drift(body.pose)
         body.obstacles = self.executor.obstacles
         if self._building is not None:
             self._building.ask(output.needs, body.time())
@@ -155,6 +176,19 @@ class SkillHost:
             self._gripper.want(step.grip)
             self._seat.want(step.sit)
         self._server.tell(execution, step)
+
+    def _watch_drift(self, here: Pose2D) -> None:
+        if self._stopped_at is None:
+            self._stopped_at = None if self._body.motion() else (here, here)
+            return
+        rest, told = self._stopped_at
+        if separation(told, here) > DRIFTED_M and here.level == rest.level:
+            self._stopped_at = (rest, here)
+            text = (
+                f'it is stopped, but has moved {separation(rest, here):.1f} m, to '
+                f'({here.x:.1f}, {here.y:.1f}): secure it, or release it to keep its place'
+            )
+            self._event_log.warn(Warn('drifted', True, text))
 
     def _begin(self, goal: ExecuteTask.Goal) -> None:
         """Begin an attempt. Its event is published before it can send its first command."""

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 from rcl_interfaces.msg import ParameterDescriptor
@@ -41,6 +42,8 @@ from muster.ros.skills.estop_server import EstopServer
 from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
 from muster.ros.skills.localisation import MAP, TIMEOUT_S
 from muster.ros.skills.nav2 import Nav2, Nav2Interfaces
+from muster.ros.skills.operation_server import OperationServer
+from muster.ros.skills.range_sensors import CLEARANCE, HIGHEST, LOWEST, TOPICS, RangeSensors
 from muster.ros.skills.skill_host import SkillHost
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
@@ -48,7 +51,7 @@ from muster.runtime.files.world_file import World
 
 RATE = Number('rate_hz', 20.0, 5.0, 200.0, '[Hz] how often skills are stepped.')
 SENSING_TIMEOUT = Number(
-    'sensing_timeout_s', 1.0, 0.1, 10.0, '[s] age of the odometry from which on no work is done.'
+    'sensing_timeout_s', 1.0, 0.1, 10.0, '[s] age of odometry or ranges that stops all work.'
 )
 LEAST_BATTERY = Number(
     'least_battery', 0.03, 0.0, 1.0, '[0..1] charge below which no work is taken.'
@@ -69,6 +72,7 @@ NAV2_DOCKING = Switch('nav2_docking', True, "Charge by Nav2's docking server, wh
 PARAMETERS = (
     *(AUTOSTART, RATE, SENSING_TIMEOUT, COORDINATOR_TIMEOUT, LEAST_BATTERY),
     *(MOTION_TIMEOUT, TRANSFORM_TIMEOUT, BATTERY_SCALE, NAV2_DOCKING),
+    *(CLEARANCE, LOWEST, HIGHEST),
 )
 STALL_S = 1.0
 """[s] without a step, after which the skill server counts as inactive."""
@@ -90,6 +94,7 @@ class SkillsNode(BaseLifecycleNode):
     archive : queues records for the robot's archive.
     floor : the bounds on the body, for the floor that it holds.
     max_speed : [m/s] that no command exceeds.
+    fix_file : keeps where an operator has located the robot, for its next process.
     """
 
     def __init__(
@@ -109,6 +114,7 @@ class SkillsNode(BaseLifecycleNode):
         archive: Callable[[Archive], None] = lambda records: None,
         floor: FloorConfig | None = None,
         max_speed: float | None = None,
+        fix_file: Path | None = None,
     ) -> None:
         self.fuse = fuse
         super().__init__(names.SKILLS_NODE, namespace=f'/{robot}')
@@ -122,7 +128,16 @@ class SkillsNode(BaseLifecycleNode):
         self._zones = zones or Zones()
         self._brake = brake or Brake()
         self._estop = EstopServer(
-            self, robot, self._brake, event_log, self._follow_brake, roster, verifier, archive
+            self,
+            robot,
+            self._brake,
+            event_log,
+            self._follow_brake,
+            roster,
+            verifier,
+            archive,
+            lambda: self._body.motion(),
+            lambda: self._host.drive.rival if self._host is not None else '',
         )
         self._body = Body(
             self,
@@ -132,6 +147,31 @@ class SkillsNode(BaseLifecycleNode):
             self._declare_text('map_frame', MAP, 'The tf frame of the world file.'),
             lambda: number(self, TRANSFORM_TIMEOUT),
             lambda: number(self, BATTERY_SCALE),
+            fix_file,
+        )
+        required = self._declare_text('required_sensors', [''], 'Range sensors that must work.')
+        mounts = {
+            name: self._declare_text(f'{name}_mount', '', 'Its x, y, z, roll, pitch and yaw.')
+            for name in TOPICS
+        }
+        self._sensors = RangeSensors(
+            self,
+            self._body,
+            fuse.guard,
+            set(required) - {''},
+            mounts,
+            lambda: number(self, SENSING_TIMEOUT),
+        )
+        self._operations = OperationServer(
+            self,
+            robot,
+            self._body,
+            world,
+            self._brake,
+            event_log,
+            lambda: self._host.executor if self._host is not None else None,
+            verifier,
+            fuse.guard,
         )
         devices = self._declare_text('hardware_ids', [''], "This robot's devices on /diagnostics.")
         self._health = HealthWatch(
@@ -177,6 +217,7 @@ class SkillsNode(BaseLifecycleNode):
         if host is None or steady_now() - host.stepped_at > STALL_S:
             return self._body.report('the skill server is not active')
         flaw = self._body.flaw(number(self, SENSING_TIMEOUT), number(self, LEAST_BATTERY))
+        flaw = flaw or host.executor.pose_check.problem or self._sensors.problem
         return self._body.report(flaw or host.drive.flaw)
 
     def sense(self) -> BodySensed:
@@ -193,6 +234,11 @@ class SkillsNode(BaseLifecycleNode):
         """Stop what is under way and hold still, at once."""
         if self._host is not None:
             self._host.close(reason)
+
+    def _step(self) -> None:
+        assert self._host is not None
+        self._operations.step()
+        self._host.step()
 
     def _follow_brake(self) -> None:
         if self._host is None:
@@ -218,6 +264,7 @@ class SkillsNode(BaseLifecycleNode):
             self._piloting,
             self._floor,
             self._max_speed,
+            self._sensors,
         )
         if self._brake.is_pulled:
             self._host.freeze(STOPPED)
@@ -226,7 +273,7 @@ class SkillsNode(BaseLifecycleNode):
     @guarded_transition
     def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
         assert self._host is not None
-        step = self.fuse.guard(self._host.step)
+        step = self.fuse.guard(self._step)
         look = self.fuse.guard(self._health.look)
         self._clockwork = (
             steady_timer(self, 1.0 / number(self, RATE), step),

@@ -62,18 +62,19 @@ class TransformTree:
         TransformError
             if the frames are not connected by transforms heard since `oldest`.
         """
+        result = self.between(source, target, oldest) @ _matrix(pose.position, pose.orientation)
+        yaw = math.atan2(result[1, 0], result[0, 0])
+        return Pose2D(float(result[0, 3]), float(result[1, 3]), yaw)
+
+    def between(self, source: str, target: str, oldest: float) -> Matrix:
+        """The transform that takes points of one frame into another; errors as in `express`."""
         up, down = self._ancestors(source), self._ancestors(target)
         shared = next((frame for frame in up if frame in down), None)
         if shared is None:
             end = f' (the chain ends at {up[-1]!r})' if len(up) > 1 else ''
             raise TransformError(f'no transform leads from {source!r} to {target!r}{end}')
-        result = (
-            np.linalg.inv(self._chain(down[: down.index(shared)], oldest))
-            @ self._chain(up[: up.index(shared)], oldest)
-            @ _matrix(pose.position, pose.orientation)
-        )
-        yaw = math.atan2(result[1, 0], result[0, 0])
-        return Pose2D(float(result[0, 3]), float(result[1, 3]), yaw)
+        inverse = np.linalg.inv(self._chain(down[: down.index(shared)], oldest))
+        return np.asarray(inverse @ self._chain(up[: up.index(shared)], oldest))
 
     def _ancestors(self, frame: str) -> list[str]:
         frames = [frame]

@@ -17,7 +17,7 @@ from rclpy.node import Node
 from rclpy.qos import DurabilityPolicy, LivelinessPolicy, QoSProfile
 
 from muster.execution.skills import Twist2D
-from muster.ros.base import qos
+from muster.ros.base import names, qos
 
 TYPES: dict[str, Any] = {
     'geometry_msgs/msg/TwistStamped': TwistStamped,
@@ -101,6 +101,14 @@ def find_receivers(node: Node, topic: str) -> tuple[Any, list[Any], str]:
         if name in usable:
             return kind, usable[name], ''
     return Twist, [], problem
+
+
+def other_commanders(node: Node, topic: str, namespace: str) -> str:
+    """Names the nodes that publish on a velocity topic, besides the skills node of a namespace."""
+    found = node.get_publishers_info_by_topic(topic)
+    own = f'{namespace}/{names.SKILLS_NODE}'
+    senders = {f'{one.node_namespace.rstrip("/")}/{one.node_name}' for one in found}
+    return ', '.join(sorted(senders - {own}))
 
 
 def qos_conflict(requested: QoSProfile) -> str:

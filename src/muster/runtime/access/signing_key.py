@@ -11,8 +11,9 @@ from __future__ import annotations
 import os
 import secrets
 import stat
+import struct
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 import msgspec
@@ -73,6 +74,14 @@ def request_content(team: str, signed_at_ms: int, request: bytes) -> bytes:
 def release_content(robot: RobotId, challenge: str, request_id: RequestId) -> bytes:
     """The signed bytes of a muster_msgs/EstopRequest."""
     return f'muster release 1\n{robot}\n{challenge}\n{request_id}'.encode()
+
+
+def operation_content(robot: RobotId, request: Any) -> bytes:
+    """The signed bytes of a request of muster_msgs/OperateBody."""
+    texts = [robot, request.challenge, request.request_id, request.operation]
+    texts += [request.place, request.level]
+    numbers = struct.pack('<3d', request.x, request.y, request.yaw)
+    return b'muster operation 1\n' + numbers + msgspec.json.encode(texts)
 
 
 def own_key_path() -> Path:

@@ -146,6 +146,12 @@ KINDS = (
     FailureKind('sensor_dropout', 'A sensor stops publishing', takes=SENSOR),
     FailureKind('sensor_freeze', 'A sensor keeps repeating its last reading', takes=SENSOR),
     FailureKind('sensor_bias', 'A sensor has a constant offset', severity=ERRORS, takes=SENSOR),
+    FailureKind(
+        'sensor_drift',
+        "A sensor's offset grows by the given error in every 10 s",
+        severity=ERRORS,
+        takes=SENSOR,
+    ),
     FailureKind('sensor_noise', "A sensor's readings are noisy", severity=ERRORS, takes=SENSOR),
     FailureKind('sensor_nan', "A sensor's readings are NaN", takes=SENSOR),
     FailureKind('camera_blackout', "The head camera's images are black, so nothing is detected"),

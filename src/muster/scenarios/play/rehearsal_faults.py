@@ -30,6 +30,7 @@ FALLS = frozenset(
 STOPS = frozenset(
     {'fan_failure', 'poisoned_weights', 'model_kill', 'memory_pressure', 'cpu_starvation'}
     | {'sensor_dropout', 'sensor_freeze', 'sensor_bias', 'sensor_noise', 'sensor_nan'}
+    | {'sensor_drift'}
 )
 """The robot stands, unfit for work, while the failure lasts."""
 FAULT_MARK = 'fault: '

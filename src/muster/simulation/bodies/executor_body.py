@@ -96,6 +96,7 @@ class ExecutorBody(SimulatedBody):
         """The attempt for which the checkers count the body as working."""
         self._ending: tuple[Execution, SkillStep] | None = None
         """An attempt that has ended, while its skill still has something running."""
+        self._is_keeping_place = False
         self._due = math.inf
         self._zone = (pose, config.zones.at(pose))
         self._traffic.comes_to(self.robot, self._zone[1])
@@ -243,7 +244,7 @@ class ExecutorBody(SimulatedBody):
             self._terrain.building.show(status)
         output = executor.step(self._view(), now)
         self._terrain.building.ask(output.needs)
-        step = output.step
+        step, self._is_keeping_place = output.step, output.is_keeping_place
         if output.execution is not None and step.outcome is not None:
             output.execution.cancel()
             self._ending = (output.execution, step)
@@ -337,4 +338,4 @@ class ExecutorBody(SimulatedBody):
         self._traffic.comes_to(self.robot, zone)
 
     def _is_commanded_to_walk(self) -> bool:
-        return bool(self.last.command.vx or self.last.command.vy)
+        return bool(self.last.command.vx or self.last.command.vy) and not self._is_keeping_place

@@ -68,7 +68,8 @@ class KinematicBody(ExecutorBody):
         self._truth = truth or config.own_motion
         self._top_speed = self._truth.speed * TOP_OVER_MEAN
         self.legs = legs or KinematicLegs(setting.terrain, self._top_speed)
-        self._odometry = odometry
+        self.odometry = odometry
+        self.has_scanner = False
         self._rng = rng
         self._installed = skills
         self._moved_at = setting.agenda.now
@@ -77,7 +78,18 @@ class KinematicBody(ExecutorBody):
 
     @property
     def unfit_reason(self) -> str:
-        return super().unfit_reason or ('' if self.battery.level else 'its battery is empty')
+        if reason := super().unfit_reason or (
+            '' if self.battery.level else 'its battery is empty'
+        ):
+            return reason
+        return self.executor.pose_check.problem if self.executor is not None else ''
+
+    def locate(self) -> None:
+        """An operator tells the robot where it truly stands."""
+        if self.odometry is not None:
+            self.odometry.offset, self.odometry.sigma_m = 0j, 0.0
+        if self.executor is not None:
+            self.executor.pose_check.accept()
 
     def carried_to(self, pose: Pose2D) -> None:
         super().carried_to(pose)
@@ -129,16 +141,22 @@ class KinematicBody(ExecutorBody):
             self._terrain.parcels.follow(self.robot, pose)
 
     def _sensed_pose(self) -> Pose2D:
-        odometry = self._odometry
+        odometry = self.odometry
         return self.pose if odometry is None else odometry.read(self.pose, self._agenda.now)
 
     def _view(self) -> BodyView:
         terrain, here = self._terrain, self._sensed_pose()
         is_holding = bool(terrain.parcels.held_by(self.robot))
-        if self._work is None and not is_holding:  # an idle executor reads no more than this
+        sigma_m = self.odometry.sigma_m if self.odometry is not None else 0.0
+        if self._work is None and not (is_holding or self.has_scanner):
+            # An idle executor reads no more than this.
             state = self._agenda.now, here, self.legs.velocity, 1.0, self.has_fallen
             return BodyView(
-                *state, top_speed=self._top_speed, senses_others=terrain.shows_neighbours
+                *state,
+                is_sitting=self._is_sitting,
+                top_speed=self._top_speed,
+                senses_others=terrain.shows_neighbours,
+                pose_sigma_m=sigma_m,
             )
         can_see = CAMERA not in self.lost_capabilities
         return BodyView(
@@ -155,10 +173,12 @@ class KinematicBody(ExecutorBody):
             lost_capabilities=frozenset(self.lost_capabilities),
             top_speed=self._top_speed,
             senses_others=terrain.shows_neighbours,
+            ranges=terrain.scan(self.robot) if self.has_scanner else None,
+            pose_sigma_m=sigma_m,
         )
 
     def _carry_out(self, step: SkillStep) -> float:
-        is_able = not self.unfit_reason
+        is_able = not super().unfit_reason and bool(self.battery.level)
         command = step.command if is_able else STANDING
         self.legs.command(command)
         if step.grip is False:

@@ -39,6 +39,8 @@ class KinematicLegs:
 
     def __init__(self, terrain: Terrain, top_speed: float = TOP_SPEED) -> None:
         self.velocity = STANDING
+        self.drift = STANDING
+        """The velocity that the gait adds to every command, also to that to stand."""
         self._terrain = terrain
         self._top_speed = top_speed
         self._agility = max(1.0, top_speed / TOP_SPEED)
@@ -55,6 +57,8 @@ class KinematicLegs:
 
     def advance(self, pose: Pose2D, seconds: float) -> Pose2D:
         before, wanted = self.velocity, self._wanted
+        if (drift := self.drift) is not STANDING:
+            wanted = Twist2D(wanted.vx + drift.vx, wanted.vy + drift.vy, wanted.wz + drift.wz)
         if before == wanted == STANDING:
             return pose
         forward, sideways, turning = (one * seconds for one in ACCELERATION)

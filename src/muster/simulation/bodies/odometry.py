@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import cmath
 import math
 import random
 from collections import deque
@@ -25,6 +26,12 @@ class Odometry:
     """
 
     def __init__(self, rng: random.Random, error_m: float, lag_s: float) -> None:
+        self.offset = 0j
+        """[m] by which a fault shifts all readings. Changing it makes the pose jump."""
+        self.drift = 0.0
+        """[m] by which a fault adds to that offset in each metre, to the body's left."""
+        self.sigma_m = 0.0
+        """[m] of drift so far, which the readings state as their standard deviation."""
         self._rng = rng
         self._error_m = error_m
         self._lag_s = lag_s
@@ -38,6 +45,9 @@ class Odometry:
             metres = separation(true, self._true or true)
             if math.isinf(metres):  # a lift's arrival is known at once
                 self._readings.clear()
+            elif self.drift:
+                self.offset += self.drift * metres * cmath.rect(1.0, true.yaw + math.pi / 2)
+                self.sigma_m += abs(self.drift) * metres
             spread = WANDER * self._error_m * math.sqrt(min(metres, 1.0))
             self._error += complex(self._rng.gauss(0.0, spread), self._rng.gauss(0.0, spread))
             if abs(self._error) > self._error_m:
@@ -47,4 +57,7 @@ class Odometry:
             self._true = true
         while len(self._readings) > 1 and self._readings[1][0] <= now - self._lag_s + 1e-9:
             self._readings.popleft()
-        return self._readings[0][1]
+        pose, offset = self._readings[0][1], self.offset
+        if not offset:
+            return pose
+        return Pose2D(pose.x + offset.real, pose.y + offset.imag, pose.yaw, pose.level)

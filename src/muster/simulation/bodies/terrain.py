@@ -12,7 +12,7 @@ from typing import Protocol
 import numpy as np
 
 from muster.core.types import Pose2D, RobotId, separation
-from muster.execution.skills import FALLEN, SHUT, Sight
+from muster.execution.skills import FALLEN, SHUT, Ranges, Sight
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import DOCK, Box, World
 from muster.simulation.agenda import Agenda
@@ -29,6 +29,10 @@ CRATES = (0.5, 2.2, 1.0)
 """[m] along a lane, across it and up, of what blocks it."""
 PICTURE_S = 0.5
 """[s] between two pictures of a camera."""
+BEAMS = np.outer(np.exp(1j * np.linspace(-np.pi, np.pi, 72, endpoint=False)), np.r_[0.1:2.0:0.05])
+"""[m] the points that a laser scanner probes, by beam, in the frame of its robot."""
+ROUND_M = 0.25
+"""[m] radius of a robot, a person or a crate, as a laser scanner sees them."""
 
 
 class Occupant(Protocol):
@@ -116,6 +120,21 @@ class Terrain:
             others = (*self._outlines(), *self._person_poses())
             near += (at for at in others if separation(here, at) <= SENSING_M)
         return tuple(near)
+
+    def scan(self, robot: RobotId) -> Ranges:
+        """Where the beams of a robot's laser scanner end. They pass through doors."""
+        here = self.bodies[robot].pose
+        probes = complex(here.x, here.y) + BEAMS * np.exp(1j * here.yaw)
+        flat = np.column_stack((probes.real.ravel(), probes.imag.ravel()))
+        is_solid = floor_of(self.world, here.level).clearance(flat).reshape(BEAMS.shape) <= 0.0
+        others = (
+            x.pose for name, x in self.bodies.items() if name != robot and self._is_there(name)
+        )
+        for at in (*others, *self._outlines(), *self._person_poses()):
+            if separation(here, at) <= SENSING_M:
+                is_solid |= np.abs(probes - complex(at.x, at.y)) <= ROUND_M
+        hits = np.flatnonzero(is_solid.any(axis=1))
+        return Ranges(BEAMS[hits, is_solid[hits].argmax(axis=1)])
 
     def objects(self, robot: RobotId) -> dict[str, Pose2D]:
         """All parcels, fallen robots, and doors that must be opened by hand."""

@@ -9,6 +9,7 @@ import { duration, idle, MODES, percent, plain, short, work } from '../parts/wor
 import { chargeOf, levelOf } from '../panel/robots.js';
 import { confirm } from '../steer/confirm.js';
 import { facts } from './facts.js';
+import { locateForm } from './locate.js';
 
 /** @typedef {import('../live/team.js').Team} Team */
 /** @typedef {import('../types.js').Robot} Robot */
@@ -56,7 +57,14 @@ export function robotDetails(team, name, steering) {
   const goOn = element('button.button', { type: 'button', onclick: letGoOn }, 'Let it go on …');
   const home = element('button.button', { type: 'button', onclick: () => send(true) }, 'Send home');
   const back = element('button.button', { type: 'button', onclick: () => send(false) }, 'Call back');
-  if (!steering.mayNot) choices.append(stop, goOn, home, back, leave, breaking);
+  const getUp = element('button.button', { type: 'button', onclick: haveItGetUp }, 'Have it get up …');
+  if (!steering.mayNot) choices.append(stop, goOn, getUp, home, back, leave, breaking);
+  const locating = locateForm(team, name, steering);
+
+  async function haveItGetUp() {
+    const text = "It moves at once, by its maker's routine. See that nobody is near it.";
+    if (await confirm(`Have ${name} get up?`, text, 'Have it get up')) await steering.operate(name, 'get_up');
+  }
 
   /** @param {boolean} is_home */
   async function send(is_home) {
@@ -87,7 +95,7 @@ export function robotDetails(team, name, steering) {
   return {
     title: name,
     sign,
-    node: element('div.body', {}, reason, track, told.node, choices),
+    node: element('div.body', {}, reason, track, told.node, choices, locating),
     update() {
       const robot = team.now.robots[name];
       if (!robot) return false;
@@ -114,6 +122,7 @@ export function robotDetails(team, name, steering) {
       });
       stop.hidden = Boolean(robot.is_stopped);
       goOn.hidden = !robot.is_stopped;
+      getUp.hidden = !robot.reason?.includes('fallen');
       home.hidden = Boolean(robot.is_sent_home);
       back.hidden = !robot.is_sent_home;
       breaking.hidden = breaking.length < 2;

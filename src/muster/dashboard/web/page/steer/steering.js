@@ -59,6 +59,19 @@ export class Steering {
   }
 
   /**
+   * Locate a robot, confirm its pose, or have it get up.
+   *
+   * @param {string} robot
+   * @param {'locate' | 'confirm' | 'get_up'} operation
+   * @param {string} where a place, or x,y,yaw
+   */
+  async operate(robot, operation, where = '') {
+    const { error, detail } = await post('body', { robot, operation, where });
+    if (detail) tell(`${detail}.`);
+    else tell(error ?? 'No answer: it may have been done, or not.', { isRefusal: true });
+  }
+
+  /**
    * Have the simulator break something.
    *
    * @param {{robot: string, failure: string, duration_s: number}} failure as `muster.runtime.faults.failures`

@@ -1,0 +1,229 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Serves what operators ask of one robot's body: to be located, and to get up.
+
+A request needs no leader, and is carried out once however often it is repeated. In a team with
+`operators` it must be signed together with a challenge that is used only once.
+"""
+
+from __future__ import annotations
+
+import math
+import secrets
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from geometry_msgs.msg import PoseWithCovarianceStamped
+from muster_msgs.srv import OperateBody
+from rclpy.node import Node
+from std_srvs.srv import Trigger
+
+from muster.core.coordinator.base.effects import Report
+from muster.core.types import MusterError, Pose2D, RobotId, asked_by
+from muster.execution.executor import SkillExecutor
+from muster.ros.base import names, qos
+from muster.ros.base.event_log import EventLog
+from muster.ros.base.steady import steady_now
+from muster.ros.skills.body import Body
+from muster.ros.skills.localisation import pose_from_msg
+from muster.ros.skills.transform_tree import frame_name
+from muster.runtime.access.signers import UNSIGNED, Role, Verifier
+from muster.runtime.access.signing_key import operation_content
+from muster.runtime.brake import Brake
+from muster.runtime.files.world_file import World
+
+ANSWER_S = 5.0
+"""[s] in which a localiser must take a pose, or a driver answer."""
+REMEMBERED, ID_LENGTH = 64, 256
+
+
+class _RefusedError(MusterError):
+    """Why an operation is not carried out, with the remedy."""
+
+
+@dataclass
+class _Operation:
+    look: Callable[[], str]
+    """Returns what was done, or nothing while that is open. May raise `_RefusedError`."""
+    late: str = ''
+    """What to say if it stays open."""
+    until: float = math.inf
+    outcome: tuple[bool, str] | None = None
+
+
+class OperationServer:
+    """Serves one robot on its skills node's thread. Call `step` regularly.
+
+    Parameters
+    ----------
+    executor : gives the robot's executor, or None while the node is not configured.
+    verifier : None where requests need no signature.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        robot: RobotId,
+        body: Body,
+        world: World,
+        brake: Brake,
+        event_log: EventLog,
+        executor: Callable[[], SkillExecutor | None],
+        verifier: Verifier | None,
+        guard: Callable[[Any], Any],
+    ) -> None:
+        self._node = node
+        self._robot = robot
+        self._body = body
+        self._world = world
+        self._brake = brake
+        self._event_log = event_log
+        self._executor = executor
+        self._verifier = verifier
+        self._challenge = secrets.token_hex(16)
+        self._operations: dict[str, _Operation] = {}
+        self._driver: Any = node.create_client(Trigger, names.GET_UP)
+        node.create_service(OperateBody, names.OPERATE_BODY, self._on_request)
+        node.create_subscription(
+            PoseWithCovarianceStamped, names.INITIAL_POSE, guard(self._on_pose), qos.SENSORS
+        )
+
+    def step(self) -> None:
+        """Settle the operations that are open."""
+        for one in self._operations.values():
+            if one.outcome is not None:
+                continue
+            try:
+                if done := one.look():
+                    one.outcome = (True, done)
+                elif steady_now() > one.until:
+                    one.outcome = (False, one.late)
+            except _RefusedError as error:
+                one.outcome = (False, str(error))
+
+    def _on_request(
+        self, request: OperateBody.Request, response: OperateBody.Response
+    ) -> OperateBody.Response:
+        key = request.request_id[:ID_LENGTH] or secrets.token_hex(8)
+        if key not in self._operations:
+            if self._verifier is not None and not request.signature:
+                response.message, response.challenge = UNSIGNED, self._challenge
+                return response
+            try:
+                self._verify(request)
+                self._remember(key, self._begin(request, asked_by(key)))
+            except _RefusedError as error:
+                response.message = str(error)
+                return response
+        self.step()
+        outcome = self._operations[key].outcome
+        response.is_pending = outcome is None
+        response.success, response.message = outcome or (False, '')
+        return response
+
+    def _on_pose(self, message: PoseWithCovarianceStamped) -> None:
+        pose, locator = pose_from_msg(message.pose.pose), self._body.locator
+        map_frame = self._body.localisation.map_frame
+        if locator.is_own(message):
+            return
+        try:
+            if self._verifier is not None:
+                raise _RefusedError('this team requires a signature: use `muster locate`')
+            if pose is None or frame_name(message.header.frame_id) not in ('', map_frame):
+                raise _RefusedError(f'the pose must be finite, and in the frame {map_frame!r}')
+            pose = Pose2D(pose.x, pose.y, pose.yaw, self._body.pose.level)
+            self._remember(secrets.token_hex(8), self._locate(pose, '', locator.has_localiser))
+        except _RefusedError as error:
+            self._node.get_logger().warning(f'{names.INITIAL_POSE} is ignored: {error}')
+
+    def _remember(self, key: str, operation: _Operation) -> None:
+        operation.until = steady_now() + ANSWER_S
+        self._operations[key] = operation
+        if len(self._operations) > REMEMBERED:
+            del self._operations[next(iter(self._operations))]
+
+    def _verify(self, request: OperateBody.Request) -> None:
+        if self._verifier is None:
+            return
+        if request.challenge != self._challenge:
+            raise _RefusedError('the signature is out of date: ask again')
+        content, signature = operation_content(self._robot, request), bytes(request.signature)
+        if why := self._verifier.refusal(request.request_id, Role.OPERATOR, content, signature):
+            raise _RefusedError(why)
+        self._challenge = secrets.token_hex(16)
+
+    def _begin(self, request: OperateBody.Request, by: str) -> _Operation:
+        if request.operation == 'locate':
+            return self._locate(self._pose_of(request), by)
+        if request.operation == 'get_up':
+            return self._get_up(by)
+        if request.operation != 'confirm':
+            raise _RefusedError(f'it knows no operation {request.operation[:32]!r}')
+        if self._body.sensed_age() > ANSWER_S:
+            raise _RefusedError('it has no pose to confirm: say where it stands')
+        done = self._trust(by)
+        return _Operation(lambda: done)
+
+    def _pose_of(self, request: OperateBody.Request) -> Pose2D:
+        world, x, y, yaw, level = self._world, request.x, request.y, request.yaw, request.level
+        if request.place:
+            if request.place not in world.places:
+                raise _RefusedError(f'the world has no place {request.place[:64]!r}')
+            at = world.pose_of(request.place)
+            x, y, yaw, level = at.x, at.y, at.yaw if math.isnan(yaw) else yaw, at.level
+        if level and level not in world.levels:
+            known = ', '.join(world.levels) or 'none'
+            raise _RefusedError(f'the world has no level {level[:64]!r}; it has {known}')
+        x_min, y_min, x_max, y_max = world.bounds
+        if not (x_min <= x <= x_max and y_min <= y <= y_max):
+            raise _RefusedError(f'({x:g}, {y:g}) is outside the bounds {list(world.bounds)}')
+        if not math.isfinite(yaw):
+            raise _RefusedError('the heading is missing: give x,y,yaw')
+        return Pose2D(x, y, math.remainder(yaw, math.tau), level or self._body.pose.level)
+
+    def _locate(self, pose: Pose2D, by: str, localiser_knows: bool = False) -> _Operation:
+        body, executor = self._body, self._executor()
+        if localiser_knows:
+            body.locator.use_localiser()
+        elif executor is not None and executor.execution is not None and not body.is_localising:
+            raise _RefusedError('it is at work: stop it first with `muster estop`')
+        elif problem := body.locator.locate(pose):
+            raise _RefusedError(problem)
+        body.change_level(pose.level)
+        asked_at = body.time()
+
+        def look() -> str:
+            is_fresh = body.time() - body.sensed_age() > asked_at
+            return self._trust(by) if is_fresh and body.is_at(pose) else ''
+
+        return _Operation(look, f'its localiser has not taken the pose within {ANSWER_S:g} s')
+
+    def _trust(self, by: str) -> str:
+        body, pose = self._body, self._body.pose
+        body.lost, body.is_localising = '', False
+        if (executor := self._executor()) is not None:
+            executor.pose_check.accept()
+        data = {'by': by, 'x': round(pose.x, 3), 'y': round(pose.y, 3), 'yaw': round(pose.yaw, 3)}
+        self._event_log.tell(Report('robot_located', subject=self._robot, data=data))
+        level = f' on {pose.level}' if pose.level else ''
+        degrees = round(math.degrees(pose.yaw))
+        return f'stands at ({pose.x:.2f}, {pose.y:.2f}){level}, heading {degrees} degrees'
+
+    def _get_up(self, by: str) -> _Operation:
+        if self._brake.is_pulled:
+            raise _RefusedError('it is stopped: release it first with `muster estop --release`')
+        if not self._body.is_fallen:
+            raise _RefusedError('it has not fallen')
+        if not self._driver.service_is_ready():
+            raise _RefusedError(f'its driver has no service {names.GET_UP}: stand it up by hand')
+        call = self._driver.call_async(Trigger.Request())
+        self._event_log.tell(Report('robot_told_to_get_up', subject=self._robot, data={'by': by}))
+
+        def look() -> str:
+            if call.done() and not call.result().success:
+                raise _RefusedError(f'its driver refuses: {call.result().message}')
+            return 'is getting up' if call.done() else ''
+
+        return _Operation(look, 'its driver has not answered: it may get up, so keep clear')
