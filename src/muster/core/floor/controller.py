@@ -350,7 +350,11 @@ class TrafficController:
         plan, held = self._table.plans[walker.name], self._table.held(walker.name)
         line = self._graph.line(walker.request.held)
         metres, count = geometry.length(line), len(line)
-        is_walking = walker.goals or (walker.makes_room and walker.request.needs_floor)
+        # A body may reach so near a spot on the floor that it holds, and would never ask for more.
+        is_near = abs(plan[-1].b - line[-1]) < 2 * TRACK_M
+        is_walking = walker.goals or (
+            walker.makes_room and (walker.request.needs_floor or is_near)
+        )
         if metres > REFILL_M or not (is_walking and walker.can_be_led):
             return None
         last = self.dispatcher.last_step(walker)
