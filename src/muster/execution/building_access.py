@@ -5,7 +5,8 @@
 
 The skill shows its path. Doors that the path crosses are asked to open, and the body is held
 before them until they have. Two poses of the path on different levels are a lift ride: once the
-team has leased the lift to this robot, the cabin is called, entered, sent and left.
+team has leased the lift to this robot, the cabin is called, entered, sent and left. A body
+does not stay in a lift that is out of service, nor in the door of one that is not open for it.
 """
 
 from __future__ import annotations
@@ -13,12 +14,18 @@ from __future__ import annotations
 import dataclasses
 import itertools
 import math
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Sequence
+from dataclasses import dataclass
 
+from muster.core.coordinator.base.effects import GrantFloor
+from muster.core.floor import geometry
+from muster.core.floor.messages import Strip
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
-from muster.execution.skills import SkillStep, Trouble, Twist2D
+from muster.execution.abandoned_sessions import AbandonedSessions
+from muster.execution.building_status import BuildingStatus, Needs
+from muster.execution.route_follower import steer
+from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import World
 
 ASKS_M = 2.5
@@ -27,56 +34,18 @@ HOLDS_M = 1.1
 """[m] before a shut door or a lift's shaft at which the body stops."""
 DOORWAY_M = 0.7
 """[m] from a door within which a body keeps it open."""
+THRESHOLD_M = 0.3
+"""[m] from a door within which a body is in the way of its leaf."""
 ABOARD_M = 0.4
 """[m] from the cabin's place within which a body may ride."""
+THERE_M = 0.35
+"""[m] from the end of its way out of a lift at which a body is clear."""
 DOOR_PATIENCE_S = 20.0
 """[s] after which a door that stays shut counts as an obstacle."""
 LIFT_LATE_S = 20.0
 """[s] beyond the longest journey of a cabin, after which the team is told to avoid its lift."""
 LIFT_PATIENCE_S = 120.0
 """[s] of waiting for lifts without a ride, after which the attempt fails."""
-STATE_S = 3.0
-"""[s] after which a door or a lift whose state has not been repeated counts as shut."""
-
-
-@dataclass(frozen=True)
-class Needs:
-    """What a robot needs of the building at this moment."""
-
-    doors: frozenset[str] = frozenset()
-    lift: str = ''
-    level: str = ''
-    """Where the lift is to stand with open doors."""
-
-
-@dataclass
-class BuildingStatus:
-    """What controllers last told. A door that none has named is taken to open by itself."""
-
-    is_door_open: dict[str, bool] = field(default_factory=dict)
-    lift_open_at: dict[str, str] = field(default_factory=dict)
-    """The level at which each lift stands open for this team; empty if at none."""
-    _doors_heard_at: dict[str, float] = field(default_factory=dict, compare=False, init=False)
-    _lifts_heard_at: dict[str, float] = field(default_factory=dict, compare=False, init=False)
-    _now: float = field(default=-math.inf, compare=False, init=False)
-
-    def hear(self, doors: Mapping[str, bool], lifts: Mapping[str, str]) -> None:
-        """Take a controller's report. It is dated to the last call of `expire`, so it never seems
-        newer than it is."""
-        self.is_door_open.update(doors)
-        self.lift_open_at.update(lifts)
-        self._doors_heard_at.update(dict.fromkeys(doors, self._now))
-        self._lifts_heard_at.update(dict.fromkeys(lifts, self._now))
-
-    def expire(self, now: float) -> None:
-        """Take the doors and lifts whose controllers have fallen silent to be shut."""
-        self._now = now
-        for door, heard_at in self._doors_heard_at.items():
-            if abs(now - heard_at) > STATE_S:
-                self.is_door_open[door] = False
-        for lift, heard_at in self._lifts_heard_at.items():
-            if abs(now - heard_at) > STATE_S:
-                self.lift_open_at[lift] = ''
 
 
 @dataclass(frozen=True)
@@ -96,6 +65,15 @@ class _Door:
         ahead, along = self.local(pose)
         return math.hypot(ahead, max(0.0, abs(along) - self.half_m))
 
+    def is_near(self, strip: Strip) -> bool:
+        """Whether a body on a strip may be in the doorway."""
+        middle = complex(self.at.x, self.at.y)
+        half = self.half_m * complex(-math.sin(self.at.yaw), math.cos(self.at.yaw))
+        return strip.level == self.at.level and any(
+            geometry.is_near(a, b, middle - half, middle + half, strip.room_m + DOORWAY_M)
+            for a, b in geometry.segments(strip.line)
+        )
+
     def is_crossed(self, path: Sequence[Pose2D]) -> bool:
         """Within the first metres of a path."""
         walked = 0.0
@@ -109,6 +87,32 @@ class _Door:
                     return True
             walked += separation(a, b)
         return False
+
+
+@dataclass(frozen=True)
+class _Cabin:
+    """A lift's, on one level."""
+
+    lift: str
+    at: Pose2D
+    half_m: float
+    lobbies: tuple[Pose2D, ...]
+    """The places to which its lanes lead."""
+
+    def encloses(self, pose: Pose2D) -> bool:
+        """Whether its doors can shut behind a body."""
+        return separation(pose, self.at) < self.half_m - THRESHOLD_M
+
+    def way_out(self, here: Pose2D) -> Pose2D | None:
+        """Where a body in the cabin or its doorway gets clear of them; None for any other."""
+        distance = separation(here, self.at)
+        if distance >= self.half_m + DOORWAY_M or not self.lobbies:
+            return None
+        lobby = min(self.lobbies, key=lambda at: separation(at, here) - separation(at, self.at))
+        length = separation(self.at, lobby)
+        if distance >= length - THERE_M:
+            return None
+        return _towards(self.at, lobby, self.half_m + HOLDS_M + THERE_M)
 
 
 class BuildingAccess:
@@ -126,7 +130,7 @@ class BuildingAccess:
             if door.automatic
         ]
         self._cabins = [
-            (name, world.pose_of(place), lift.width / 2)
+            _Cabin(name, world.pose_of(place), lift.width / 2, _neighbours(world, place))
             for name, lift in world.lifts.items()
             for place in lift.places
         ]
@@ -140,6 +144,10 @@ class BuildingAccess:
         """For what, and since when."""
         self._lifts_s = 0.0
         """[s] of earlier waits for lifts in this attempt, since its last ride."""
+        self._exit: Pose2D | None = None
+        """Where the body is being led to, out of a lift."""
+        self._lifts_in_use: tuple[str, ...] = ()
+        self._abandoned = AbandonedSessions(self._may_block)
 
     def __bool__(self) -> bool:
         return bool(self._doors or self._cabins)
@@ -151,15 +159,57 @@ class BuildingAccess:
 
     def is_in_lift(self, here: Pose2D) -> bool:
         """Whether something that a body sets down here would lie in a cabin or its doorway."""
-        return any(separation(here, at) < half_m + DOORWAY_M for _, at, half_m in self._cabins)
+        return bool(self._lift_around(here, DOORWAY_M))
+
+    def heed(self, permit: GrantFloor | None, here: Pose2D, now: float) -> None:
+        """Take what the traffic controller says of teammates; `now` is on the permit's clock."""
+        grant = permit.grant if permit is not None else None
+        self._lifts_in_use = grant.lifts_in_use if grant is not None else ()
+        own_lift = self.needs.lift or self._lift_around(here, THRESHOLD_M)
+        self._abandoned.update(self.status, permit, own_lift, now)
 
     def arrival(self) -> str:
         """The level at which a ride has just ended; otherwise empty."""
-        if self._ride is None or self.status.lift_open_at.get(self._ride[0]) != self._ride[1]:
+        if self._ride is None:
             return ''
-        (_, level), self._ride = self._ride, None
-        self._waits, self._lifts_s = None, 0.0
+        lift, goal = self._ride
+        level = self.status.lift_open_at.get(lift, '')
+        is_stop = any((one.lift, one.at.level) == (lift, level) for one in self._cabins)
+        if level != goal and not (is_stop and lift in self.status.out_of_service):
+            return ''
+        self._ride, self._waits, self._lifts_s = None, None, 0.0
         return level
+
+    def lead_out(self, step: SkillStep, view: BodyView) -> SkillStep:
+        """Replace a skill's step while the body has to get clear of a lift. The result is subject
+        to zones and held floor like any other."""
+        here, status = view.pose, self.status
+        if self._ride is not None or step.outcome is not None:
+            self._exit = None
+            return step
+        if self._exit is not None and not THERE_M < separation(here, self._exit) < math.inf:
+            self._exit = None
+        for cabin in self._cabins:
+            distance = separation(here, cabin.at)
+            if distance >= cabin.half_m + DOORWAY_M:
+                continue
+            is_open = status.lift_open_at.get(cabin.lift) == here.level
+            is_in_door = distance < cabin.half_m + THRESHOLD_M
+            if not is_open and cabin.encloses(here):
+                self._exit = None
+            elif cabin.lift in status.out_of_service or (is_in_door and not is_open):
+                self._exit = self._exit or cabin.way_out(here)
+        if self._exit is None:
+            return step
+        line = [complex(at.x, at.y) for at in (here, self._exit)]
+        return dataclasses.replace(
+            step,
+            command=steer(here, line, view.top_speed),
+            path=(self._exit,),
+            stops=(),
+            obstacle=None,
+            activity='getting clear of the lift',
+        )
 
     def let(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:
         """What the body may do of a step; an idle body passes an empty one.
@@ -171,7 +221,8 @@ class BuildingAccess:
         path = (here, *(at if at.level else _on(at, here.level) for at in step.path))
         doors, shut = self._doors_ahead(path)
         lift, level, must_wait = self._lift_ahead(path, zone)
-        self.needs = Needs(doors, lift, level)
+        call = (lift, level) if self._may_call(lift, here) else ('', '')
+        self.needs = Needs(doors, *call, self._abandoned.doors, self._abandoned.lifts)
         awaited = (lift, level) if must_wait else shut
         self.is_held = awaited is not None and step.outcome is None
         if self._waits is not None and (not self.is_held or self._waits[0] != awaited):
@@ -181,19 +232,26 @@ class BuildingAccess:
         if step.outcome is not None or self._ride is not None:
             self._lifts_s = 0.0
         if not self.is_held:
+            self.is_held = self._exit is not None
             return step
         self._waits = self._waits or (awaited, now)
         waited_s = now - self._waits[1]
         name = lift if must_wait or shut is None else shut.name
         doing = f'riding {name} to {level}' if self._ride else f'waiting for {name}'
+        is_out = must_wait and lift in self.status.out_of_service
+        doing = f'waiting for {name}, which is out of service' if is_out else doing
         held = dataclasses.replace(step, command=Twist2D(), activity=doing)
         if must_wait and self._lifts_s + waited_s > LIFT_PATIENCE_S:
             self._waits, self._lifts_s = None, 0.0
             detail = f'{lift} has not opened at {level} in {waited_s:.0f} s: check its controller'
+            if is_out:
+                detail = f'{lift} is out of service'
+            elif lift in self._lifts_in_use:
+                detail = f'another robot may be in {lift}: see `muster floor clear`'
             return dataclasses.replace(
                 held, outcome=Outcome.TASK_FAILED, detail=detail, trouble=Trouble.WAY_BLOCKED
             )
-        if must_wait and self._ride is None and waited_s > self._late_s[lift]:
+        if must_wait and self._ride is None and (is_out or waited_s > self._late_s[lift]):
             return dataclasses.replace(held, obstacle=self._entrance(lift, here))
         if not must_wait and shut is not None and waited_s > DOOR_PATIENCE_S:
             self.is_held = False
@@ -202,11 +260,8 @@ class BuildingAccess:
 
     def _entrance(self, lift: str, here: Pose2D) -> Pose2D:
         """A point just inside a lift's cabin, on the side of a body that waits for it."""
-        cabins = (at for name, at, _ in self._cabins if name == lift)
-        cabin = min(cabins, key=lambda at: separation(at, here))
-        share = ABOARD_M / max(separation(cabin, here), ABOARD_M)
-        x, y = cabin.x + share * (here.x - cabin.x), cabin.y + share * (here.y - cabin.y)
-        return Pose2D(x, y, 0.0, cabin.level)
+        cabins = (one.at for one in self._cabins if one.lift == lift)
+        return _towards(min(cabins, key=lambda at: separation(at, here)), here, ABOARD_M)
 
     def _doors_ahead(self, path: Sequence[Pose2D]) -> tuple[frozenset[str], _Door | None]:
         """The doors to hold open, and one that the body has to wait for."""
@@ -216,7 +271,9 @@ class BuildingAccess:
             if distance > ASKS_M:
                 continue
             is_crossed = door.is_crossed(path)
-            if is_crossed or (distance < DOORWAY_M and door.name in self.needs.doors):
+            if is_crossed or distance < (
+                DOORWAY_M if door.name in self.needs.doors else THRESHOLD_M
+            ):
                 wanted.add(door.name)
             is_open = self.status.is_door_open.get(door.name, True)
             if is_crossed and distance < HOLDS_M and not is_open:
@@ -224,27 +281,61 @@ class BuildingAccess:
         return frozenset(wanted), shut
 
     def _lift_ahead(self, path: Sequence[Pose2D], zone: str) -> tuple[str, str, bool]:
-        """The lift to call, to which level, and whether the body has to wait for it."""
+        """The lift that it needs, at which level, and whether the body has to wait for it."""
         if self._ride is not None:
             return (*self._ride, True)
         here = path[0]
         ride = next(
             (pair for pair in itertools.pairwise(path) if pair[0].level != pair[1].level), None
         )
-        for name, cabin, half_m in self._cabins if zone else ():
-            distance = separation(here, cabin)
-            if math.isinf(distance) or self._zones.at(cabin) != zone:
+        for cabin in self._cabins:
+            name, half_m, distance = cabin.lift, cabin.half_m, separation(here, cabin.at)
+            is_open = self.status.lift_open_at.get(name) == here.level
+            if name in self.status.out_of_service and not is_open and cabin.encloses(here):
+                self._ride = (name, here.level)  # it may be taken to any level
+                return (*self._ride, True)
+            if math.isinf(distance) or not zone or self._zones.at(cabin.at) != zone:
+                if distance < half_m + THRESHOLD_M and name == self.needs.lift:
+                    return name, here.level, False  # without a lease it stands, and keeps the lift
                 continue
-            is_there = self.status.lift_open_at.get(name) == here.level
-            is_next = any(separation(at, cabin) < 0.1 for at in path[1:])
+            if self._exit is not None:
+                return name, here.level, False
+            is_there = is_open and self._may_call(name, here)
+            is_next = any(separation(at, cabin.at) < 0.1 for at in path[1:])
             before = itertools.takewhile(lambda at: at.level == here.level, path)
-            if ride and is_there and all(separation(at, cabin) < ABOARD_M for at in before):
+            if ride and is_there and all(separation(at, cabin.at) < ABOARD_M for at in before):
                 self._ride = (name, ride[1].level)
                 return (*self._ride, True)
-            is_inside = distance < half_m + DOORWAY_M and name == self.needs.lift
-            if is_next or is_inside or distance < half_m:
+            if is_next or distance < half_m:
                 return name, here.level, not is_there and distance < half_m + HOLDS_M
+            if distance < half_m + DOORWAY_M and name == self.needs.lift:
+                return name, here.level, False
         return '', '', False
+
+    def _may_call(self, lift: str, here: Pose2D) -> bool:
+        """The team shares one session, so a call would take the lift from a teammate in it."""
+        if lift in self.status.out_of_service:
+            return False
+        return lift not in self._lifts_in_use or self._lift_around(here, THRESHOLD_M) == lift
+
+    def _lift_around(self, here: Pose2D, margin_m: float) -> str:
+        near = (x.lift for x in self._cabins if separation(here, x.at) < x.half_m + margin_m)
+        return next(near, '')
+
+    def _may_block(self, strip: Strip, door: str) -> bool:
+        return any(one.is_near(strip) for one in self._doors if one.name == door)
+
+
+def _neighbours(world: World, place: str) -> tuple[Pose2D, ...]:
+    ends = (b if a == place else a for a, b in world.lanes if place in (a, b))
+    return tuple(world.pose_of(name) for name in ends)
+
+
+def _towards(start: Pose2D, end: Pose2D, metres: float) -> Pose2D:
+    """The point so far along a straight way, or its end."""
+    share = metres / max(separation(start, end), metres)
+    x, y = start.x + share * (end.x - start.x), start.y + share * (end.y - start.y)
+    return Pose2D(x, y, 0.0, start.level)
 
 
 def _on(pose: Pose2D, level: str) -> Pose2D:

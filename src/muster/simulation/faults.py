@@ -254,6 +254,23 @@ class LateConfirmation(msgspec.Struct, frozen=True, tag='late_confirmation'):
     lasts_s: float
 
 
+class SilentBuilding(msgspec.Struct, frozen=True, tag='silent_building'):
+    """The controllers of doors and lifts report nothing. Random schedules do not include it."""
+
+    at: float
+    lasts_s: float
+
+
+class LiftRecall(msgspec.Struct, frozen=True, tag='lift_recall'):
+    """A lift is in fire mode: it takes no calls, goes to `level` and stands open there. Random
+    schedules do not include it."""
+
+    at: float
+    lasts_s: float
+    lift: str
+    level: str
+
+
 Fault: TypeAlias = (
     Crash
     | Partition
@@ -277,6 +294,8 @@ Fault: TypeAlias = (
     | WrongClock
     | LostMajority
     | LateConfirmation
+    | SilentBuilding
+    | LiftRecall
 )
 
 

@@ -23,6 +23,7 @@ from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.dispatcher import Dispatcher
 from muster.core.floor.graph import FloorGraph
 from muster.core.floor.messages import FloorGrant, FloorReport, FloorRequest, Hold, Strip
+from muster.core.floor.passages import PassageUse
 from muster.core.floor.timetable import Step, Timetable
 from muster.core.floor.walker import Walker
 from muster.core.site.rules import RouteConditions
@@ -64,6 +65,7 @@ class TrafficController:
         for robot, hold in holds.items():
             self._admit(robot, hold, now)
             self.walkers[robot].was_recorded = True
+        self._passages = PassageUse(graph, self.walkers.values(), now)
 
     def expect(self, starts: Mapping[RobotId, Pose2D], now: float) -> None:
         """Begin on a floor of which the ledger knows nothing. No floor is given out until all
@@ -126,6 +128,7 @@ class TrafficController:
         """Plan and grant, given the ledger's records. Returns the changes to those, which must be
         committed before this is called again."""
         self._now = now
+        self._passages = PassageUse(self._graph, self.walkers.values(), now)
         if now < self._opens_at and any(x.request.number < 0 for x in self.walkers.values()):
             return {}
         self.dispatcher.heed(conditions)
@@ -177,6 +180,8 @@ class TrafficController:
             walker.waits_for,
             round(math.degrees(math.atan2(onward.imag, onward.real))) if onward else None,
             bool(walker.goals) and awaited is not None and self._now - awaited.heard_at > BARS_S,
+            self._passages.lifts_in_use(robot),
+            self._passages.unheard(robot),
         )
 
     # What robots hold

@@ -10,7 +10,7 @@ on both could touch. Levels lie side by side in one plane, and no move joins two
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import cached_property, lru_cache, partial
 from typing import NamedTuple
 
@@ -119,10 +119,14 @@ class FloorGraph:
         self.arcs = lru_cache(None)(self._arcs)
         """The arcs that leave a spot."""
         self.parking = {self.spot_at[self.point(poses[name])] for name in parking}
-        self._cabins = [
-            ([self.point(poses[stop]) for stop in lift.stops], lift.width_m / 2)
-            for lift in roadmap.rules.lifts.values()
-        ]
+        self._cabins = {
+            name: ([self.point(poses[stop]) for stop in lift.stops], lift.width_m / 2)
+            for name, lift in roadmap.rules.lifts.items()
+        }
+        self._lift_zones = {
+            name: zones.at(poses[next(iter(lift.stops))])
+            for name, lift in roadmap.rules.lifts.items()
+        }
 
     # Coordinates
 
@@ -147,10 +151,24 @@ class FloorGraph:
 
     def other_cabins(self, line: list[complex]) -> list[complex]:
         """A body in a lift occupies its cabin on every level: the points of those on others."""
-        for cabins, half_m in self._cabins:
+        for cabins, half_m in self._cabins.values():
             if inside := [at for at in cabins if to_line(at, line) < half_m]:
                 return [at for at in cabins if at not in inside]
         return []
+
+    def lifts_used(self, zone: str, shapes: Sequence[tuple[list[complex], float]]) -> list[str]:
+        """The lifts of a zone, and those whose cabin or door a body may touch from some floor."""
+        body_m = self.config.apart_m / 2
+        return [
+            name
+            for name, (cabins, half_m) in self._cabins.items()
+            if (zone and zone == self._lift_zones[name])
+            or any(
+                to_line(at, line) < half_m + room_m + body_m
+                for at in cabins
+                for line, room_m in shapes
+            )
+        ]
 
     # Costs
 

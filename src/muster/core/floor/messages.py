@@ -118,6 +118,11 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     """The direction in which its plan goes on after the floor that it holds."""
     is_barred: bool = False
     """It waits for a robot that has long been silent, so its wait has no bound."""
+    lifts_in_use: tuple[str, ...] = ()
+    """The lifts that another robot has reserved, or whose cabin or door it may be in."""
+    unheard: tuple[Strip, ...] | None = None
+    """All floor of robots that have not been heard lately. Only one robot is told: the one that is
+    to release the doors and lifts which teammates have abandoned."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

@@ -14,7 +14,7 @@ import math
 from muster_msgs.msg import BuildingRequest, BuildingState
 from rclpy.lifecycle import LifecycleNode
 
-from muster.execution.building_access import BuildingStatus, Needs
+from muster.execution.building_status import BuildingStatus, Needs
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.skills.rmf_building import RmfBuilding

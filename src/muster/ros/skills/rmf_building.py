@@ -3,21 +3,27 @@
 
 """Asks for doors and lifts through Open-RMF's supervisors, as its fleet adapters do.
 
-Each robot asks for doors under its own name. All robots of a team share one lift session: the
-team's lease already admits one robot at a time, and a session of a robot that has died would
-otherwise hold the lift for ever.
+Each robot asks for doors under its own name. All robots of a team share one lift session, because
+the team's lease already admits one robot at a time. The supervisors keep a session until it is
+ended in its holder's name, so a robot also ends those that its teammates have abandoned.
 """
 
 from __future__ import annotations
 
 import importlib
+import math
 from typing import Any
 
+from builtin_interfaces.msg import Time
 from rclpy.lifecycle import LifecycleNode
 
-from muster.execution.building_access import BuildingStatus, Needs
+from muster.execution.building_status import BuildingStatus, DoorSession, Needs
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+
+PROBE_S = 5.0
+"""[s] between two questions to the door supervisor, while a door is open for nobody known."""
 
 
 class RmfBuilding:
@@ -37,6 +43,9 @@ class RmfBuilding:
         self._requester = f'muster{node.get_namespace()}'
         self._session = f'muster{names.team_namespace(node)}'
         self._asked = Needs()
+        self._held_doors: set[str] = set()
+        self._probed_at = -math.inf
+        self._floors: dict[str, str] = {}
         self._door_requests = node.create_publisher(
             doors.DoorRequest, '/adapter_door_requests', qos.DIAGNOSTICS
         )
@@ -47,6 +56,7 @@ class RmfBuilding:
             node.create_subscription(kind, topic, fuse.guard(callback), qos.SQUAD)
             for kind, topic, callback in (
                 (doors.DoorState, '/door_states', self._on_door),
+                (doors.SupervisorHeartbeat, '/door_supervisor_heartbeat', self._on_sessions),
                 (lifts.LiftState, '/lift_states', self._on_lift),
             )
         ]
@@ -71,27 +81,40 @@ class RmfBuilding:
 
     def ask(self, needs: Needs) -> None:
         """Request all that is needed, and release what no longer is."""
-        now, modes = self._node.get_clock().now().to_msg(), self._doors.DoorMode
+        now = self._node.get_clock().now().nanoseconds
         for door in sorted(needs.doors | self._asked.doors):
-            mode = modes(value=modes.MODE_OPEN if door in needs.doors else modes.MODE_CLOSED)
-            request = self._doors.DoorRequest(
-                request_time=now, requester_id=self._requester, door_name=door, requested_mode=mode
-            )
-            qos.try_publish(self._door_requests, request)
+            self._ask_door(DoorSession(door, self._requester, now), door in needs.doors)
+        # The supervisor ignores a release that is older than the newest request. With the stamp of
+        # that request, it works whatever the clocks say, and not if the robot has asked again.
+        for session in sorted(needs.abandoned_doors):
+            self._ask_door(session, False)
         kinds = self._lifts.LiftRequest
-        if self._asked.lift not in ('', needs.lift):
-            self._ask_lift(self._asked, kinds.REQUEST_END_SESSION, kinds.DOOR_CLOSED)
+        for lift in sorted({self._asked.lift, *needs.abandoned_lifts} - {'', needs.lift}):
+            self._ask_lift(
+                lift, self._floors.get(lift, ''), kinds.REQUEST_END_SESSION, kinds.DOOR_CLOSED
+            )
         if needs.lift:
-            self._ask_lift(needs, kinds.REQUEST_AGV_MODE, kinds.DOOR_OPEN)
+            self._ask_lift(needs.lift, needs.level, kinds.REQUEST_AGV_MODE, kinds.DOOR_OPEN)
         self._asked = needs
 
-    def _ask_lift(self, needs: Needs, kind: int, door_state: int) -> None:
+    def _ask_door(self, session: DoorSession, is_open: bool) -> None:
+        modes = self._doors.DoorMode
+        seconds, nanoseconds = divmod(session.stamp_ns, 10**9)
+        request = self._doors.DoorRequest(
+            request_time=Time(sec=seconds, nanosec=nanoseconds),
+            requester_id=session.requester,
+            door_name=session.door,
+            requested_mode=modes(value=modes.MODE_OPEN if is_open else modes.MODE_CLOSED),
+        )
+        qos.try_publish(self._door_requests, request)
+
+    def _ask_lift(self, lift: str, level: str, kind: int, door_state: int) -> None:
         request = self._lifts.LiftRequest(
-            lift_name=needs.lift,
+            lift_name=lift,
             request_time=self._node.get_clock().now().to_msg(),
             session_id=self._session,
             request_type=kind,
-            destination_floor=needs.level,
+            destination_floor=level,
             door_state=door_state,
         )
         qos.try_publish(self._lift_requests, request)
@@ -99,13 +122,34 @@ class RmfBuilding:
     def _on_door(self, state: Any) -> None:
         is_open = state.current_mode.value == self._doors.DoorMode.MODE_OPEN
         self._status.hear({state.door_name: is_open}, {})
+        now = steady_now()
+        if is_open and state.door_name not in self._held_doors and now > self._probed_at + PROBE_S:
+            # The supervisor lists its sessions only after a request. This one changes nothing.
+            self._probed_at = now
+            self._ask_door(DoorSession(state.door_name, self._session, 0), False)
+
+    def _on_sessions(self, heartbeat: Any) -> None:
+        self._held_doors = {door.door_name for door in heartbeat.all_sessions if door.sessions}
+        self._status.door_sessions = frozenset(
+            DoorSession(
+                door.door_name,
+                one.requester_id,
+                one.request_time.sec * 10**9 + one.request_time.nanosec,
+            )
+            for door in heartbeat.all_sessions
+            for one in door.sessions
+            if one.requester_id.rpartition('/')[0] == self._session
+        )
 
     def _on_lift(self, state: Any) -> None:
-        is_ready = (
-            state.session_id == self._session
-            and state.door_state == state.DOOR_OPEN
-            and state.motion_state not in (state.MOTION_UP, state.MOTION_DOWN)
-            and state.current_mode
-            not in (state.MODE_FIRE, state.MODE_OFFLINE, state.MODE_EMERGENCY)
-        )
-        self._status.hear({}, {state.lift_name: state.current_floor if is_ready else ''})
+        lift, status = state.lift_name, self._status
+        self._floors[lift] = state.current_floor
+        is_ours = state.session_id == self._session
+        is_out = state.current_mode in (state.MODE_FIRE, state.MODE_OFFLINE, state.MODE_EMERGENCY)
+        is_moving = state.motion_state in (state.MOTION_UP, state.MOTION_DOWN)
+        is_open = (is_ours or is_out) and state.door_state == state.DOOR_OPEN and not is_moving
+        status.hear({}, {lift: state.current_floor if is_open else ''}, [lift] if is_out else [])
+        if is_ours:
+            status.lift_sessions.add(lift)
+        else:
+            status.lift_sessions.discard(lift)

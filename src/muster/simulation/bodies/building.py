@@ -9,11 +9,12 @@ import math
 from collections.abc import Callable
 from functools import partial
 
-from muster.core.types import Pose2D
-from muster.execution.building_access import BuildingStatus, Needs
+from muster.core.types import Pose2D, RobotId
+from muster.execution.building_status import BuildingStatus, Needs
 from muster.runtime.files.world_file import Box, World
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.lifts import Lifts, Transfer
+from muster.simulation.bodies.supervisors import Supervisors
 
 SLIDE_S = 1.5
 """[s] that a door takes to open."""
@@ -44,6 +45,12 @@ class Building:
         self.shut = {one.name: self._leaves[one.name] for one in world.doors if not one.is_open}
         """The leaves of the doors that nobody can pass, by name."""
         self.automatic = frozenset(door.name for door in world.doors if door.automatic)
+        self.supervisors: Supervisors | None = None
+        """None for controllers whose requests expire."""
+        self.is_silent = False
+        """The controllers report nothing, though they still obey."""
+        self.recalled: set[str] = set()
+        """The lifts that are out of service, and take no calls."""
         self._agenda = agenda
         self._on_transfer = on_transfer
         self._on_door = on_door
@@ -54,17 +61,37 @@ class Building:
         if world.lifts or self.automatic:
             agenda.after(TICK_S, self._tick)
 
-    def show(self, status: BuildingStatus) -> None:
-        """Tell a robot the states of the automatic doors and the lifts."""
-        status.is_door_open = {name: name not in self.shut for name in self.automatic}
-        status.lift_open_at = dict(zip(self._lift_names, self._lifts.open_at(), strict=True))
+    def show(self, status: BuildingStatus, now: float) -> None:
+        """Tell a robot the states of the automatic doors and the lifts; `now` is on its clock."""
+        if self.is_silent:
+            return
+        status.expire(now)
+        doors = {name: name not in self.shut for name in self.automatic}
+        lifts = dict(zip(self._lift_names, self._lifts.open_at(), strict=True))
+        status.hear(doors, lifts, self.recalled)
+        if self.supervisors is not None:
+            status.door_sessions = self.supervisors.doors
+            status.lift_sessions = set(self.supervisors.lifts)
 
-    def ask(self, needs: Needs) -> None:
+    def ask(self, robot: RobotId, needs: Needs) -> None:
         """Take a robot's request."""
+        if self.supervisors is not None:
+            self.supervisors.ask(robot, needs, self._agenda.now)
         for name in sorted(needs.doors):
             self._asked_at[name] = self._agenda.now
             self._slide_open(name)
-        self._lifts.call(needs.lift, needs.level)
+        if needs.lift not in self.recalled:
+            self._lifts.call(needs.lift, needs.level)
+
+    def lose(self, robot: RobotId) -> None:
+        """Note that a robot's process has died."""
+        if self.supervisors is not None:
+            self.supervisors.lose(robot)
+
+    def recall(self, lift: str, level: str) -> None:
+        """Take a lift out of service, as a fire alarm does: it goes to a level and opens there."""
+        self.recalled.add(lift)
+        self._lifts.call(lift, level)
 
     def pull(self, hand: Pose2D) -> bool:
         """Open a shut door by hand; returns whether there is one in reach."""
@@ -88,8 +115,9 @@ class Building:
         self._agenda.after(TICK_S, self._tick)
         for transfer in self._lifts.tick(TICK_S):
             self._on_transfer(transfer)
+        kept = {one.door for one in self.supervisors.doors} if self.supervisors else ()
         for name, asked_at in list(self._asked_at.items()):
-            if self._agenda.now - asked_at > HELD_S:
+            if self._agenda.now - asked_at > HELD_S and name not in kept:
                 del self._asked_at[name]
                 self.shut[name] = self._leaves[name]
                 self._on_door()
