@@ -42,7 +42,8 @@ from muster.core.types import (
     separation,
 )
 from muster.execution.authority import Authority
-from muster.execution.building_access import BuildingAccess, BuildingStatus, Needs
+from muster.execution.building_access import BuildingAccess
+from muster.execution.building_status import BuildingStatus, Needs
 from muster.execution.execution import Execution, Limits
 from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
@@ -238,6 +239,7 @@ class SkillExecutor:
         here = view.pose
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
+        self._access.heed(self._authority.floor, here, now)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
             view = replace(view, pose=here) if level else view
@@ -262,7 +264,7 @@ class SkillExecutor:
             piloting=self._piloting,
             top_speed=min(view.top_speed, self._max_speed),
         )
-        step = execution.step(view, now, self.pose_check.problem)
+        step = self._access.lead_out(execution.step(view, now, self.pose_check.problem), view)
         if guard is not None:
             step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
         step = self._obey_site(step, view, cleared, site_now)

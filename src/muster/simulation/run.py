@@ -66,6 +66,7 @@ from muster.simulation.faults import (
     Fault,
     HomeStay,
     LateConfirmation,
+    LiftRecall,
     LostLog,
     LostMajority,
     OldRelease,
@@ -75,6 +76,7 @@ from muster.simulation.faults import (
     Replacement,
     ReusedId,
     Revocation,
+    SilentBuilding,
     SlowDisk,
     Stall,
     TeamPause,
@@ -423,6 +425,7 @@ class TeamRun:
         if shelves:
             self._watch_crowd(aisles)
         terrain = Terrain(shelves or world_of(roadmap), self.agenda, is_there=self._is_there)
+        self.terrain = terrain
         setting = Setting(self.agenda, terrain, self.referee, energy, self.traffic)
         home = next(pose for pose in poses.values() if not zones.at(pose))
         for name in names:
@@ -561,6 +564,12 @@ class TeamRun:
                 assert self._locksmith is not None
                 self._locksmith.shut_out(robot)
                 self._later(fault, partial(self._locksmith.let_in, robot))
+            case SilentBuilding():
+                self.terrain.building.is_silent = True
+                self._later(fault, partial(setattr, self.terrain.building, 'is_silent', False))
+            case LiftRecall(lift=lift, level=level):
+                self.terrain.building.recall(lift, level)
+                self._later(fault, partial(self.terrain.building.recalled.discard, lift))
             case Partition():
                 self._place(self.shared.network.partitions, fault)
             case DeafLink():

@@ -338,6 +338,7 @@ def _gist(grant: FloorGrant) -> tuple[object, ...]:
         grant.is_beside,
         grant.onward_deg,
         grant.is_barred,
+        grant.lifts_in_use,
     )
 
 

@@ -182,6 +182,7 @@ class ExecutorBody(SimulatedBody):
         self.process_stalled()
         self.executor = self._work = self._ending = None
         self._authority = Authority()
+        self._terrain.building.lose(self.robot)
         self._traffic.told(self.robot, RouteConditions())
 
     def process_stalled(self) -> None:
@@ -241,9 +242,9 @@ class ExecutorBody(SimulatedBody):
         request = executor.floor_request
         self._authority.renew(now, self._link.lease_remaining_s(now))
         if (status := executor.building) is not None:
-            self._terrain.building.show(status)
+            self._terrain.building.show(status, now)
         output = executor.step(self._view(), now)
-        self._terrain.building.ask(output.needs)
+        self._terrain.building.ask(self.robot, output.needs)
         step, self._is_keeping_place = output.step, output.is_keeping_place
         if output.execution is not None and step.outcome is not None:
             output.execution.cancel()
