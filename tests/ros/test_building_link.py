@@ -3,10 +3,12 @@
 
 """A robot's requests for doors and lifts over real DDS, in muster's messages and in Open-RMF's."""
 
+import importlib
 import time
 
 import pytest
 import rclpy
+from builtin_interfaces.msg import Time
 from muster_msgs.msg import BuildingRequest, BuildingState
 from rclpy.experimental import EventsExecutor
 from rclpy.lifecycle import LifecycleNode
@@ -14,13 +16,34 @@ from rclpy.logging import get_logger
 from rclpy.qos import DurabilityPolicy, QoSProfile
 from rclpy.signals import SignalHandlerOptions
 
-from muster.execution.building_access import BuildingStatus, Needs
+from muster.core.coordinator.base.effects import GrantFloor
+from muster.core.floor.messages import FloorGrant, Strip
+from muster.core.types import Pose2D
+from muster.execution.building_access import BuildingAccess
+from muster.execution.building_status import BuildingStatus, Needs
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.ros.base.fuse import Fuse
 from muster.ros.skills.building_link import BuildingLink
+from muster.runtime.files.world_file import World
 
 pytestmark = pytest.mark.ros
 
 NEEDS = Needs(frozenset({'main door'}), 'Lift1', 'L2')
+SITE = World.model_validate(
+    {
+        'name': 'site',
+        'bounds': [-3, -3, 9, 3],
+        'levels': {'ground': {}, 'top': {'elevation': 4}},
+        'doors': [{'name': 'gate', 'posts': [[0, -1], [0, 1]], 'automatic': True}],
+        'places': {
+            f'{name}_{level}': {'x': x, 'y': 0, 'level': level}
+            for name, x in (('lobby', 2), ('cabin', 6))
+            for level in ('ground', 'top')
+        },
+        'lanes': [['lobby_ground', 'cabin_ground'], ['lobby_top', 'cabin_top']],
+        'lifts': {'a': {'places': ['cabin_ground', 'cabin_top']}},
+    }
+)
 
 
 class Bench:
@@ -30,8 +53,10 @@ class Bench:
         self.robot = LifecycleNode('skills', namespace='/r1')
         self.building = rclpy.create_node('building')
         self.fuse = Fuse(get_logger('bench'), folder / 'crash.txt')
-        self.status = BuildingStatus()
+        self.access = BuildingAccess(SITE, SITE.one_at_a_time())
+        self.status = self.access.status
         self.link = BuildingLink(self.robot, self.fuse, self.status)
+        self.now = 0.0
         self.executor = EventsExecutor()
         self.executor.add_node(self.robot)
         self.executor.add_node(self.building)
@@ -50,6 +75,29 @@ class Bench:
                 publisher.publish(message)
             for _ in range(5):
                 self.executor.spin_once(timeout_sec=0.01)
+
+    def live(self, condition, supervisors, x, step=SkillStep(), grant=None):
+        """Step a body that stands at `x`, one second of its time in each round."""
+        here, deadline = Pose2D(x, 0.0, 0.0, 'ground'), time.monotonic() + 30.0
+        while True:
+            self.now += 1.0
+            self.access.heed(GrantFloor(grant, self.now + 1.0), here, self.now)
+            wish = self.access.lead_out(step, BodyView(self.now, here, Twist2D(), 1.0, False))
+            allowed = self.access.let(wish, here, 'a' if step.path else '', self.now)
+            self.link.ask(self.access.needs, self.now)
+            supervisors.publish()
+            for _ in range(5):
+                self.executor.spin_once(timeout_sec=0.005)
+            if condition():
+                return allowed
+            assert time.monotonic() < deadline, 'did not happen in time'
+
+
+@pytest.fixture
+def supervisors(bench):
+    pytest.importorskip('rmf_door_msgs')
+    pytest.importorskip('rmf_lift_msgs')
+    return importlib.import_module('rmf_supervisors').Supervisors(bench.building)
 
 
 @pytest.fixture
@@ -111,7 +159,7 @@ def test_a_lift_of_open_rmf_counts_only_in_the_session_of_the_team(bench):
     )
     states = bench.building.create_publisher(lifts.LiftState, '/lift_states', 10)
     ours = heard[0].session_id
-    for session, mode, level in (('other', 2, ''), (ours, 2, 'L2'), (ours, 3, '')):
+    for session, mode, level in (('other', 2, ''), (ours, 2, 'L2'), ('', 1, '')):
         state = lifts.LiftState(
             lift_name='Lift1',
             current_floor='L2',
@@ -124,3 +172,38 @@ def test_a_lift_of_open_rmf_counts_only_in_the_session_of_the_team(bench):
             lambda wanted=wanted: bench.status.lift_open_at == wanted, NEEDS, [(states, state)]
         )
     bench.until(lambda: heard[-1].request_type == 0)
+
+
+def test_in_fire_mode_a_robot_ends_its_session_and_backs_out_of_the_door(bench, supervisors):
+    lift, path = supervisors.lift, (SITE.pose_of('cabin_ground'), SITE.pose_of('cabin_top'))
+    enter = SkillStep(Twist2D(0.5), path=path)
+    bench.live(
+        lambda: lift.session_id and bench.status.lift_open_at.get('a'), supervisors, 3.5, enter
+    )
+    assert bench.live(lambda: True, supervisors, 5.0, enter).command.vx > 0
+    lift.current_mode = lift.MODE_FIRE
+    assert bench.live(lambda: not lift.session_id, supervisors, 5.0, enter).command.vx < 0
+    lift.current_mode = lift.MODE_AGV
+    bench.live(lambda: lift.session_id, supervisors, 3.5, enter)
+
+
+def test_a_robot_ends_the_sessions_of_a_dead_teammate_once_its_floor_is_free(bench, supervisors):
+    """The teammate's clock was ahead, and it died before this robot started."""
+    strangers = {'other_fleet/r2', 'muster/other_team/r2'}
+    supervisors.door_sessions = dict.fromkeys(('muster/r2', *strangers), Time(sec=2**31 - 1))
+    supervisors.lift.session_id = 'muster'
+    there = FloorGrant(0, 0.0, lifts_in_use=('a',), unheard=(Strip.of('ground', [0j, 6 + 0j]),))
+    status = bench.status
+    bench.live(
+        lambda: status.door_sessions and status.lift_sessions, supervisors, -2.9, grant=there
+    )
+    end = bench.now + 20.0
+    bench.live(lambda: bench.now > end, supervisors, -2.9, grant=there)
+    assert (len(supervisors.door_sessions), supervisors.lift.session_id) == (3, 'muster')
+    bench.live(
+        lambda: not supervisors.lift.session_id and not status.door_sessions,
+        supervisors,
+        -2.9,
+        grant=FloorGrant(0, 0.0, unheard=()),
+    )
+    assert set(supervisors.door_sessions) == strangers
