@@ -168,6 +168,13 @@ class BuildingAccess:
         own_lift = self.needs.lift or self._lift_around(here, THRESHOLD_M)
         self._abandoned.update(self.status, permit, own_lift, now)
 
+    def shut(self, level: str) -> frozenset[str]:
+        """The doors and lifts that a body on a level cannot walk into at present."""
+        status = self.status
+        doors = (name for name, is_open in status.is_door_open.items() if not is_open)
+        lifts = (name for name in self._late_s if status.lift_open_at.get(name) != level)
+        return frozenset((*doors, *lifts))
+
     def arrival(self) -> str:
         """The level at which a ride has just ended; otherwise empty."""
         if self._ride is None:

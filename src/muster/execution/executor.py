@@ -262,6 +262,7 @@ class SkillExecutor:
             is_led=guard is not None and guard.is_led,
             is_goal_taken=guard is not None and guard.is_beside,
             piloting=self._piloting,
+            shut_doors=self._access.shut(here.level),
             top_speed=min(view.top_speed, self._max_speed),
         )
         step = self._access.lead_out(execution.step(view, now, self.pose_check.problem), view)

@@ -127,6 +127,9 @@ class BodyView:
     """Why the body must not move, such as a silent range sensor. It ends the attempt."""
     is_localising: bool = False
     """The robot has changed level, and stands until it is localised there."""
+    shut_doors: frozenset[str] = frozenset()
+    """The automatic doors that the building reports as not open, and the lifts that do not stand
+    open for this robot on its level."""
 
 
 @dataclass(frozen=True)
