@@ -42,6 +42,8 @@ class Leg:
     """The route still ahead."""
     detail: str = ''
     """Why it ended."""
+    obstacle: Pose2D | None = None
+    """Where the lane has just been found blocked."""
 
     @property
     def trouble(self) -> Trouble:

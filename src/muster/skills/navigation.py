@@ -153,10 +153,14 @@ class Navigator:
 
     def step(self, body: BodyView) -> Leg:
         """Go on by one period."""
+        is_short = body.is_goal_taken and gap(body.pose, self.goal) > ARRIVED_M
+        if is_short and not self._must_arrive:
+            return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
         if body.piloting is not None:
             leg = body.piloting.walk(self, self.goal, body)
             getting = Getting.NOWHERE if leg.trouble else Getting[leg.getting.name]
-            return Leg(getting, leg.command, leg.remaining_m, leg.path, leg.detail, leg.trouble)
+            details = (leg.path, leg.detail, leg.trouble, leg.obstacle)
+            return Leg(getting, leg.command, leg.remaining_m, *details)
         here, goal, self._speed = body.pose, self.goal, body.top_speed
         if body.is_led:
             return self._be_led(body)
@@ -226,8 +230,6 @@ class Navigator:
         here, goal = body.pose, self.goal
         if gap(here, goal) <= ARRIVED_M:
             return Leg(Getting.THERE)
-        if body.is_goal_taken and not self._must_arrive:
-            return Leg(Getting.THERE, detail='beside the goal, where somebody else stands')
         self._heed_surroundings(body)
         self._headway_s = self._patience_s = body.now_s
         if body.wait_at is None:
