@@ -73,9 +73,13 @@ class ExecuteProcess(Action):
 
 class Node(ExecuteProcess):
     def __init__(self, *, package, executable, arguments=(), namespace='', parameters=(), **rest):
+        self.name, self.remappings = rest.pop('name', None), dict(rest.pop('remappings', ()))
+        rest.setdefault('additional_env', {})
         super().__init__(cmd=[executable_in_package(executable, package), *arguments], **rest)
         self.namespace = namespace
-        self.parameters = {name: value for one in parameters for name, value in one.items()}
+        self.parameter_files = [one for one in parameters if isinstance(one, str)]
+        given = (one for one in parameters if not isinstance(one, str))
+        self.parameters = {name: value for one in given for name, value in one.items()}
 
 
 class Shutdown(Action):

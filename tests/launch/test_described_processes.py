@@ -27,6 +27,7 @@ from muster.scenarios.runs import name_check
 EVERYTHING = {
     'gazebo': {'scenario': 'partition'},
     'inference': {'robot': 'g1_1', 'shares': 'true'},
+    'nav2': {'robot': 'g1_1', 'docking': 'true'},
     'open_rmf': {'fleet': 'a', 'server': 'ws://localhost:8000', 'beside_dispatcher': 'true'},
     'sim': {'detector': 'g1_walk'},
     'team': {'dashboard': 'true'},
