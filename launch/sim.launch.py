@@ -80,9 +80,7 @@ def world_and_robots(context: LaunchContext) -> list[Node | IncludeLaunchDescrip
         inherited=os.environ,
         allows_network=given['allow_network'] == 'true',
     )
-    require_unused_names(
-        [one.name for one in team.robots], {**os.environ, **simulator.environment}
-    )
+    require_unused_names(team.member_names, {**os.environ, **simulator.environment})
     # The simulator has no namespace.
     simulated = {
         'team': str(team_file),

@@ -36,7 +36,7 @@ ARGUMENTS = (
         'team', default_value='warehouse', description='Team file, or name of one in config/teams.'
     ),
     DeclareLaunchArgument(
-        'robot', default_value='', description='The robot to start; empty means all of the team.'
+        'robot', default_value='', description='The robot or witness to start; empty means all.'
     ),
     DeclareLaunchArgument(
         'join',

@@ -608,6 +608,8 @@ class RobotProfile(_Sparse, frozen=True, kw_only=True):
     """Where it moves unlike its team: fields of `MotionProfile`."""
     terms: Terms | None = None
     """That it goes by; None until the robot itself has told."""
+    is_witness: bool = False
+    """It has no body: it votes, and always gives `WITNESS_REPORT`."""
 
 
 _Permille: TypeAlias = Annotated[int, msgspec.Meta(ge=1, le=10**7)]
@@ -664,6 +666,11 @@ class RobotReport(_Sparse, frozen=True, kw_only=True):
     def mode(self) -> tuple[object, ...]:
         """What it can do: equal for reports between which only time has passed."""
         return self.is_fit, self.lost_capabilities, self.limits, self.speed_factor, self.is_limping
+
+
+WITNESS = 'is a witness, and has no body'
+"""The `unfit_reason` by which every client can tell a witness from a robot that is unfit."""
+WITNESS_REPORT = RobotReport(is_fit=False, unfit_reason=WITNESS, is_battery_known=False)
 
 
 class Outlook(msgspec.Struct, frozen=True, array_like=True):

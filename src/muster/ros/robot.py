@@ -19,7 +19,8 @@ from rclpy.logging import get_logger
 from rclpy.signals import SignalHandlerOptions
 
 from muster.core.coordinator.base.effects import Warn
-from muster.core.types import StorageError
+from muster.core.coordinator.base.events import BodySensed
+from muster.core.types import WITNESS, WITNESS_REPORT, ConfigurationError, StorageError
 from muster.execution.authority import Authority
 from muster.execution.skills import installed_skills
 from muster.models.rollout.folder import ModelFolder
@@ -28,6 +29,7 @@ from muster.ros.base import names
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
+from muster.ros.coordinator.witness_estop import answer_estops
 from muster.ros.rollout.model_service import ModelService
 from muster.ros.skills.calls.host import CallHost, call_mappings
 from muster.ros.skills.nav2 import nav2_interfaces
@@ -48,7 +50,7 @@ SLICE_S = 0.1
 
 
 class Robot:
-    """Both nodes of one robot, their threads and their end.
+    """Both nodes of one robot, their threads and their end. A witness has no node `skills`.
 
     Parameters
     ----------
@@ -75,11 +77,15 @@ class Robot:
         team_file = find_config(team, 'teams')
         team_model, world = read_team(team_file)
         config = coordinator_config(team_model, world, robot, contacts)
-        skills = installed_skills()
+        is_witness = config.profile.is_witness
+        if is_witness and has_nav2:
+            raise ConfigurationError(f'{robot} {WITNESS}: leave out --nav2')
+        skills = {} if is_witness else installed_skills()
         interfaces = nav2_interfaces() if has_nav2 else None
         health_file = find_config(team_model.health, 'health', beside=team_file.parent)
         faults = read_health(health_file, config.profile.capabilities)
-        mappings = call_mappings(team_file, team_model, robot, config.profile.capabilities)
+        capabilities = config.profile.capabilities
+        mappings = {} if is_witness else call_mappings(team_file, team_model, robot, capabilities)
         key_file = None
         if team_model.keys:
             key_file = KeyFile(
@@ -118,7 +124,7 @@ class Robot:
             upper_groups(team_model, robot if contacts else ''),
             folder / 'log',
             authority,
-            lambda: self._skills.sense(),
+            lambda: BodySensed(WITNESS_REPORT) if is_witness else self._skills.sense(),
             self._fuse,
             contacts,
             key_file,
@@ -133,7 +139,12 @@ class Robot:
             self._coordinator,
             self._coordinator.event_log.warn,
         )
-        self._skills = SkillsNode(
+        self._threads = {'models': self._run_models}
+        if is_witness:
+            answer_estops(self._coordinator, robot, lambda: self._coordinator.roster)
+            return
+        self._threads = {'skills': self._run_body, **self._threads}
+        self._skills: SkillsNode = SkillsNode(
             robot,
             world,
             skills,
@@ -168,16 +179,15 @@ class Robot:
         gc.freeze()
         # The log's thread needs the interpreter for a moment after each sync, and a commit waits.
         sys.setswitchinterval(SWITCH_S)
-        body = threading.Thread(target=self._run_body, name='skills')
-        body.start()
-        models = threading.Thread(target=self._run_models, name='models')
-        models.start()
+        threads = [threading.Thread(target=run, name=name) for name, run in self._threads.items()]
+        for thread in threads:
+            thread.start()
         with executor_for(self._coordinator) as executor:
             if autostart(self._coordinator):
                 self._spin(executor, self._coordinator.keep_time)
             self._stopping.set()
-            body.join()
-            models.join()
+            for thread in threads:
+                thread.join()
             if self._fuse.is_blown:
                 self._coordinator.event_log.warn(
                     Warn('internal_error', True, f'{self._fuse.cause}; the robot restarts')

@@ -69,7 +69,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog='muster_robot', description='Run one robot of a team.')
     parser.add_argument('--team', required=True, help='file, or name of one in config/teams')
-    parser.add_argument('--robot', required=True, help='name of the robot in the team file')
+    parser.add_argument('--robot', required=True, help='name of a robot or witness in that file')
     parser.add_argument(
         '--data',
         required=True,

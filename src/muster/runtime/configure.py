@@ -37,7 +37,7 @@ from muster.runtime.site_traffic import floor_graph_of, traffic_of
 def coordinator_config(
     team: Team, world: World, robot: RobotId, contacts: Sequence[RobotId] = ()
 ) -> CoordinatorConfig:
-    """The configuration of one robot.
+    """The configuration of one robot or witness.
 
     Parameters
     ----------
@@ -50,11 +50,8 @@ def coordinator_config(
         if the robot is not in the team, the time constants contradict each other, or a cost
         that the team names is not installed.
     """
-    names = tuple(entry.name for entry in team.robots)
-    if robot not in names:
-        raise ConfigurationError(
-            f'{robot!r} is not in team {team.team!r}, whose robots are {", ".join(names)}'
-        )
+    team.require_member(robot)
+    entry = None if team.is_witness(robot) else team.robot(robot)
     if robot in contacts:
         raise ConfigurationError(f'--join is {robot!r}, the robot itself: name one of the others')
     times = team.coordination
@@ -65,11 +62,11 @@ def coordinator_config(
         me=robot,
         team=team.team,
         founders={robot: profiles[robot]} if contacts else profiles,
-        skills={kind: skill_profile(entry) for kind, entry in team.skills.items()},
+        skills={kind: skill_profile(one) for kind, one in team.skills.items()},
         roadmap=world.roadmap(),
         raft=RaftConfig(
             me=robot,
-            voters=tuple(contacts) or names,
+            voters=tuple(contacts) or team.member_names,
             heartbeat_s=times.heartbeat_s,
             election_min_s=times.election_min_s,
             election_max_s=times.election_max_s,
@@ -84,18 +81,18 @@ def coordinator_config(
         zones=world.one_at_a_time(),
         levels=len(groups_above(robot, upper_groups(team))),
         costs=costs,
-        home=_home(team, world, robot),
+        home=_home(team, world, robot) if entry else None,
         obstacle_at=partial(_obstacle_at, world),
         request_memory_s=team.retention.request_days * DAY_S,
         archive_s=team.retention.archive_days * DAY_S,
         learning=team.learning,
         trains=team.trains,
-        robot_kind=team.robots[names.index(robot)].model,
+        robot_kind=entry.model if entry else '',
         floor=floor_graph_of(world, FloorConfig(**team.body.model_dump())),
-        max_speed=team.robot(robot).max_speed,
+        max_speed=entry.max_speed if entry else None,
         aisles=aisles,
         spots=spots,
-        starts={name: team.start_pose(name) for name in names},
+        starts={one.name: team.start_pose(one.name) for one in team.robots},
     )
 
 
@@ -145,6 +142,7 @@ def _home(team: Team, world: World, robot: RobotId) -> Pose2D | None:
 
 def _profiles(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, RobotProfile]:
     capabilities = _with_granted(team, costs)
+    witness = RobotProfile(squad=team.robots[0].squad, is_witness=True)
     return {
         entry.name: RobotProfile(
             squad=entry.squad,
@@ -153,7 +151,7 @@ def _profiles(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, RobotProfi
             motion=_own_motion(team, entry),
         )
         for entry in team.robots
-    }
+    } | {one.name: witness for one in team.witnesses}
 
 
 def _own_motion(team: Team, robot: RobotEntry) -> dict[str, float]:

@@ -15,7 +15,7 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.timing import Timing
-from muster.core.types import Pose2D, RobotId, RobotProfile
+from muster.core.types import WITNESS_REPORT, Pose2D, RobotId, RobotProfile
 from muster.execution.skills import SkillFactory, SkillStep
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import SimulatedBody
@@ -28,6 +28,7 @@ from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import draw_clock
 from muster.simulation.faults import Fault
+from muster.simulation.no_body import NoBody
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.run import TeamRun
@@ -42,6 +43,7 @@ class GivenTeam:
     groups: tuple[UpperGroup, ...]
     """Above the squads."""
     starts: Mapping[RobotId, Pose2D]
+    """Of all but witnesses."""
     batteries: Mapping[RobotId, float] = field(default_factory=dict)
     """[0..1] charge at the start; full unless given."""
     world: World | None = None
@@ -139,9 +141,13 @@ class GivenTeamRun(TeamRun):
             battery = Battery(
                 self.agenda, truth.battery_j, team.batteries.get(name, 1.0), truth.idle_w
             )
-            parts = config, team.starts[name], battery, setting, self._stream(f'body {name}')
+            start = WITNESS_REPORT.pose if config.profile.is_witness else team.starts[name]
+            parts = config, start, battery, setting, self._stream(f'body {name}')
             body: SimulatedBody
-            if team.world is None:
+            if config.profile.is_witness:
+                unused = Battery(self.agenda, truth.battery_j, 1.0, 0.0)
+                body = NoBody(name, start, self.agenda, self.referee, energy, unused)
+            elif team.world is None:
                 body = TimedBody(*parts)
             else:
                 flaws = team.pose_error_m, team.pose_lag_s

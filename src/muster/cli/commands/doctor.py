@@ -104,9 +104,10 @@ def _examine_robot(
     from muster.runtime.files.share import find_config
     from muster.runtime.files.team_file import Coordination, read_team
 
-    coordination = (
-        read_team(find_config(team, 'teams'))[0].coordination if team else Coordination()
-    )
+    described = read_team(find_config(team, 'teams'))[0] if team else None
+    if described is not None and described.is_witness(robot):
+        raise click.UsageError(f'{robot} is a witness, and has no drivers: leave out --robot')
+    coordination = described.coordination if described is not None else Coordination()
     # Drivers run without a team, and then in the default domain unless one is set.
     environment = team_environment() if LiveRuns(run_folder(os.environ)).all() else {}
     with RosSession('muster_doctor', environment) as session:

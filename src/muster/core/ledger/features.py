@@ -47,6 +47,8 @@ class Feature(enum.IntFlag):
 _ALL = sum(Feature)
 SUPPORTED = _ALL - Feature.LEARNING
 """The features that every robot of this release offers."""
+OF_WITNESSES = 2 * Feature.PATCHES - 1
+"""The features of the first release that had witnesses: any witness has at least these."""
 
 
 def common(features: Iterable[int]) -> int:

@@ -17,6 +17,7 @@ from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import BodySensed, ModelsSensed, ModelTrained, RecordsRead
+from muster.core.coordinator.base.roster import Roster
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
 from muster.core.learning.learner import Memory
@@ -80,7 +81,7 @@ class CoordinatorNode(BaseLifecycleNode):
         self.archive: Callable[[Archive], None] = lambda records: None
         """Queues records for the archive, once the node is configured. Any thread."""
         self.roster: frozenset[RobotId] = frozenset()
-        """The members that this robot knows; empty while it cannot tell. Any thread."""
+        """The known members that have a body; empty while it cannot tell. Any thread."""
         self.model_state: tuple[Rollouts, tuple[ModelOrder, ...], float] = (Rollouts(), (), 0.0)
         """The roll-outs, the robot's orders, and the steady end of its lease. Any thread."""
         self.learning: Learning | None = None
@@ -202,7 +203,9 @@ class CoordinatorNode(BaseLifecycleNode):
                 self.training = machine.training_due(), models
             # Only a chain of leaders, which a lease proves, links a squad to the other squads.
             is_linked = not self._groups or lease_s > 0
-            self.roster = machine.peers | {self._config.me} if is_linked else frozenset()
+            members = machine.peers | {self._config.me} if is_linked else frozenset()
+            known = Roster(own.config, own.ledger)
+            self.roster = members - {one for one in known if known[one].is_witness}
         if self._contacts and machine.coordinator.is_outdated:
             self._driver.destroy()
             self._driver.end_alerts()

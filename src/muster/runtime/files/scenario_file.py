@@ -359,9 +359,11 @@ def _fault_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
 
 def _offences_of(fault: Fault, team: Team, world: World) -> Iterator[tuple[str, str]]:
     yield from offences(fault.upon(fault.target, ('somebody',) * fault.companions))
-    targets = (*TARGET_WORDS, *(robot.name for robot in team.robots))
+    targets = (*TARGET_WORDS, *team.member_names)
     if fault.target not in targets:
         yield 'target', f'is {fault.target!r}, but targets are {", ".join(targets)}'
+    if team.is_witness(fault.target) and fault.failure != 'process_kill':
+        yield 'target', f'is the witness {fault.target}, which only process_kill can hit'
     if fault.lane and set(fault.lane) not in map(set, world.lanes):
         yield 'lane', f'is {", ".join(fault.lane)}, which is no lane of {world.name}'
     most = max(0, len(team.robots) - 2)

@@ -137,6 +137,13 @@ class RobotEntry(Strict):
         return self.motion.model_dump(exclude_unset=True) if self.motion is not None else {}
 
 
+class WitnessEntry(Strict):
+    """A member without a body. It votes, takes no task and holds no floor."""
+
+    name: str = RobotName
+    """Also its ROS namespace: lower case, digits and underscores."""
+
+
 class SkillEntry(Strict):
     """What a task kind asks of a robot before any task adds to it."""
 
@@ -274,6 +281,7 @@ class Team(Strict):
     """How far DDS discovery reaches unless ROS_AUTOMATIC_DISCOVERY_RANGE is set: one machine, or
     the network. Simulations ignore both."""
     robots: tuple[RobotEntry, ...] = Field(min_length=1)
+    witnesses: tuple[WitnessEntry, ...] = ()
     skills: dict[str, SkillEntry]
     motion: Motion = Motion()
     body: BodyBounds = BodyBounds()
@@ -307,7 +315,7 @@ class Team(Strict):
         return self
 
     def _mistakes(self) -> Iterator[str]:
-        counts = Counter(robot.name for robot in self.robots)
+        counts = Counter(self.member_names)
         if twice := sorted(name for name, count in counts.items() if count > 1):
             yield f'robots: the names {", ".join(twice)} occur more than once'
         if self.motion.flaw:
@@ -341,6 +349,24 @@ class Team(Strict):
                         f'skills.{kind}.tools names {tool!r}, which is not in tools; add it there'
                     )
 
+    @property
+    def member_names(self) -> tuple[str, ...]:
+        """The robots, then the witnesses."""
+        return tuple(one.name for one in (*self.robots, *self.witnesses))
+
+    def is_witness(self, name: str) -> bool:
+        return any(one.name == name for one in self.witnesses)
+
+    def require_member(self, name: str) -> None:
+        """Raise ConfigurationError unless a robot or a witness has that name."""
+        if name not in self.member_names:
+            robots = ', '.join(one.name for one in self.robots)
+            witnesses = ', '.join(one.name for one in self.witnesses)
+            raise ConfigurationError(
+                f'{name!r} is not in team {self.team!r}, whose robots are {robots}'
+                + (f', and whose witnesses are {witnesses}' if witnesses else '')
+            )
+
     def robot(self, name: str) -> RobotEntry:
         """The entry of one robot; KeyError when the team has none of that name."""
         for robot in self.robots:
@@ -357,6 +383,8 @@ class Team(Strict):
 
     def ladders_of(self, robot: RobotEntry | str) -> tuple[str, ...]:
         """The ladder files of a robot, given by its entry or its name, as the file writes them."""
+        if isinstance(robot, str) and self.is_witness(robot):
+            return ()
         entry = self.robot(robot) if isinstance(robot, str) else robot
         return self.ladders if entry.ladders is None else entry.ladders
 
@@ -382,6 +410,12 @@ class Team(Strict):
 def read_team(path: Path) -> tuple[Team, World]:
     """Read a team file and the world file it names; ConfigurationError lists every mistake."""
     team = _with_squads(read_yaml(path, Team))
+    if team.witnesses and len(squads := {one.squad for one in team.robots}) > 1:
+        mistake = (
+            f'witnesses are for a team of one squad, but this one has {len(squads)}; give all '
+            'robots the same squad, or remove the witnesses'
+        )
+        raise file_error(path, [mistake])
     world_file = find_config(team.world, 'worlds', beside=path.parent)
     world = read_world(world_file)
     if mistakes := list(_unknown_to_the_world(team, world)):

@@ -18,7 +18,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from muster.core.types import ConfigurationError
+from muster.core.types import WITNESS, ConfigurationError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.isolation import RANGE, simulation_environment
@@ -113,7 +113,7 @@ def process_specs(
     team, team_file : the team, and the file that it was read from, which every process reads
         again.
     data_folder : where robots keep their logs of consensus, one folder per robot.
-    robots : the robots to start; empty means all of the team.
+    robots : the robots and witnesses to start; empty means all of the team.
     simulator : start the simulated world too; None on real robots.
     dashboard_port : serve the operators' page there too; None: do not.
     use_sim_time : follow `/clock`; by default exactly when the simulator is started here.
@@ -134,8 +134,9 @@ def process_specs(
     ConfigurationError
         if a robot is not in the team, or one of its ladder files is not there.
     """
-    names = [robot.name for robot in team.robots]
-    _check_membership(team, robots)
+    names = team.member_names
+    for name in robots:
+        team.require_member(name)
     follows_clock = simulator is not None if use_sim_time is None else use_sim_time
     is_simulated = follows_clock or simulator is not None
     environment = _environment(team, domain_id, inherited or {}, is_simulated, allows_network)
@@ -146,7 +147,8 @@ def process_specs(
     for name in robots or names:
         arguments = ('--team', str(team_file), '--robot', name, '--data', str(data_folder))
         options = [f'--join={contact}' for contact in contacts]
-        if have_nav2:
+        has_body = not team.is_witness(name)
+        if have_nav2 and has_body:
             options.append('--nav2')
         specs.append(
             ProcessSpec(
@@ -160,7 +162,7 @@ def process_specs(
                 may_fork=True,
             )
         )
-        if is_simulated and team.robot(name).walks_by:
+        if is_simulated and has_body and team.robot(name).walks_by:
             specs.append(_policy_spec(name, arguments, environment, restart))
     for name in (robots or names) if runs_models else ():
         if ladders := ladder_files(team, team_file, name):
@@ -183,7 +185,7 @@ def namespace_of(robot: str, *above: str) -> str:
 
 def ladder_files(team: Team, team_file: Path, robot: str) -> tuple[str, ...]:
     """The paths of a robot's ladder files. Raises ConfigurationError if one is not there."""
-    _check_membership(team, (robot,))
+    team.require_member(robot)
     found = (find_config(name, 'ladders', team_file.parent) for name in team.ladders_of(robot))
     return tuple(map(str, found))
 
@@ -208,7 +210,7 @@ def inference_spec(
     ConfigurationError
         if the robot is not in the team.
     """
-    _check_membership(team, (robot,))
+    _require_body(team, robot)
     squads = {one.name: one.squad for one in team.robots}
     others = [one for one, squad in squads.items() if squad == squads[robot] and one != robot]
     sharing = (word for one in others if shares for word in ('--share-with', one))
@@ -260,7 +262,7 @@ def body_spec(
             f'name it, as in robot:={team.robots[0].name}'
         )
     robot = robot or team.robots[0].name
-    _check_membership(team, (robot,))
+    _require_body(team, robot)
     options = ('--interface', interface) if interface else ()
     return ProcessSpec(
         name=f'{robot}_body',
@@ -292,13 +294,10 @@ def dashboard_spec(
     )
 
 
-def _check_membership(team: Team, robots: Sequence[str]) -> None:
-    names = [robot.name for robot in team.robots]
-    for robot in robots:
-        if robot not in names:
-            raise ConfigurationError(
-                f'{robot!r} is not in team {team.team!r}, whose robots are {", ".join(names)}'
-            )
+def _require_body(team: Team, robot: str) -> None:
+    team.require_member(robot)
+    if team.is_witness(robot):
+        raise ConfigurationError(f'{robot} {WITNESS}: start it without a body or models')
 
 
 def _policy_spec(

@@ -15,7 +15,7 @@ import itertools
 import math
 import random
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
 from muster.core.ledger.missions import awaits_confirmation
@@ -79,6 +79,8 @@ class Scene:
     executing: Mapping[TaskId, Collection[RobotId]] = field(default_factory=dict)
     """Tasks under way by the ledger, with who is at them."""
     answers: Mapping[RequestId, Response] = field(default_factory=dict)
+    witnesses: Collection[RobotId] = ()
+    """They can be killed, but a simulator knows nothing of them."""
 
 
 @dataclass
@@ -182,6 +184,9 @@ class Director:
             task = self._interrupted.get(due.robot, '')
             is_open = task in scene.unbegun or due.robot in scene.executing.get(task, ())
             return None if is_open and late_s < WORK_PATIENCE_S else due
+        if due.failure != 'process_kill':
+            bodies = [one for one in scene.alive if one not in scene.witnesses]
+            scene = replace(scene, alive=bodies)
         if due.while_working and late_s < WORK_PATIENCE_S:
             robot = self._working_target(due, scene, late_s)
         else:

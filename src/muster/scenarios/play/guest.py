@@ -124,7 +124,9 @@ class Guest:
             node_time=self._link.now,
             leader=team.leader,
             alive=[
-                one.robot for one in team.robots if one.is_alive and not self._is_killed(one.robot)
+                one.robot
+                for one in team.robots
+                if one.is_alive and not (one.is_witness or self._is_killed(one.robot))
             ],
             busy=[one.robot for one in team.robots if one.task_id],
         )

@@ -78,7 +78,7 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
     rng = random.Random(performance.seed)
     scenario = stage.scenario
     if performance.is_random_kill:
-        scenario = random_kill(scenario, [robot.name for robot in stage.team.robots], rng)
+        scenario = random_kill(scenario, stage.team.member_names, rng)
     folder = new_folder(performance.runs)
     _announce(performance, scenario, folder)
     with StopSignals() as stop:
@@ -169,7 +169,7 @@ def _facts(performance: Performance, stage: Stage, scenario: Scenario) -> RunFac
         team_file=str(stage.team_file),
         seed=performance.seed,
         rate=performance.rate,
-        robots=tuple(robot.name for robot in stage.team.robots),
+        robots=stage.team.member_names,
         expected_tasks=len(scenario.tasks),
         schedule_capacity=stage.team.coordination.schedule_capacity,
         reaward_s=reaward_s,

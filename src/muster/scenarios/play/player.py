@@ -85,6 +85,7 @@ class Player:
             now=run.now - self._ready_at,
             node_time=run.now,
             leader=team.leader if team else '',
+            witnesses=[one.name for one in run.plan.team.witnesses],
             alive=run.alive,
             busy=frozenset(name for name, view in run.observer.robots.items() if view.task_id),
             starting={
@@ -118,7 +119,7 @@ class Player:
         """What the time limit cut short, in words."""
         run = self._run
         still = [task.id for task in run.observer.tasks if not task.state.is_final]
-        missing = [robot.name for robot in run.plan.team.robots if robot.name not in run.alive]
+        missing = [name for name in run.plan.team.member_names if name not in run.alive]
         parts = [
             f'tasks not ended: {", ".join(still)}' if still else '',
             '' if self._desk.is_clear else 'requests not answered',
@@ -138,7 +139,7 @@ class Player:
             self.has_asked_all
             and all(request in known for request in accepted)
             and all(task.state.is_final for task in known.values())
-            and len(run.alive | set(run.dead)) >= len(run.plan.team.robots)
+            and len(run.alive | set(run.dead)) >= len(run.plan.team.member_names)
         )
 
     def _kill(self, action: Break, was_leader: bool) -> None:

@@ -57,7 +57,8 @@ class Rehearsal:
         robots = [entry.name for entry in stage.team.robots]
         is_supplied = supplies_parcels or not stage.world.parcels
         world, spare = _with_spare_parcels(stage) if is_supplied else (stage.world, ())
-        configs = {name: coordinator_config(stage.team, world, name) for name in robots}
+        members = stage.team.member_names
+        configs = {name: coordinator_config(stage.team, world, name) for name in members}
         team = GivenTeam(
             configs=configs,
             groups=upper_groups(stage.team),
@@ -195,6 +196,7 @@ class Rehearsal:
             node_time=run.node_time,
             leader=run.leader,
             alive=[one.name for one in up],
+            witnesses=[one.name for one in self._stage.team.witnesses],
             busy={robot for crew in executing.values() for robot in crew},
             starting={
                 robot: task_id

@@ -148,7 +148,8 @@ class FaultInjector:
         body = run.robots[robot].body
         if any(one.robot == robot and one.failure in FALLS for one, _ in self._active.values()):
             return
-        upright = (one.body for one in run.robots.values() if not one.body.has_fallen)
+        bodies = (one.body for one in run.robots.values() if not one.config.profile.is_witness)
+        upright = (one for one in bodies if not one.has_fallen)
         has_company = any(separation(one.pose, body.pose) < COMPANY_M for one in upright)
         if has_company or not self._stage.scenario.hoist_needs_company:
             run.note(f'{robot} is helped up')

@@ -20,7 +20,8 @@ from muster.simulation.bodies.parcels import FETCHING
 
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
-    'retention learning body',
+    'retention learning body witnesses',
+    'WitnessEntry': 'name',
     'BodyBounds': 'radius_m pose_error_m reaction_s deceleration',
     'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed',

@@ -126,7 +126,7 @@ class TeamRun:
 
     def _open(self) -> None:
         plan = self.plan
-        names = [robot.name for robot in plan.team.robots]
+        names = plan.team.member_names
         self._cleanup.callback(_remove_if_empty, plan.folder)
         fork_server = plan.fork_server or self._cleanup.enter_context(ForkServer(TEAM_MODULES))
         self.live: LiveRun = self._cleanup.enter_context(
@@ -208,7 +208,7 @@ class TeamRun:
         self._watch_the_clock()
         for name, view in self.observer.robots.items():
             heard = self.observer.heard_at[name]
-            if heard - self._pose_at.get(name, 0.0) >= POSE_S:
+            if heard - self._pose_at.get(name, 0.0) >= POSE_S and not view.is_witness:
                 self._pose_at[name] = heard
                 self.recorder.note_pose(view, self._resources.queues.get(name))
 
@@ -251,8 +251,9 @@ class TeamRun:
             return 'the simulator does not tell the time'
         if team is None or not team.has_quorum:
             return 'no robot leads'
-        unfit = {one.robot: one.unfit_reason or 'silent' for one in team.robots if not one.is_fit}
-        missing = {robot.name for robot in self.plan.team.robots} - self.alive
+        robots = (one for one in team.robots if not one.is_witness)
+        unfit = {one.robot: one.unfit_reason or 'silent' for one in robots if not one.is_fit}
+        missing = {*self.plan.team.member_names} - self.alive
         unfit.update(dict.fromkeys(missing, 'not heard by the leader'))
         return ', '.join(f'{robot}: {reason}' for robot, reason in sorted(unfit.items()))
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.ledger.features import common
+from muster.core.ledger.features import OF_WITNESSES, common
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId, RobotProfile
 
@@ -44,10 +44,18 @@ class Roster(Mapping[RobotId, RobotProfile]):
         leaving = self._ledger.leaving
         return {robot: has for robot, has in self._present().items() if robot not in leaving}
 
+    def workers(self) -> dict[RobotId, RobotProfile]:
+        """Those that do not leave, and have a body."""
+        return {robot: has for robot, has in self.staying().items() if not has.is_witness}
+
     def common_features(self) -> int:
-        """The ledger features that all members have, present or not."""
+        """The ledger features that all members have, present or not. A witness that has never
+        been started does not keep the robots from reserving floor."""
         ledger = self._ledger
-        return ledger.enabled | common(ledger.features.get(robot, 0) for robot in self)
+        return ledger.enabled | common(
+            ledger.features.get(robot) or (OF_WITNESSES if has.is_witness else 0)
+            for robot, has in self._present().items()
+        )
 
     def _present(self) -> Mapping[RobotId, RobotProfile]:
         return self._ledger.members or self._founders

@@ -11,7 +11,7 @@ import math
 import msgspec
 
 from muster.core.ledger.task import Task
-from muster.core.types import GroupId, Pause, Pose2D, RobotId, ScheduleStatus, TaskId
+from muster.core.types import WITNESS, GroupId, Pause, Pose2D, RobotId, ScheduleStatus, TaskId
 
 
 class Role(enum.IntEnum):
@@ -125,6 +125,11 @@ class RobotView(msgspec.Struct, frozen=True, kw_only=True):
     bytes_sent: int = 0
     bytes_received: int = 0
 
+    @property
+    def is_witness(self) -> bool:
+        """It has no body, so its pose, battery and fitness mean nothing."""
+        return self.unfit_reason == WITNESS
+
 
 class SquadView(msgspec.Struct, frozen=True, kw_only=True):
     """One robot's place in its squad, by its own word."""
@@ -156,6 +161,11 @@ class RobotSummary(msgspec.Struct, frozen=True, kw_only=True):
     queued: int
     is_sent_home: bool = False
     """By an operator: it takes no work."""
+
+    @property
+    def is_witness(self) -> bool:
+        """It has no body, so its pose, battery and fitness mean nothing."""
+        return self.unfit_reason == WITNESS
 
 
 class TeamView(msgspec.Struct, frozen=True, kw_only=True):

@@ -62,6 +62,7 @@ from muster.core.membership.messages import Grant, Heartbeat, Namesake
 from muster.core.membership.watch import Watch
 from muster.core.model_versions import ModelReport
 from muster.core.types import (
+    WITNESS,
     Amend,
     Blocker,
     Instant,
@@ -368,6 +369,8 @@ class Leadership(LeaderTerm):
             return 'goes by other constants than most'
         if skill := skill_to_learn(self._ledger, robot):
             return f'has no {skill} in its files'
+        if robot in self._roster and self._roster[robot].is_witness:
+            return WITNESS
         if seen is None:
             return ''
         if not seen.report.is_fit:
@@ -389,7 +392,7 @@ class Leadership(LeaderTerm):
                 reason = reason_to_refuse(asked, self._config, self._ledger, at, now.node)
                 if isinstance(request, Amend):
                     reason = reason or reason_to_refuse_change(
-                        request, self._ledger, self._config.skills, [self._roster.staying()]
+                        request, self._ledger, self._config.skills, [self._roster.workers()]
                     )
                 return reason
             case types.SetSchedule():
@@ -406,7 +409,7 @@ class Leadership(LeaderTerm):
         """Empty unless it is known of all of them: a refusal is for ever."""
         skill = skill_of(spec, self._config.skills)
         poses = []
-        for robot, has in self._roster.staying().items():
+        for robot, has in self._roster.workers().items():
             if skill is None or missing_capabilities(spec, skill, has.capabilities):
                 continue
             seen = self.watch.sighting(robot)

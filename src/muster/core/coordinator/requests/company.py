@@ -28,7 +28,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.requests import no_such_robot
-from muster.core.types import RobotId, RobotProfile, Role, TaskId, TaskSpec, TaskState
+from muster.core.types import WITNESS, RobotId, RobotProfile, Role, TaskId, TaskSpec, TaskState
 
 Robots: TypeAlias = Mapping[RobotId, RobotProfile]
 
@@ -37,9 +37,12 @@ def objections_to_company(
     spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger
 ) -> Iterator[str]:
     """Why a task cannot be filled or synchronised, field by field."""
-    robots = Roster(config, ledger).staying()
+    roster = Roster(config, ledger)
+    robots = roster.workers()
     yield from _form(spec, len(robots))
-    if spec.robot and spec.robot not in robots:
+    if spec.robot in roster and roster[spec.robot].is_witness:
+        yield f'robot: {spec.robot} {WITNESS}; name a robot, or none'
+    elif spec.robot and spec.robot not in robots:
         yield f'robot: {no_such_robot(spec.robot)}'
     elif skill := skill_of(spec, config.skills):
         yield from _gaps(spec, skill, {spec.robot: robots[spec.robot]} if spec.robot else robots)
@@ -171,7 +174,7 @@ def count_missing(
 def is_beyond(task_id: TaskId, config: CoordinatorConfig, ledger: Ledger) -> bool:
     """Whether a task that was taken up, with all that set out with it, takes robots that the team
     no longer has. It waits: others may join."""
-    robots = Roster(config, ledger).staying()
+    robots = Roster(config, ledger).workers()
     specs = [ledger.tasks[one].spec for one in sorted(company_of((task_id,), ledger))]
     return count_missing(specs, config.skills, robots)[1] > 0
 

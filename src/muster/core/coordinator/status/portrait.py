@@ -22,7 +22,14 @@ from muster.core.coordinator.execution.performer import Performer
 from muster.core.coordinator.peers.lookout import Lookout
 from muster.core.membership.watch import Watch
 from muster.core.raft.messages import RaftRole
-from muster.core.types import Instant, RobotId, RobotProfile, RobotReport, TaskState
+from muster.core.types import (
+    WITNESS_REPORT,
+    Instant,
+    RobotId,
+    RobotProfile,
+    RobotReport,
+    TaskState,
+)
 
 _ROLES = {
     RaftRole.FOLLOWER: Role.FOLLOWER,
@@ -139,15 +146,18 @@ def _summary(
     seen = watch.sighting(robot)
     is_heard = watch.is_alive(robot, now.steady)
     witness = '' if is_heard else lookout.witness(robot)
+    is_alive = is_heard or witness != ''
     report = (
         seen.report if seen else RobotReport(is_fit=False, unfit_reason='not heard', battery=0)
     )
+    if profile.is_witness:
+        report, witness = WITNESS_REPORT, ''
     held = replica.ledger.held_by(robot)
     executing = next((task.id for task in held if task.state is TaskState.EXECUTING), '')
     return RobotSummary(
         robot=robot,
         squad=profile.squad,
-        is_alive=is_heard or witness != '',
+        is_alive=is_alive,
         is_fit=report.is_fit and not witness,
         unfit_reason=f'heard by {witness}, not by its leader' if witness else report.unfit_reason,
         battery=report.battery if report.is_battery_known else math.nan,

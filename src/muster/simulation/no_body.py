@@ -1,0 +1,48 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What a witness has in a simulation in place of a body."""
+
+from __future__ import annotations
+
+from muster.core.coordinator.base.effects import ClearZone, Reroute, StartTask, StopTask
+from muster.core.coordinator.base.events import BodySensed
+from muster.core.types import WITNESS, WITNESS_REPORT, TaskId
+from muster.simulation.bodies.base import SENSE_S, SimulatedBody
+
+
+class NoBody(SimulatedBody):
+    """Takes up no room, and fails the run if it is given work."""
+
+    @property
+    def unfit_reason(self) -> str:
+        return WITNESS
+
+    @property
+    def doing(self) -> tuple[TaskId, float]:
+        return '', 0.0
+
+    def sense(self) -> None:
+        self._report()
+        self._agenda.after(SENSE_S, self.sense)
+
+    def start(self, effect: StartTask) -> None:
+        raise AssertionError(f'the witness {self.robot} was told to begin {effect.task_id}')
+
+    def stop(self, effect: StopTask) -> None:
+        """It has begun nothing."""
+
+    def clear(self, effect: ClearZone) -> None:
+        """It enters no zone."""
+
+    def reroute(self, effect: Reroute) -> None:
+        """It has no route."""
+
+    def process_died(self) -> None:
+        """Nothing moves."""
+
+    def process_stalled(self) -> None:
+        """Nothing moves."""
+
+    def _report(self) -> None:
+        self.tell(BodySensed(WITNESS_REPORT))
