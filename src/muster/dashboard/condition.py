@@ -18,6 +18,8 @@ def condition(summary: RobotSummary | None, view: RobotView | None) -> tuple[str
     """
     if summary is not None and not summary.is_alive:
         return 'lost', 'its leader does not hear it'
+    if any(one is not None and one.is_witness for one in (summary, view)):
+        return 'well', 'witness'
     if view is None:
         if summary is None or summary.is_fit:
             return 'well', ''

@@ -219,6 +219,8 @@ def _robot_row(
         return [Text(name, style='bold red'), gone, authority, Text(), silent]
     is_leader = team is not None and team.leader == name
     role = Text('leader', style='bold green') if is_leader else Text('follower', style='dim')
+    if any(one is not None and one.is_witness for one in (summary, view)):
+        return [Text(name, style='bold'), role, Text(), Text(), Text('witness', style='dim')]
     if view is None:
         if summary is None:
             return [Text(name), role]

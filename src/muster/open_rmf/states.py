@@ -135,7 +135,7 @@ def fleet_state(
         'robots': {
             one.robot: _robot(one, robots.get(one.robot), level, now, prefix)
             for one in team.robots
-            if one.robot
+            if one.robot and not one.is_witness
         },
     }
 

@@ -192,6 +192,7 @@ def _robots(seen: _Snapshot) -> Iterator[Metric]:
     robots = seen.robots
     is_up = {one.robot: one.robot in robots for one in seen.team.robots if one.robot}
     yield _gauge('robot_up', 'Whether a robot is heard.', 'robot', _by(is_up))
+    robots = {name: view for name, view in robots.items() if not view.is_witness}
     is_fit = {name: view.is_fit for name, view in robots.items()}
     yield _gauge('robot_fit', 'Whether a robot can work.', 'robot', _by(is_fit))
     charge = {name: view.battery for name, view in robots.items()}

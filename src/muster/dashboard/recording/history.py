@@ -22,6 +22,7 @@ from muster.client.ros.readings import (
 )
 from muster.client.ros.told_tasks import ToldTasks
 from muster.core.ledger.task import Task
+from muster.core.types import WITNESS
 from muster.dashboard.recorder import ROBOT_POSE, ledger_entry, pose_data
 from muster.dashboard.recording.channel import message_class
 from muster.dashboard.recording.mcap_file import Said
@@ -88,7 +89,7 @@ class Historian:
                 self._records.append(record_of_event(message, steady))
             case ros.Alert() if message.code:
                 self._records.append(record_of_alert(message, steady))
-            case ros.RobotStatus():
+            case ros.RobotStatus() if message.unfit_reason != WITNESS:
                 view = on_level(robot_of(message), self._levels.get(message.robot, ''))
                 at = seconds(message.stamp)
                 data = pose_data(view, self._queues.get(view.robot))

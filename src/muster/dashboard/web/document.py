@@ -233,9 +233,8 @@ class TeamDocument:
             self._find_floor(team.team)
         self._write_tasks(heard.tasks)
         robots = self._robot_rows = self._robots(heard, steady)
-        traffic = self._traffic.write(
-            heard.robots, heard.heard_at, queues or {}, self._now, steady
-        )
+        bodies = {name: view for name, view in heard.robots.items() if not view.is_witness}
+        traffic = self._traffic.write(bodies, heard.heard_at, queues or {}, self._now, steady)
         return {
             'now': round(self._now, 1),
             'sight': _sight(heard, steady),
@@ -281,7 +280,7 @@ class TeamDocument:
         for name in sorted(summaries or heard.robots):
             view = heard.robots.get(name)
             row = robot_row(summaries.get(name), view, steady - heard.heard_at.get(name, steady))
-            if view is not None:
+            if view is not None and not view.is_witness:
                 row |= self._ways_of(view, steady)
                 self._remember(view, steady)
             rows[name] = row

@@ -55,7 +55,10 @@ def robot_row(
             'lost_s': 0 if summary.is_alive else int(summary.silent_s),
             'is_sent_home': summary.is_sent_home,
         }
-    if view is not None:
+    unheard = {'unheard_s': int(silent_s) if silent_s > UNHEARD_S else 0}
+    if view is not None and view.is_witness:
+        row |= {'squad': view.squad, 'task': '', **unheard}
+    elif view is not None:
         row |= {
             'squad': view.squad,
             'x': round(view.pose.x, 2),
@@ -71,7 +74,7 @@ def robot_row(
             'speed': round(view.speed_factor, 2),
             'capabilities': list(view.capabilities),
             'lacks': list(view.lost_capabilities),
-            'unheard_s': int(silent_s) if silent_s > UNHEARD_S else 0,
+            **unheard,
         }
     return row
 
