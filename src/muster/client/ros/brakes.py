@@ -82,7 +82,8 @@ class Brakes:
         for name, kinds in self._node.get_topic_names_and_types():
             robot, topic = owner_of(self._node, name)
             if topic == STATUS and _STATUS_KIND in kinds and robot:
-                self._robots.add(robot)
+                # A listener's subscription outlasts a witness that was switched off.
+                self._robots.update([robot] if self._node.count_publishers(name) else ())
         for name, kinds in self._node.get_service_names_and_types():
             robot, service = owner_of(self._node, name)
             if service == ESTOP and _KIND in kinds and robot and robot not in self._clients:

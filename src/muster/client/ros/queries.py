@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from muster.client.errors import EventsLostError, InvalidRequestError, NoTeamError, NotFoundError
 from muster.client.ros.archive_reader import has_left_ledger, read_actions, read_events, read_tasks
@@ -188,11 +188,16 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
     named = [text_to_msg(robot) for robot in robots]
     began = time.monotonic()
     discovery_s = max(link.opened_at + FIND_S - began, 0.0)
-    pull.ask(named or link.observer.robots)
+    heard = link.observer.robots
+
+    def bodies(found: Iterable[RobotId]) -> list[RobotId]:
+        return [one for one in found if one not in heard or not heard[one].is_witness]
+
+    pull.ask(named or bodies(heard))
 
     def is_over() -> bool:
         brakes.look()
-        pull.ask(named or brakes.robots | link.observer.robots.keys())
+        pull.ask(named or bodies(brakes.robots | heard.keys()))
         return pull.is_begun and not pull.silent
 
     link.stops_under_way += 1
