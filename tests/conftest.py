@@ -167,9 +167,8 @@ def domain(domain_id, monkeypatch, request):
     monkeypatch.setenv('ROS_DOMAIN_ID', str(domain_id))
     monkeypatch.setenv('ROS_AUTOMATIC_DISCOVERY_RANGE', 'LOCALHOST')
     is_team = request.node.get_closest_marker('team')
-    for name, value in (simulation_environment if is_team else robot_environment)(
-        os.environ
-    ).items():
+    alone = {} if is_team else robot_environment(os.environ, shares_memory=True)
+    for name, value in (simulation_environment(os.environ) if is_team else alone).items():
         monkeypatch.setenv(name, value)
 
 

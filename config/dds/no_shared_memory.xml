@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Fast DDS: receive by UDP only. A process that is killed or frozen while it holds the lock of a
-     shared-memory port blocks all that write to that port, for a second or more.
-     The property is explained in no_type_lookup.xml. -->
+<!-- Fast DDS in simulations: receive by UDP only. A process that is killed or frozen while it holds
+     the lock of a shared-memory port blocks all that write to that port, for a second or more.
+     The property turns off the type lookup of Fast DDS 3, whose one request can be lost. -->
 <profiles xmlns="http://www.eprosima.com">
   <participant profile_name="no_shared_memory" is_default_profile="true">
     <rtps>

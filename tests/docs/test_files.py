@@ -27,7 +27,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'ros': team_file.CallEntry,
     'motion': team_file.Motion,
     'body': team_file.BodyBounds,
-    'witnesses': team_file.WitnessEntry,
+    'witnesses': team_file.MemberEntry,
     'coordination': team_file.Coordination,
     'between_squads': team_file.BetweenSquads,
     'allocation': team_file.Allocation,

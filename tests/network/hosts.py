@@ -14,7 +14,8 @@ from __future__ import annotations
 import json
 import shutil
 import subprocess
-from collections.abc import Collection, Iterator
+import sys
+from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from types import TracebackType
@@ -24,6 +25,14 @@ NEEDED = {'ip': 'iproute2', 'tc': 'iproute2', 'nft': 'nftables', 'nsenter': 'uti
 """Programs, and the Debian packages that have them."""
 CABLE = 'eth0'
 BRIDGE = 'switch'
+FILLER = """
+import socket, sys
+sender = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+sender.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 32768)
+while True:
+    sender.sendto(bytes(1400), (sys.argv[1], 9))
+"""
+"""Blocks while its buffer is full, so the queue that it fills has a bounded length."""
 
 
 def reason_to_skip() -> str:
@@ -115,6 +124,54 @@ class Host(Machine):
         """The cable is gone, and the interface with it."""
         self._ip(f'link delete {CABLE}')
 
+    def add_internal_cable(self, address: str) -> None:
+        """A second interface, which leads to no other host."""
+        self._ip(
+            'link add name inside type veth peer name motors',
+            'link set inside up',
+            'link set motors up',
+            f'address add {address}/24 dev inside',
+        )
+
+    def block_multicast(self) -> None:
+        """No multicast arrives by the cable from now on."""
+        self.run(
+            *('nft', '-f', '-'),
+            text='table netdev wifi {\n'
+            f'chain arriving {{\ntype filter hook ingress device {CABLE} priority -1;\n'
+            'ip daddr 224.0.0.0/4 counter drop\n}\n}\n',
+        )
+
+    def dropped(self, table: str) -> int:
+        """Packets that the rule of `block_multicast` (wifi) or `drops` (faults) has dropped."""
+        told = json.loads(self.run('nft', '-j', 'list', 'table', 'netdev', table))
+        (counter,) = (
+            part['counter']
+            for item in told['nftables']
+            for part in item.get('rule', {}).get('expr', ())
+            if 'counter' in part
+        )
+        return counter['packets']
+
+    @contextmanager
+    def is_delayed(self, towards: Host) -> Iterator[Callable[[], float]]:
+        """Delay all that it sends, without loss, by keeping a queue filled: not every kernel has
+        netem. Gives a function that reads the present delay [s] from that queue."""
+        rate = 250_000
+        self.run('tc', *f'qdisc add dev {CABLE} root tbf rate {rate}bps burst 3k limit 1m'.split())
+        command = (*DIES_WITH_US, *self.inside, sys.executable, '-c', FILLER, towards.address)
+
+        def delay_s() -> float:
+            (told,) = json.loads(self.run('tc', '-s', '-j', 'qdisc', 'show', 'dev', CABLE))
+            return told['backlog'] / rate
+
+        with subprocess.Popen(command) as filler:
+            try:
+                yield delay_s
+            finally:
+                filler.kill()
+        self.run('tc', 'qdisc', 'delete', 'dev', CABLE, 'root')
+
     def mount_small_disk(self, folder: Path, kilobytes: int) -> None:
         """A file system of its own at a folder, as this host sees it."""
         folder.mkdir(parents=True, exist_ok=True)
@@ -134,15 +191,9 @@ class Host(Machine):
             f'{rule}counter drop\n}}\n}}\n',
         )
         yield
-        told = json.loads(self.run('nft', '-j', 'list', 'table', 'netdev', 'faults'))
+        lost = self.dropped('faults')
         self.run('nft', 'delete', 'table', 'netdev', 'faults')
-        (counter,) = (
-            part['counter']
-            for item in told['nftables']
-            for part in item.get('rule', {}).get('expr', ())
-            if 'counter' in part
-        )
-        assert counter['packets'], f'{self.name} lost nothing that it was to lose'
+        assert lost, f'{self.name} lost nothing that it was to lose'
 
     @contextmanager
     def is_throttled(self, kilobits: int) -> Iterator[None]:

@@ -202,7 +202,7 @@ class HostedTeam:
             self.team is not None
             and self.leader(self.names) != ''
             and self.team.leader == self.leader(self.names)
-            and all(one.is_alive and one.is_fit for one in self.team.robots)
+            and all(one.is_alive and (one.is_fit or one.is_witness) for one in self.team.robots)
         )
 
     def leader(self, among: Collection[str]) -> str:

@@ -33,7 +33,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     from muster.ros.base.spinning import autostart, executor_for
     from muster.ros.inference.inference_node import InferenceNode
     from muster.runtime.files.share import find_config
-    from muster.runtime.processes.dds_profile import robot_environment
+    from muster.runtime.processes.dds_profile import client_environment, robot_environment
 
     command_line = list(sys.argv if arguments is None else ['muster_inference', *arguments])
     options = _parser().parse_args(remove_ros_args(command_line)[1:])
@@ -45,7 +45,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     stopping = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: stopping.set())
-    os.environ.update(robot_environment(os.environ))
+    # Camera images are too large for UDP's default buffers.
+    os.environ.update(client_environment(os.environ, shares_memory=True))
+    os.environ.update(robot_environment(os.environ, shares_memory=True))
     rclpy.init(args=command_line, signal_handler_options=SignalHandlerOptions.NO)
     terms = Terms(options.balance)
     node = InferenceNode(options.robot, ladders, options.share_with, terms, options.data)

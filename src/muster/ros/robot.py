@@ -10,7 +10,7 @@ import os
 import signal
 import sys
 import threading
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 import rclpy
@@ -41,7 +41,7 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
-from muster.runtime.processes.dds_profile import robot_environment
+from muster.runtime.processes.dds_profile import obstacle, robot_environment
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -102,7 +102,11 @@ class Robot:
             raise StorageError(
                 f'{folder} cannot be made ({error.strerror}): choose another data folder'
             ) from error
-        os.environ.update(robot_environment(os.environ))
+        groups = upper_groups(team_model, robot if contacts else '')
+        setting = obstacle(os.environ) if team_model.names_network else ''
+        squads = {*(one.squad for one in team_model.robots), *(one.name for one in groups)}
+        lists = _task_lists(command_line, squads)
+        os.environ.update(robot_environment(os.environ, team_model, robot, lists))
         rclpy.init(
             args=_with_shipped_parameters(command_line),
             signal_handler_options=SignalHandlerOptions.NO,
@@ -116,12 +120,17 @@ class Robot:
             log.warning(f'{health_file.name}: {warning}')
         if unheard_of := team_model.unheard_of():
             log.warning(f'{team_file.name}: {unheard_of}')
+        if setting and 'use_sim_time:=true' not in command_line:
+            log.warning(
+                f'the addresses and interfaces of {team_file.name} are not used, because of '
+                f'{setting}; remove that setting to use them'
+            )
         require_installed(config.trains)
         self._stopping = threading.Event()
         authority = Authority()
         self._coordinator = CoordinatorNode(
             config,
-            upper_groups(team_model, robot if contacts else ''),
+            groups,
             folder / 'log',
             authority,
             lambda: BodySensed(WITNESS_REPORT) if is_witness else self._skills.sense(),
@@ -226,6 +235,15 @@ class Robot:
             print(self._coordinator.refusal, file=sys.stderr)
             return os.EX_IOERR
         return os.EX_SOFTWARE if self._fuse.is_blown else os.EX_OK
+
+
+def _task_lists(command_line: Sequence[str], groups: Iterable[str]) -> list[str]:
+    """The full names of the topics of task lists. DDS needs them before there is a node to ask for
+    its namespace."""
+    given = (word.partition('__ns:=')[2] for word in command_line if '__ns:=' in word)
+    namespaces = {'', *(one.rpartition('/')[0] for one in given)}
+    topics = [topic for group in ('', *groups) for topic in names.board_topics(group)[1:]]
+    return sorted({namespace + topic for namespace in namespaces for topic in topics})
 
 
 def _with_shipped_parameters(command_line: Sequence[str]) -> list[str]:

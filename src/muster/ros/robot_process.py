@@ -8,6 +8,7 @@ a coordinator that hangs cannot keep the body from being held still. It ends wit
 
 - 0 after SIGINT or SIGTERM,
 - `EX_CONFIG` (78) when a file or an argument is wrong: starting it again would not help,
+- `EX_TEMPFAIL` (75) while its computer lacks its address: start it again until Wi-Fi is there,
 - `EX_IOERR` (74) when its log cannot be used,
 - `EX_SOFTWARE` (70) after an error that nobody foresaw: it is safe to start it again at once.
 """
@@ -40,6 +41,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     from rclpy.utilities import remove_ros_args
 
     from muster.ros.robot import Robot
+    from muster.runtime.processes.addresses import NoAddressError
 
     gc.freeze()
     gc.enable()
@@ -62,6 +64,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
         )
     except (ConfigurationError, StorageError) as error:
         print(error, file=sys.stderr)
+        if isinstance(error, NoAddressError):
+            return os.EX_TEMPFAIL
         return os.EX_CONFIG if isinstance(error, ConfigurationError) else os.EX_IOERR
     return robot.run()
 

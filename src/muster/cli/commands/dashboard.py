@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 import click
@@ -31,8 +32,8 @@ FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
     'team_file',
     default='',
     metavar='TEAM',
-    help='Team file, or the name of one in config/teams. It supplies the map if the team was '
-    'not started on this computer.',
+    help='Team file, or the name of one in config/teams. It supplies the map and the '
+    "members' addresses if the team was not started on this computer.",
 )
 @click.option(
     '--certificate', type=FILE, help='Serve over TLS with this certificate, in PEM format.'
@@ -66,6 +67,8 @@ def dashboard(
 
     if (certificate is None) is not (private_key is None):
         raise click.UsageError('--certificate and --private-key go together')
+    if team_file:
+        os.environ['MUSTER_TEAM'] = team_file
     tls = Certificate(certificate, private_key) if certificate and private_key else None
     at = free_port(host) if port is None else port
     asyncio.run(serve(host, at, team_file, tls, as_json=as_json))

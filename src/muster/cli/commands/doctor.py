@@ -18,7 +18,9 @@ from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import ExitCode
 
 if TYPE_CHECKING:
+    from muster.client.ros.ros_session import RosSession
     from muster.doctor.findings import Finding
+    from muster.runtime.files.team_file import Team
 
 
 @click.command()
@@ -31,19 +33,42 @@ if TYPE_CHECKING:
     help='With --robot: WALK THE BODY forward, end the commands, and measure when it stands. '
     'It needs 2 m of free floor, and its muster_robot must not run.',
 )
-@click.option('--team', metavar='FILE', help='With --robot: take lease_grace_s from this team.')
+@click.option(
+    '--network',
+    is_flag=True,
+    help='Instead, measure loss and delay between the members of a running team, and recommend a '
+    'timing.',
+)
+@click.option(
+    '--print-profile',
+    type=click.Choice(['fastdds', 'cyclone']),
+    help="Instead, print the DDS profile that gives other nodes on this computer the team file's "
+    'addresses.',
+)
+@click.option(
+    '--team',
+    metavar='FILE',
+    help='The team file, for its addresses, timing and lease_grace_s. The default is MUSTER_TEAM.',
+)
 @click.option('--map-frame', default='map', help='With --robot: its parameter map_frame.')
 @click.option('--global-tf', is_flag=True, help='With --robot: its tf is remapped to /tf.')
 @click.option(
     '--listen',
     type=float,
-    default=4.0,
     metavar='SECONDS',
-    help='With --robot: how long to measure rates.',
+    help='How long to measure. The default is 4 with --robot, and 10 with --network.',
 )
-@timeout_option('With --robot: how long to look for its drivers.')
+@timeout_option('How long to look for drivers or members.')
 @json_option
-def doctor(fix: bool, yes: bool, as_json: bool, robot: str | None = None, **options: Any) -> None:
+def doctor(
+    fix: bool,
+    yes: bool,
+    as_json: bool,
+    robot: str | None = None,
+    network: bool = False,
+    print_profile: str | None = None,
+    **options: Any,
+) -> None:
     """Check this installation: interfaces, shared memory, discovery, disk, models, simulator.
 
     Each failed check says what is wrong and how to fix it. The exit status is 1 if any check
@@ -56,6 +81,8 @@ def doctor(fix: bool, yes: bool, as_json: bool, robot: str | None = None, **opti
     Examples:
       muster doctor --robot g1_1
       muster doctor --robot g1_1 --stop-test
+      muster doctor --network --team my_team.yaml
+      muster doctor --print-profile cyclone --team my_team.yaml > cyclone.xml
     """
     from muster.doctor.findings import findings_table
     from muster.doctor.mending import mend
@@ -63,15 +90,16 @@ def doctor(fix: bool, yes: bool, as_json: bool, robot: str | None = None, **opti
 
     if fix and as_json and not yes:
         raise click.UsageError('--fix asks, and --json leaves no room for that; give --yes too')
-    if robot is None:
-        source = click.get_current_context().get_parameter_source
-        if given := [one for one in options if source(one) != click.core.ParameterSource.DEFAULT]:
-            raise click.UsageError(f'--{given[0].replace("_", "-")} needs --robot NAME')
-        findings = examine(lambda name: None if as_json else echo(f'{name} ...', err=True))
-    elif fix:
-        raise click.UsageError('--fix repairs the installation, not a robot: leave out --robot')
-    else:
+    _check_options(options, fix=fix, robot=robot, network=network, print_profile=print_profile)
+    if print_profile:
+        click.echo(_profile(print_profile, options['team']), nl=False)
+        return
+    if network:
+        findings = _examine_network(options['team'], options['listen'], options['timeout'])
+    elif robot is not None:
         findings = _examine_robot(robot, **options)
+    else:
+        findings = examine(lambda name: None if as_json else echo(f'{name} ...', err=True))
     if as_json:
         print_json({'is_fit': all(one.is_well for one in findings), 'checks': findings})
     else:
@@ -83,6 +111,70 @@ def doctor(fix: bool, yes: bool, as_json: bool, robot: str | None = None, **opti
         raise SystemExit(ExitCode.FAILED)
 
 
+def _check_options(options: dict[str, Any], **modes: object) -> None:
+    """Refuse two modes at once, and options that the chosen mode would ignore."""
+    chosen = [mode for mode, value in modes.items() if value not in (None, False)]
+    if len(chosen) > 1:
+        first, second = (f'--{mode.replace("_", "-")}' for mode in chosen[:2])
+        raise click.UsageError(f'{first} and {second} do different jobs: leave out {second}')
+    usable = {
+        'robot': options,
+        'network': ('team', 'listen', 'timeout'),
+        'print_profile': ('team',),
+    }
+    source = click.get_current_context().get_parameter_source
+    for name in options:
+        is_given = source(name) not in (None, click.core.ParameterSource.DEFAULT)
+        if is_given and not any(name in usable.get(mode, ()) for mode in chosen):
+            also = ' or --network' if name in usable['network'] else ''
+            raise click.UsageError(f'--{name.replace("_", "-")} needs --robot NAME{also}')
+    if (listen := options.get('listen')) is not None and not 1.0 <= listen <= 600.0:
+        raise click.UsageError(f'--listen takes 1 to 600 seconds, not {listen:g}')
+
+
+def _read_team(name: str | None) -> Team | None:
+    from muster.runtime.files.share import find_config
+    from muster.runtime.files.team_file import read_team
+
+    name = name or os.environ.get('MUSTER_TEAM')
+    return read_team(find_config(name, 'teams'))[0] if name else None
+
+
+def _session(team: str | None) -> RosSession:
+    """Drivers and real robots run in the default domain unless one is set."""
+    from muster.client.ros.live_runs import LiveRuns, run_folder, team_environment
+    from muster.client.ros.ros_session import RosSession
+
+    environment = team_environment() if LiveRuns(run_folder(os.environ)).all() else {}
+    return RosSession('muster_doctor', {**({'MUSTER_TEAM': team} if team else {}), **environment})
+
+
+def _profile(middleware: str, team: str | None) -> str:
+    from muster.runtime.processes.addresses import addresses_of
+    from muster.runtime.processes.dds_xml import cyclone_profile, fast_dds_profile
+
+    described = _read_team(team)
+    if described is None:
+        raise click.UsageError('--print-profile needs --team FILE')
+    addresses = addresses_of(described)
+    if described.names_network and not addresses.own:
+        raise click.UsageError(
+            'no interface of this computer leads to the team: connect it, and try again'
+        )
+    return (cyclone_profile if middleware == 'cyclone' else fast_dds_profile)(addresses)
+
+
+def _examine_network(team: str | None, listen: float | None, timeout: float) -> list[Finding]:
+    from muster.doctor.links import judge, survey
+
+    described = _read_team(team)
+    members = described.member_names if described is not None else ()
+    with _session(team) as session:
+        echo('measuring the links between the members ...', err=True)
+        results = survey(session, members, timeout, listen or 10.0)
+    return judge(results, members, described.coordination if described is not None else None)
+
+
 def _examine_robot(
     robot: str,
     *,
@@ -90,30 +182,23 @@ def _examine_robot(
     team: str | None,
     map_frame: str,
     global_tf: bool,
-    listen: float,
+    listen: float | None,
     timeout: float,
 ) -> list[Finding]:
     if not re.fullmatch(r'[A-Za-z][A-Za-z0-9_]*', robot):
         raise click.UsageError(f'--robot takes a name such as g1_1, not {robot!r}')
-    if not 1.0 <= listen <= 600.0:
-        raise click.UsageError(f'--listen takes 1 to 600 seconds, not {listen:g}')
-    from muster.client.ros.live_runs import LiveRuns, run_folder, team_environment
-    from muster.client.ros.ros_session import RosSession
     from muster.doctor.robot_stop import SPEED, check_stop
     from muster.doctor.robot_topics import RobotTopics
-    from muster.runtime.files.share import find_config
-    from muster.runtime.files.team_file import Coordination, read_team
+    from muster.runtime.files.team_file import Coordination
 
-    described = read_team(find_config(team, 'teams'))[0] if team else None
+    described = _read_team(team)
     if described is not None and described.is_witness(robot):
         raise click.UsageError(f'{robot} is a witness, and has no drivers: leave out --robot')
     coordination = described.coordination if described is not None else Coordination()
-    # Drivers run without a team, and then in the default domain unless one is set.
-    environment = team_environment() if LiveRuns(run_folder(os.environ)).all() else {}
-    with RosSession('muster_doctor', environment) as session:
+    with _session(team) as session:
         topics = RobotTopics(session, robot, map_frame, has_global_tf=global_tf)
         echo(f'listening to {topics.namespace} ...', err=True)
-        findings = topics.examine(timeout, listen)
+        findings = topics.examine(timeout, listen or 4.0)
         if stop_test:
             echo(f'stop test: {robot} may now walk forward at {SPEED:g} m/s ...', err=True)
             findings.append(check_stop(topics, findings, coordination.lease_grace_s))

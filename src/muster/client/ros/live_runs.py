@@ -15,7 +15,6 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import os
-import tempfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -25,6 +24,7 @@ import psutil
 from muster.client.errors import NoTeamError
 from muster.core.types import ConfigurationError
 from muster.runtime.processes.isolation import RANGE, simulation_environment
+from muster.runtime.processes.run_folder import run_folder as run_folder
 
 DOMAINS = range(1, 102)
 """Domain ids whose ports lie below those that Linux hands out to clients; 0 is everybody's
@@ -159,25 +159,6 @@ class LiveRuns:
         with (self._folder / 'lock').open('w') as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             yield
-
-
-def run_folder(environment: Mapping[str, str] = os.environ) -> Path:
-    """The folder for this user's run files: in XDG_RUNTIME_DIR, or in the temporary folder.
-
-    Raises
-    ------
-    ConfigurationError
-        if that folder belongs to somebody else.
-    """
-    runtime = environment.get('XDG_RUNTIME_DIR', '')
-    if runtime and os.access(runtime, os.W_OK):
-        return Path(runtime) / 'muster'
-    folder = Path(tempfile.gettempdir()) / f'muster-{os.getuid()}'
-    if folder.exists() and folder.stat().st_uid != os.getuid():
-        raise ConfigurationError(
-            f'{folder} belongs to another user; set XDG_RUNTIME_DIR to a folder of your own'
-        )
-    return folder
 
 
 def team_environment(environment: Mapping[str, str] = os.environ) -> dict[str, str]:

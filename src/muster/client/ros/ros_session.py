@@ -27,6 +27,7 @@ from rclpy.signals import SignalHandlerOptions
 from muster.client.ros.executor import ClientExecutor
 from muster.core.types import ConfigurationError
 from muster.ros.base.nodes import BaseNode
+from muster.runtime.processes.dds_profile import client_environment
 from muster.runtime.processes.stop_signals import ctrl_c_deferred
 
 SLICE_S = 0.05
@@ -53,9 +54,11 @@ class RosSession:
         self._context = Context()
 
     def __enter__(self) -> RosSession:
-        self._before = {name: os.environ.get(name) for name in self._environment}
-        namespace = operators_namespace({**os.environ, **self._environment})
-        os.environ.update(self._environment)
+        whole = {**os.environ, **self._environment}
+        namespace = operators_namespace(whole)
+        variables = {**self._environment, **client_environment(whole)}
+        self._before = {name: os.environ.get(name) for name in variables}
+        os.environ.update(variables)
         rclpy.init(context=self._context, signal_handler_options=SignalHandlerOptions.NO)
         self.node: Node = BaseNode(
             self._name,

@@ -72,6 +72,8 @@ SIGNED_REQUESTS = '/team/signed_requests'
 TEAM_ESTOP = '/team/estop'
 TEAM_ESTOP_RESPONSES = '/team/estop_responses'
 TEAM_STATUS = '/team/status'
+TEAM_SURVEY = '/team/survey'
+TEAM_SURVEY_RESULTS = '/team/survey_results'
 TEAM_TASKS = '/team/tasks'
 TEAM_TASK_CHANGES = '/team/task_changes'
 TEAM_SCHEDULES = '/team/schedules'
@@ -133,6 +135,11 @@ def inbox_of(robot: RobotId) -> str:
 def squad_topic(squad: str) -> str:
     """The topic that every robot of a squad hears."""
     return f'/squads/{squad}/all'
+
+
+def probe_topic(squad: str) -> str:
+    """The topic on which the members of a squad measure their links."""
+    return f'/squads/{squad}/probes'
 
 
 def board_topics(group: GroupId) -> tuple[str, str, str]:

@@ -48,6 +48,7 @@ from muster.ros.coordinator.key_watch import KeyWatch
 from muster.ros.coordinator.mail import Mail
 from muster.ros.coordinator.request_desk import RequestDesk
 from muster.ros.coordinator.skill_client import SkillClient
+from muster.ros.coordinator.surveyor import Surveyor
 from muster.ros.faults.simulated_computer import SimulatedComputer
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
@@ -145,6 +146,7 @@ class Driver:
         self._keep_alive = KeepAlive(config.raft, self._mail.send, fuse)
         self._skills = SkillClient(node, fuse, self.step)
         self._bulletin = Bulletin(node, status_period_s, self._disk_views)
+        self._surveyor = Surveyor(node)
         self._desk = RequestDesk(
             node,
             config.me,
@@ -186,6 +188,7 @@ class Driver:
                 self._node.get_logger().error(f'the disk hangs: {folder} was not closed')
         self._computer.destroy()
         self._archive.destroy()
+        self._surveyor.destroy()
         for part in (self._desk, self._explainer, self._mail, self._skills, self._bulletin):
             part.destroy()
         if self._keys is not None:
@@ -294,6 +297,7 @@ class Driver:
             self._searcher.prepare()
         self._skills.tick()
         self._computer.tick()
+        self._surveyor.tick(machine.coordinator, now.steady)
         self._bulletin.publish(machine, self._mail, now)
 
     def step(self, event: Event) -> None:

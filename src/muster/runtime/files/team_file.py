@@ -24,6 +24,7 @@ from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.runtime.files.call_entry import CallEntry
+from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
 from muster.runtime.files.share import find_config
 from muster.runtime.files.text_file import warn
@@ -31,7 +32,6 @@ from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml, with_lines
 from muster.runtime.files.yaml_values import Angle
 
-RobotName = Field(pattern=r'^[a-z][a-z0-9_]{0,30}$')
 Amounts = dict[str, Annotated[float, Field(gt=0, allow_inf_nan=False)]]
 """How much of what, such as payload_kg: 8."""
 FINITE = ConfigDict(allow_inf_nan=False)
@@ -99,11 +99,9 @@ G1_NOT_WALKING = {
 """The states of a Unitree G1 that are known not to walk, by id."""
 
 
-class RobotEntry(Strict):
+class RobotEntry(MemberEntry):
     """One robot."""
 
-    name: str = RobotName
-    """Also its ROS namespace: lower case, digits and underscores."""
     model: Literal['unitree_g1', 'booster_t1'] = 'unitree_g1'
     squad: str = Field(default='', pattern=r'^([a-z][a-z0-9_]{0,30})?$')
     """Left out, muster forms squads of those that name none."""
@@ -135,13 +133,6 @@ class RobotEntry(Strict):
     def own_motion(self) -> dict[str, float]:
         """Numbers in which it is unlike the team."""
         return self.motion.model_dump(exclude_unset=True) if self.motion is not None else {}
-
-
-class WitnessEntry(Strict):
-    """A member without a body. It votes, takes no task and holds no floor."""
-
-    name: str = RobotName
-    """Also its ROS namespace: lower case, digits and underscores."""
 
 
 class SkillEntry(Strict):
@@ -279,9 +270,11 @@ class Team(Strict):
     """A world file: a name in config/worlds, or a path relative to the team file."""
     network: Literal['localhost', 'subnet'] = 'localhost'
     """How far DDS discovery reaches unless ROS_AUTOMATIC_DISCOVERY_RANGE is set: one machine, or
-    the network. Simulations ignore both."""
+    the network. A team that names addresses or interfaces needs `subnet`. Simulations ignore
+    both."""
     robots: tuple[RobotEntry, ...] = Field(min_length=1)
-    witnesses: tuple[WitnessEntry, ...] = ()
+    witnesses: tuple[MemberEntry, ...] = ()
+    """Members without a body. They vote, take no task and hold no floor."""
     skills: dict[str, SkillEntry]
     motion: Motion = Motion()
     body: BodyBounds = BodyBounds()
@@ -318,6 +311,15 @@ class Team(Strict):
         counts = Counter(self.member_names)
         if twice := sorted(name for name, count in counts.items() if count > 1):
             yield f'robots: the names {", ".join(twice)} occur more than once'
+        lists = {'robots': self.robots, 'witnesses': self.witnesses}
+        yield from shared_addresses(
+            {f'{key}[{n}]': one for key, listed in lists.items() for n, one in enumerate(listed)}
+        )
+        if self.names_network and self.network == 'localhost':
+            yield (
+                'network is localhost, but members have an address or an interface; write '
+                '`network: subnet`'
+            )
         if self.motion.flaw:
             yield f'motion: {self.motion.flaw}'
         if self.trains and not self.learning:
@@ -350,9 +352,18 @@ class Team(Strict):
                     )
 
     @property
-    def member_names(self) -> tuple[str, ...]:
+    def members(self) -> tuple[MemberEntry, ...]:
         """The robots, then the witnesses."""
-        return tuple(one.name for one in (*self.robots, *self.witnesses))
+        return (*self.robots, *self.witnesses)
+
+    @property
+    def member_names(self) -> tuple[str, ...]:
+        return tuple(one.name for one in self.members)
+
+    @property
+    def names_network(self) -> bool:
+        """Some member has an address or an interface."""
+        return any(one.address or one.interface for one in self.members)
 
     def is_witness(self, name: str) -> bool:
         return any(one.name == name for one in self.witnesses)

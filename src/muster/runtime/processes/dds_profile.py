@@ -1,28 +1,131 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The profile of Fast DDS for a robot's processes.
+"""Gives a process its DDS profile, through variables to set before its first node is made.
 
-Fast DDS 3 matches a peer's endpoint only once it knows the endpoint's type. If the process has not
-used that type yet, it asks the peer, and never repeats the request. When it is lost, two robots
-that have started together do not hear each other until one of them restarts. ROS does not need
-this lookup, and a process that has it turned off is also never asked by its peers.
+A user's own profile is left alone. So is that of a simulation, and a process whose discovery is
+limited to its computer is never told of peers.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import hashlib
+import os
+import sys
+from collections.abc import Iterable, Mapping
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-from muster.runtime.files.share import share_folder
-from muster.runtime.processes.isolation import PROFILE_VARIABLES
+from muster.core.types import ConfigurationError
+from muster.runtime.files.share import find_config, share_folder
+from muster.runtime.files.text_file import warn
+from muster.runtime.processes.addresses import Addresses, addresses_of
+from muster.runtime.processes.dds_xml import cyclone_profile, fast_dds_profile
+from muster.runtime.processes.isolation import (
+    CYCLONE_VARIABLE,
+    PROFILE_VARIABLES,
+    RANGE,
+    TEAM_VARIABLE,
+    profile_variable,
+)
+from muster.runtime.processes.run_folder import run_folder
+
+if TYPE_CHECKING:
+    from muster.runtime.files.team_file import Team
 
 DEFAULT_FILES = ('DEFAULT_FASTDDS_PROFILES.xml', 'DEFAULT_FASTRTPS_PROFILES.xml')
 """Fast DDS reads these from the working directory."""
 
 
-def robot_environment(inherited: Mapping[str, str]) -> dict[str, str]:
-    """The variables to set before the first node is made. A user's own profile is left alone."""
-    if any(map(inherited.get, PROFILE_VARIABLES)) or any(Path(x).exists() for x in DEFAULT_FILES):
+def robot_environment(
+    inherited: Mapping[str, str],
+    team: Team | None = None,
+    member: str = '',
+    long_topics: Iterable[str] = (),
+    *,
+    shares_memory: bool = False,
+) -> dict[str, str]:
+    """The variables for a process of a robot. With a team, it uses that team's addresses.
+
+    Raises
+    ------
+    ConfigurationError
+        if this computer does not have the member's interface or address, or the profile with the
+        team's addresses cannot be written.
+    """
+    if obstacle(inherited, ignores_range=True):
         return {}
-    return {PROFILE_VARIABLES[0]: str(share_folder() / 'config' / 'dds' / 'no_type_lookup.xml')}
+    is_local = bool(obstacle(inherited))
+    addresses = Addresses() if is_local or team is None else addresses_of(team, member)
+    if _uses_cyclone(inherited):
+        return {CYCLONE_VARIABLE: cyclone_profile(addresses)} if addresses != Addresses() else {}
+    is_chosen = bool(inherited.get('FASTDDS_BUILTIN_TRANSPORTS')) and addresses == Addresses()
+    profile = fast_dds_profile(
+        addresses, long_topics, shares_memory=shares_memory, keeps_transports=is_local or is_chosen
+    )
+    try:
+        path = _store(profile, run_folder(inherited))
+    except (OSError, ConfigurationError) as error:
+        if addresses != Addresses():
+            raise ConfigurationError(
+                f'the DDS profile cannot be written ({error}); set XDG_RUNTIME_DIR to a writable '
+                'folder'
+            ) from error
+        path = share_folder() / 'config' / 'dds' / 'no_shared_memory.xml'
+    return dict.fromkeys(_profile_variables(inherited), str(path))
+
+
+def client_environment(
+    inherited: Mapping[str, str], *, shares_memory: bool = False
+) -> dict[str, str]:
+    """The variables that lead any other program to the team file in MUSTER_TEAM. A mistake there
+    is only a warning, because it must not prevent an emergency stop."""
+    name = inherited.get(TEAM_VARIABLE)
+    if not name or obstacle(inherited):
+        return {}
+    from muster.runtime.files.team_file import Team  # slow to import
+    from muster.runtime.files.yaml_file import read_yaml
+
+    try:
+        team = read_yaml(find_config(name, 'teams'), Team)
+        return (
+            robot_environment(inherited, team, shares_memory=shares_memory)
+            if team.names_network
+            else {}
+        )
+    except ConfigurationError as error:
+        warn(f'{TEAM_VARIABLE} is ignored, so only multicast finds the team: {error}')
+        return {}
+
+
+def obstacle(inherited: Mapping[str, str], *, ignores_range: bool = False) -> str:
+    """The setting that keeps a process from using a team file's addresses; empty if none does."""
+    own = [name for name in PROFILE_VARIABLES if inherited.get(name)]
+    if _uses_cyclone(inherited):
+        own = [CYCLONE_VARIABLE] if inherited.get(CYCLONE_VARIABLE) else []
+    else:
+        own += [name for name in DEFAULT_FILES if Path(name).exists()]
+    if not ignores_range:
+        limits = {RANGE: ('LOCALHOST', 'OFF'), 'ROS_LOCALHOST_ONLY': ('1',)}
+        own += [name for name, values in limits.items() if inherited.get(name) in values]
+    return own[0] if own else ''
+
+
+def _uses_cyclone(inherited: Mapping[str, str]) -> bool:
+    return 'cyclone' in inherited.get('RMW_IMPLEMENTATION', '')
+
+
+def _profile_variables(inherited: Mapping[str, str]) -> tuple[str, ...]:
+    """An installation by pip sets no ROS_DISTRO, and may have either version of Fast DDS."""
+    if inherited.get('ROS_DISTRO') or Path(sys.prefix, 'lib', 'libfastdds.so').exists():
+        return (profile_variable(inherited),)
+    return PROFILE_VARIABLES
+
+
+def _store(text: str, folder: Path) -> Path:
+    """The file is named by its content, so processes share it, and none reads half of it."""
+    path = folder / f'dds-{hashlib.sha256(text.encode()).hexdigest()[:16]}.xml'
+    draft = path.with_suffix(f'.{os.getpid()}')
+    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    draft.write_text(text)
+    return draft.replace(path)

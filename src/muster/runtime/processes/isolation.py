@@ -19,12 +19,16 @@ from muster.runtime.files.share import share_folder
 
 RANGE = 'ROS_AUTOMATIC_DISCOVERY_RANGE'
 PROFILE_VARIABLES = ('FASTDDS_DEFAULT_PROFILES_FILE', 'FASTRTPS_DEFAULT_PROFILES_FILE')
+CYCLONE_VARIABLE = 'CYCLONEDDS_URI'
+TEAM_VARIABLE = 'MUSTER_TEAM'
+"""Names the team file whose addresses a client uses."""
 PEER_VARIABLES = (
     'ROS_STATIC_PEERS',
     'ROS_DISCOVERY_SERVER',
     'ROS2_EASY_MODE',
     *PROFILE_VARIABLES,
-    'CYCLONEDDS_URI',
+    CYCLONE_VARIABLE,
+    TEAM_VARIABLE,
     'ZENOH_SESSION_CONFIG_URI',
     'ZENOH_CONFIG_OVERRIDE',
 )
@@ -45,8 +49,12 @@ def simulation_environment(
     return local | _without_shared_memory(inherited)
 
 
-def _without_shared_memory(inherited: Mapping[str, str]) -> dict[str, str]:
+def profile_variable(inherited: Mapping[str, str]) -> str:
     """Fast DDS 3, since Kilted, has renamed the variable, and ROS warns of the old name."""
     new, old = PROFILE_VARIABLES
-    name = old if inherited.get('ROS_DISTRO') in ('humble', 'iron', 'jazzy') else new
-    return {name: str(share_folder() / 'config' / 'dds' / 'no_shared_memory.xml')}
+    return old if inherited.get('ROS_DISTRO') in ('humble', 'iron', 'jazzy') else new
+
+
+def _without_shared_memory(inherited: Mapping[str, str]) -> dict[str, str]:
+    profile = share_folder() / 'config' / 'dds' / 'no_shared_memory.xml'
+    return {profile_variable(inherited): str(profile)}

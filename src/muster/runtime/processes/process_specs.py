@@ -21,7 +21,7 @@ from pathlib import Path
 from muster.core.types import WITNESS, ConfigurationError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Team
-from muster.runtime.processes.isolation import RANGE, simulation_environment
+from muster.runtime.processes.isolation import RANGE, TEAM_VARIABLE, simulation_environment
 
 SIMULATOR = 'simulator'
 """Name of the simulator's process; robots' processes have the names of the robots."""
@@ -140,6 +140,8 @@ def process_specs(
     follows_clock = simulator is not None if use_sim_time is None else use_sim_time
     is_simulated = follows_clock or simulator is not None
     environment = _environment(team, domain_id, inherited or {}, is_simulated, allows_network)
+    if team.names_network and not is_simulated:
+        environment = {**environment, TEAM_VARIABLE: str(team_file)}
     specs = []
     if simulator is not None:
         specs.append(_simulator_spec(team_file, simulator, environment, allows_network))

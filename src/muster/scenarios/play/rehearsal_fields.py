@@ -21,7 +21,7 @@ from muster.simulation.bodies.parcels import FETCHING
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
     'retention learning body witnesses',
-    'WitnessEntry': 'name',
+    'MemberEntry': 'name',
     'BodyBounds': 'radius_m pose_error_m reaction_s deceleration',
     'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed',
@@ -58,6 +58,7 @@ HONOURED: Mapping[str, str] = {
 """Names of fields, by model."""
 
 _NO_PHYSICS = 'bodies have no physics'
+_NO_ADDRESSES = dict.fromkeys(('address', 'interface'), 'the network is simulated')
 _NO_MODELS = 'no models run'
 _STOPS_ONLY = 'a task is its stops and its duration'
 _NO_SERVERS = f'no server is called: {_STOPS_ONLY}'
@@ -71,7 +72,9 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'operators': 'requests are not signed',
     },
     'Retention': {'archive_days': 'nothing is archived'},
+    'MemberEntry': _NO_ADDRESSES,
     'RobotEntry': {
+        **_NO_ADDRESSES,
         'model': _NO_PHYSICS,
         'walks_by': "muster's own navigator walks",
         'ladders': _NO_MODELS,

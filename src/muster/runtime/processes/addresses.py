@@ -1,0 +1,83 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Finds the address of this computer that leads to a team. It sends nothing."""
+
+from __future__ import annotations
+
+import socket
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+import psutil
+
+from muster.core.types import ConfigurationError
+
+if TYPE_CHECKING:
+    from muster.runtime.files.member_entry import MemberEntry
+    from muster.runtime.files.team_file import Team
+
+
+class NoAddressError(ConfigurationError):
+    """This computer lacks the address that it should have. It may get it once Wi-Fi connects."""
+
+
+@dataclass(frozen=True)
+class Addresses:
+    """Where a process talks to its team."""
+
+    own: str = ''
+    """The one address that it announces; empty: those of all interfaces."""
+    peers: tuple[str, ...] = ()
+    """Computers to contact without waiting for multicast."""
+
+
+def addresses_of(team: Team, member: str = '') -> Addresses:
+    """For the process of a member, or for any other program on this computer.
+
+    Raises
+    ------
+    ConfigurationError
+        if this computer does not have the member's interface or address.
+    """
+    peers = tuple(dict.fromkeys(one.address for one in team.members if one.address))
+    local = {
+        name: [one.address for one in found if one.family == socket.AF_INET]
+        for name, found in psutil.net_if_addrs().items()
+    }
+    entry = next((one for one in team.members if one.name == member), None)
+    if entry is not None and (entry.address or entry.interface):
+        return Addresses(_of_member(entry, local), peers)
+    here = (one for one in peers if any(one in found for found in local.values()))
+    routed = filter(None, map(_source_for, peers))
+    named = (address for one in team.members for address in local.get(one.interface, ()))
+    return Addresses(next(here, '') or next(routed, '') or next(named, ''), peers)
+
+
+def _of_member(entry: MemberEntry, local: dict[str, list[str]]) -> str:
+    known = '; '.join(f'{name} {" ".join(one) or "(no address)"}' for name, one in local.items())
+    if entry.interface and entry.interface not in local:
+        raise ConfigurationError(
+            f'{entry.name} has the interface {entry.interface} in the team file, but this '
+            f'computer has only these: {known}. Correct the file, or start it on its own computer'
+        )
+    usable = (
+        one for name, found in local.items() if entry.interface in ('', name) for one in found
+    )
+    if own := next((one for one in usable if entry.address in ('', one)), ''):
+        return own
+    wanted = ' on '.join(filter(None, (entry.address or 'an address', entry.interface)))
+    raise NoAddressError(
+        f'{entry.name} needs {wanted}, but this computer has: {known}. Connect it to the '
+        "team's network, or correct the team file"
+    )
+
+
+def _source_for(peer: str) -> str:
+    """The address that the kernel would send from; empty without a route."""
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
+        try:
+            probe.connect((peer, 7400))
+        except OSError:
+            return ''
+        return str(probe.getsockname()[0])

@@ -1,0 +1,111 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The text of muster's profiles for Fast DDS and Cyclone DDS."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from xml.etree.ElementTree import Element, indent, tostring
+
+from muster.runtime.processes.addresses import Addresses
+
+LOOPBACK = '127.0.0.1'
+DISCOVERY_GROUP = '239.255.0.1'
+PROCESSES = 32
+"""A peer is contacted at the ports of so many ROS processes, as ROS does on its own computer."""
+PART_BYTES = 4096
+"""A datagram that is longer than the queue of a slow link is lost each time it is repeated. Parts
+are repeated singly."""
+
+
+def fast_dds_profile(
+    addresses: Addresses,
+    long_topics: Iterable[str] = (),
+    *,
+    shares_memory: bool = False,
+    keeps_transports: bool = False,
+) -> str:
+    """The default profile of a process.
+
+    It turns off the type lookup of Fast DDS 3, which asks a peer only once: when that request is
+    lost, two robots do not hear each other until one restarts. ROS does not need the lookup.
+
+    Parameters
+    ----------
+    long_topics : full names of topics whose messages are sent in parts.
+    shares_memory : use shared memory too. A process that is killed while it holds the lock of a
+        shared port then blocks all that write to that port, for a second or more.
+    keeps_transports : ROS or the user has chosen the transports already.
+    """
+    transports, rtps, builtin = [], [], []
+    if not keeps_transports:
+        udp = [_tag('maxInitialPeersRange', str(PROCESSES))]
+        kinds = {'UDPv4': udp, 'SHM': []} if shares_memory else {'UDPv4': udp}
+        described = (
+            _tag('transport_descriptor', _tag('transport_id', kind), _tag('type', kind), *more)
+            for kind, more in kinds.items()
+        )
+        transports.append(_tag('transport_descriptors', *described))
+        rtps.append(_tag('userTransports', *(_tag('transport_id', kind) for kind in kinds)))
+        rtps.append(_tag('useBuiltinTransports', 'false'))
+    if not shares_memory:
+        rtps.append(_locators('defaultUnicastLocatorList', addresses.own))
+    if addresses.own:
+        # Only this address is announced. An interface whitelist would also do that, but Fast DDS 3
+        # then ignores computers with the same /etc/machine-id, as those of one disk image have.
+        builtin.append(_locators('metatrafficUnicastLocatorList', addresses.own))
+        builtin.append(_locators('metatrafficMulticastLocatorList', DISCOVERY_GROUP))
+    if addresses.peers:
+        others = (one for one in addresses.peers if one != addresses.own)
+        builtin.append(_locators('initialPeersList', *others, LOOPBACK))
+    if builtin:
+        rtps.append(_tag('builtin', *builtin))
+    rtps.append(_property('fastdds.type_propagation', 'disabled'))
+    participant = _tag(
+        'participant', _tag('rtps', *rtps), profile_name='muster', is_default_profile='true'
+    )
+    parts = _property('fastdds.max_message_size', str(PART_BYTES))
+    writers = (_tag('data_writer', parts, profile_name=topic) for topic in long_topics)
+    return _text(
+        _tag('profiles', *transports, participant, *writers, xmlns='http://www.eprosima.com')
+    )
+
+
+def cyclone_profile(addresses: Addresses) -> str:
+    """The configuration of a process. Cyclone uses no shared memory unless it is told to."""
+    general = [_tag('AllowMulticast', 'spdp')]
+    if addresses.own:
+        general.append(_tag('Interfaces', _tag('NetworkInterface', address=addresses.own)))
+    peers = dict.fromkeys(filter(None, (*addresses.peers, addresses.own)))
+    discovery = _tag(
+        'Discovery',
+        _tag('ParticipantIndex', 'auto'),
+        _tag('MaxAutoParticipantIndex', str(PROCESSES - 1)),
+        _tag('Peers', *(_tag('Peer', address=one) for one in peers)),
+    )
+    domain = _tag('Domain', _tag('General', *general), discovery, Id='any')
+    return _text(_tag('CycloneDDS', domain, xmlns='https://cdds.io/config'))
+
+
+def _locators(name: str, *addresses: str) -> Element:
+    """An empty address stands for all interfaces. Fast DDS chooses the ports."""
+    udp = (_tag('udpv4', _tag('address', one) if one else '') for one in addresses)
+    return _tag(name, *(_tag('locator', one) for one in udp))
+
+
+def _property(name: str, value: str) -> Element:
+    pair = _tag('property', _tag('name', name), _tag('value', value))
+    return _tag('propertiesPolicy', _tag('properties', pair))
+
+
+def _tag(name: str, /, *content: Element | str, **attributes: str) -> Element:
+    element = Element(name, attributes)
+    element.text = ''.join(one for one in content if isinstance(one, str))
+    element.extend([one for one in content if isinstance(one, Element)])
+    return element
+
+
+def _text(root: Element) -> str:
+    indent(root)
+    return tostring(root, encoding='unicode') + '\n'
