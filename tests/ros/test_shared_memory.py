@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from muster.runtime.processes.dds_profile import robot_environment
 from muster.runtime.processes.isolation import PROFILE_VARIABLES, simulation_environment
 
 pytestmark = [pytest.mark.ros, pytest.mark.timeout(60)]
@@ -47,10 +48,11 @@ def shared_segments(environment: dict[str, str]) -> set[str]:
         return set.intersection(*(set(re.findall(r'/dev/shm/fast\S+', one)) for one in maps))
 
 
-def test_processes_of_a_simulation_hear_each_other_without_shared_memory(domain):
+def test_processes_of_robots_and_simulations_hear_each_other_without_shared_memory(domain):
     plain = {name: value for name, value in os.environ.items() if name not in PROFILE_VARIABLES}
     assert shared_segments(plain), 'by default they do share it'
     assert not shared_segments(plain | simulation_environment(plain))
+    assert not shared_segments(plain | robot_environment(plain))
 
 
 @pytest.mark.parametrize('variable', PROFILE_VARIABLES)
