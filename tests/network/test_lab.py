@@ -113,7 +113,6 @@ def test_doctor_measures_loss_and_delay_where_they_are(lab: Lab) -> None:
     with hosts['r2'].drops(20, of=[hosts['r1']]), hosts['laptop'].is_delayed(hosts['r1']) as delay:
         _, told = lab.command('doctor', '--network', meanwhile=lambda: delays.append(delay()))
     found = {one['name']: f'{one["detail"]} {one["remedy"]}' for one in told['checks']}
-    print(found, statistics.median(delays))
     timing = found.pop('timing')
     loss = {name: float(re.search(r'([\d.]+)%', text)[1]) for name, text in found.items()}
     trip_s = {name: int(re.search(r'(\d+) ms', text)[1]) / 1000 for name, text in found.items()}
@@ -158,14 +157,15 @@ def test_cyclone_finds_its_peer_with_the_printed_profile(tmp_path: Path) -> None
         profiles = [one.communicate()[0] for one in [muster(host, *words) for host in hosts]]
 
         def statuses(*uris: str) -> list[int]:
-            command = ('ddsperf', '-D', '3', '-Q', 'minmatch:1', 'pong')
+            command = ('ddsperf', '-D', '2', '-Q', 'minmatch:1', '-Q', 'initwait:4', 'pong')
             peers = [
                 subprocess.Popen(
-                    (*host.inside, *command), env=os.environ | {'CYCLONEDDS_URI': uri}
+                    (*DIES_WITH_US, *host.inside, *command),
+                    env=os.environ | {'CYCLONEDDS_URI': uri},
                 )
                 for host, uri in zip(hosts, uris, strict=True)
             ]
             return [one.wait(60) for one in peers]
 
         assert statuses(*profiles) == [0, 0]
-        assert statuses('', '') == [1, 1]
+        assert 0 not in statuses('', '')

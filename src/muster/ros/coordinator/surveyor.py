@@ -16,6 +16,7 @@ from typing import Any, TypeVar
 
 import msgspec
 from rclpy.node import Node
+from rclpy.publisher import Publisher
 from rclpy.serialization import deserialize_message
 from rclpy.subscription import Subscription
 from std_msgs.msg import String
@@ -42,6 +43,9 @@ class Surveyor:
         self._node = node
         self._asked, self._asked_at = '', -math.inf
         self._survey: LinkSurvey | None = None
+        self._ends_at = self._result_due = -math.inf
+        self._probes: Publisher[String]
+        self._results: Publisher[String]
         self._endpoints = ExitStack()
         self._requests = listen(node, names.TEAM_SURVEY, str, self._on_request)
 
@@ -73,8 +77,7 @@ class Surveyor:
     def _begin(self, coordinator: Coordinator, now: float) -> None:
         node, config = self._node, coordinator.config
         self._survey = survey = LinkSurvey(self._asked, config.me, coordinator.peers)
-        self._ends_at: float = now + LONGEST_S
-        self._result_due: float = now
+        self._ends_at, self._result_due = now + LONGEST_S, now
         topic = names.probe_topic(config.profile.squad)
         self._probes, self._results = (
             node.create_publisher(String, names.of_team(node, one), qos.INBOX)
