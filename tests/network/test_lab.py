@@ -157,7 +157,7 @@ def test_cyclone_finds_its_peer_with_the_printed_profile(tmp_path: Path) -> None
         profiles = [one.communicate()[0] for one in [muster(host, *words) for host in hosts]]
 
         def statuses(*uris: str) -> list[int]:
-            command = ('ddsperf', '-D', '2', '-Q', 'minmatch:1', '-Q', 'initwait:4', 'pong')
+            command = ('ddsperf', '-D', '3', '-Q', 'minmatch:1', 'pong')
             peers = [
                 subprocess.Popen(
                     (*DIES_WITH_US, *host.inside, *command),
@@ -168,4 +168,4 @@ def test_cyclone_finds_its_peer_with_the_printed_profile(tmp_path: Path) -> None
             return [one.wait(60) for one in peers]
 
         assert statuses(*profiles) == [0, 0]
-        assert 0 not in statuses('', '')
+        assert all(host.dropped('wifi') for host in hosts)
