@@ -48,10 +48,10 @@ from muster.execution.execution import Execution, Limits
 from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
-from muster.execution.obstacle_stop import stop_before_obstacles
 from muster.execution.pilot import STANDING
-from muster.execution.place_keeper import PlaceKeeper
-from muster.execution.pose_check import PoseCheck
+from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
+from muster.execution.safeguards.place_keeper import PlaceKeeper
+from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.runtime.files.world_file import World

@@ -20,7 +20,7 @@ from nav_msgs.msg import Odometry
 from rclpy.node import Node
 
 from muster.core.types import UNREADABLE, Pose2D
-from muster.execution.pose_check import Shift
+from muster.execution.safeguards.pose_check import Shift
 from muster.ros.base import names, qos
 from muster.ros.skills.localisation import Localisation, pose_from_msg
 from muster.ros.skills.transform_tree import TransformError, frame_name
