@@ -6,14 +6,19 @@
 from __future__ import annotations
 
 from muster.cli.arguments.options import account
-from muster.cli.terminal.output import echo
+from muster.cli.terminal.output import echo, print_json
 from muster.core.types import Stop
 
 SPIN_S = 0.02
 
 
 def operate_body(
-    robot: str, operation: str, timeout: float, stop: Stop | None = None, yaw: float | None = None
+    robot: str,
+    operation: str,
+    timeout: float,
+    as_json: bool,
+    stop: Stop | None = None,
+    yaw: float | None = None,
 ) -> None:
     from muster.client.ros.body_operations import operate
     from muster.client.ros.live_runs import team_environment
@@ -26,4 +31,8 @@ def operate_body(
                 next(job)
                 session.spin(SPIN_S)
         except StopIteration as end:
-            echo(end.value)
+            detail = end.value
+    if as_json:
+        print_json({'robot': robot, 'operation': operation, 'detail': detail})
+    else:
+        echo(detail)

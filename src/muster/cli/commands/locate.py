@@ -11,6 +11,7 @@ from muster.cli.arguments.options import timeout_option
 from muster.cli.arguments.quantities import read_angle
 from muster.cli.arguments.stops import StopType
 from muster.cli.client.body_operation import operate_body
+from muster.cli.terminal.output import json_option
 from muster.core.types import Stop
 
 
@@ -20,7 +21,10 @@ from muster.core.types import Stop
 @click.option('--yaw', metavar='ANGLE', help="The robot's heading, such as 1.57 or 90deg.")
 @click.option('--confirm', is_flag=True, help='Accept the pose that the robot reports.')
 @timeout_option('How long to look for the robot.')
-def locate(robot: str, where: Stop | None, yaw: str | None, confirm: bool, timeout: float) -> None:
+@json_option
+def locate(
+    robot: str, where: Stop | None, yaw: str | None, confirm: bool, timeout: float, as_json: bool
+) -> None:
     """Tell ROBOT where it stands.
 
     WHERE is a place or x,y,yaw in the map. Without --yaw, a robot at a place faces that place's
@@ -41,4 +45,4 @@ def locate(robot: str, where: Stop | None, yaw: str | None, confirm: bool, timeo
         heading = None if yaw is None else read_angle(yaw)
     except ValueError as error:
         raise click.BadParameter(f'is {yaw!r}, but {error}', param_hint='--yaw') from None
-    operate_body(robot, 'confirm' if confirm else 'locate', timeout, where, heading)
+    operate_body(robot, 'confirm' if confirm else 'locate', timeout, as_json, where, heading)
