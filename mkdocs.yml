@@ -55,6 +55,7 @@ nav:
       - deploying.md
       - bodies.md
       - humanoids.md
+      - lab.md
       - sites.md
       - security.md
       - health.md

@@ -24,7 +24,7 @@ NOT_RUN = {
     r'muster (locate|get-up)\b': 'asks a team',
     r'muster (mission|confirm|interrupt|schedule|floor|clock|model (?!ladder))\b': 'asks a team',
     r'muster learning\b': 'asks a team, or needs what one has trained',
-    r'muster doctor --robot\b': 'asks a team',
+    r'muster doctor --(robot|network)\b': 'asks a team',
     r'muster (replay|report|sim render)\b': 'reads what was recorded of a team',
     r'muster model ladder\b': "needs the user's model and samples; tests/cli makes its own",
     r'muster keys distribute\b': 'logs in on other computers',
@@ -36,10 +36,18 @@ NOT_RUN = {
     r'sudo |rosdep |source /opt/|python3 -m venv |muster prepare|MUSTER_(SETUP|TEAM|ARGS)=': (
         'installs muster on a computer'
     ),
+    r'source ~/muster_env|mkdir ~/cdds|CYCLONEDDS_HOME=': 'installs muster on a computer',
+    r'muster_robot |python -m muster\.ros\.bodies ': 'needs ROS and robots',
     r'pip install .*|pytest |python3 body\.py': 'is run by the tests of its page',
     r'\.venv/bin/python bench/': 'measures for minutes',
 }
 """By the beginnings of commands. All others are run."""
+TEAM = """
+team: mine
+world: lab.yaml
+network: subnet
+robots: [{name: g1_1, start: [0, 0, 0], address: 127.0.0.1}]
+"""
 
 
 def why_not(line: str) -> str:
@@ -51,6 +59,7 @@ def folder(tmp_path: Path) -> Path:
     """Has the files that pages take for granted."""
     (tmp_path / 'config').symlink_to(ROOT / 'config')
     shutil.copy(ROOT / 'config/worlds/warehouse.yaml', tmp_path / 'lab.yaml')
+    (tmp_path / 'my_team.yaml').write_text(TEAM)
     samples = ROOT / 'tests/sites/samples'
     for sample, name in {
         'tower.building.yaml': 'office.building.yaml',

@@ -32,7 +32,7 @@ def test_yaml_parses(block: Block) -> None:
 
 @pytest.mark.parametrize('line', commands('muster'))
 def test_muster_takes_the_commands_that_are_shown(line: str) -> None:
-    name, *arguments = shlex.split(line.partition(' | ')[0], comments=True)[1:]
+    name, *arguments = shlex.split(re.split(' [|>] ', line)[0], comments=True)[1:]
     command = cli.get_command(click.Context(cli), name)
     assert command is not None, f'there is no command {name}'
     try:
