@@ -75,11 +75,16 @@ def stage() -> Iterator[PageStage]:
 
 
 @pytest.fixture
-def page(browser: Any, stage: PageStage) -> Iterator[Any]:
+def complaints() -> list[str]:
+    """The errors that the page has logged."""
+    return []
+
+
+@pytest.fixture
+def page(browser: Any, stage: PageStage, complaints: list[str]) -> Iterator[Any]:
     """An empty page; whatever it complains of fails the test."""
     context = browser.new_context(viewport={'width': 1280, 'height': 720})
     page = context.new_page()
-    complaints: list[str] = []
     page.on('pageerror', lambda error: complaints.append(str(error)))
     page.on('console', lambda said: said.type == 'error' and complaints.append(said.text))
     page.goto(stage.own_address)
@@ -225,7 +230,7 @@ def test_a_robot_is_sent_home_and_called_back(page: Any, stage: PageStage) -> No
     assert orders == [True, False]
 
 
-def test_a_robot_is_located_and_told_to_get_up(page: Any, stage: PageStage) -> None:
+def test_a_robot_is_located_and_told_to_get_up(page, stage, complaints):
     show = Show(stage)
     page.keyboard.press('2')
     page.locator('.robot-row', has_text='g1_3').click()
@@ -242,6 +247,7 @@ def test_a_robot_is_located_and_told_to_get_up(page: Any, stage: PageStage) -> N
     located, got_up = stage.contact.asked
     assert (*located[:2], located[2].pose.y) == ('g1_3', 'locate', -2.0)
     assert got_up == ('g1_3', 'get_up', None)
+    assert '409' in complaints.pop()  # the browser logs the refusal of the mistyped pose
 
 
 def test_a_squad_stops_as_one(page: Any, stage: PageStage) -> None:

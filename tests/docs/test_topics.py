@@ -45,6 +45,7 @@ def test_every_topic_of_the_nodes_is_described_and_no_other() -> None:
         for name in set(constants(names, str).values()) - SERVICES - NODES - STATUSES
     }
     in_code |= {names.squad_topic('<squad>'), *names.board_topics('<squad>')}
+    in_code.add(names.probe_topic('<squad>'))
     in_code |= {f'/<robot>/{name}' for name in TOPICS}
     described = documented('Topics of the team', 'Topics of a robot', 'Topics of a body')
     assert set(described) == in_code

@@ -279,6 +279,8 @@ def test_a_saved_moment_is_restored_and_the_clock_goes_on(probe: Probe) -> None:
     restored = probe.call(Trigger, '/sim/restore', Trigger.Request())
     assert restored.success, restored.message
     probe.wait(lambda: probe.x < began + 0.2, 'the robot to be back')
+    ticks = probe.counts['clock']
+    probe.wait(lambda: probe.counts['clock'] > ticks, 'the next tick of the clock')
     assert probe.time_s > walked_s
     probe.wait(lambda: 'initialpose' in probe.newest, 'the new pose')
     assert probe.newest['initialpose'].pose.pose.position.x == pytest.approx(began, abs=0.2)

@@ -9,7 +9,7 @@ import itertools
 import pytest
 
 from muster.core.types import Pose2D, SetLane, TaskState, separation
-from muster.execution.building_access import Needs
+from muster.execution.building_status import Needs
 from muster.execution.executor import SkillExecutor
 from muster.execution.piloted import Getting, Leg, Piloting, piloted_skills
 from muster.execution.values import Twist2D
@@ -195,7 +195,7 @@ def test_a_pilot_is_sent_into_a_lift_only_while_that_stands_open(tmp_path, pilot
     def is_shut():
         return lifts.lift_open_at.get('lift') != 'low'
 
-    site.run.terrain.building.ask(Needs(lift='lift', level='top'))
+    site.run.terrain.building.ask('visitor', Needs(lift='lift', level='top'))
     site.until(lambda: lifts.lift_open_at.get('lift') == 'top', 20)
     pilots[0].is_behind_door = lambda here, goal: is_shut() and here.x < 5 < goal.x
     site.submit('hall_top')

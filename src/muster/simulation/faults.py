@@ -255,15 +255,14 @@ class LateConfirmation(msgspec.Struct, frozen=True, tag='late_confirmation'):
 
 
 class SilentBuilding(msgspec.Struct, frozen=True, tag='silent_building'):
-    """The controllers of doors and lifts report nothing. Random schedules do not include it."""
+    """The controllers of doors and lifts report nothing."""
 
     at: float
     lasts_s: float
 
 
 class LiftRecall(msgspec.Struct, frozen=True, tag='lift_recall'):
-    """A lift is in fire mode: it takes no calls, goes to `level` and stands open there. Random
-    schedules do not include it."""
+    """A lift is in fire mode: it takes no calls, goes to `level` and stands open there."""
 
     at: float
     lasts_s: float
@@ -294,9 +293,9 @@ Fault: TypeAlias = (
     | WrongClock
     | LostMajority
     | LateConfirmation
-    | SilentBuilding
-    | LiftRecall
 )
+BuildingFault: TypeAlias = SilentBuilding | LiftRecall
+"""Faults of doors and lifts. They need a site that has those, so `draw_schedule` draws none."""
 
 
 def draw_schedule(

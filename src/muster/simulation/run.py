@@ -60,6 +60,7 @@ from muster.simulation.disk import Disk
 from muster.simulation.faults import (
     BadWeather,
     BodyFault,
+    BuildingFault,
     Crash,
     DeafLink,
     DiskFailure,
@@ -517,7 +518,7 @@ class TeamRun:
 
     # Faults
 
-    def inflict(self, fault: Fault) -> None:
+    def inflict(self, fault: Fault | BuildingFault) -> None:
         """Have a fault begin now, whatever its time."""
         self._tell(f'fault {fault}')
         match fault:
@@ -608,7 +609,7 @@ class TeamRun:
             robot.crash()
             self._later(fault, robot.boot)
 
-    def _later(self, fault: Fault, mend: Callable[[], None]) -> None:
+    def _later(self, fault: Fault | BuildingFault, mend: Callable[[], None]) -> None:
         def end() -> None:
             self._tell(f'over: {fault}')
             mend()
