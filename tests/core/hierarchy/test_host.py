@@ -12,7 +12,7 @@ import pytest
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, Persist, Send
-from muster.core.coordinator.base.events import EnvelopeReceived, Persisted
+from muster.core.coordinator.base.events import EnvelopeReceived, Persisted, StorageFailed
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, encode_message
 from muster.core.hierarchy.base.plan import plan_groups, squads_of
 from muster.core.hierarchy.host import Host
@@ -119,3 +119,12 @@ def test_a_robot_changes_squads_with_one_write_and_is_nobody_until_it_is_durable
     assert (host.squad, host.coordinator.incarnation) == ('b', 9001)
     assert set(host.replicas) == {'b', 'team'}
     assert begin(move.records).squad == 'b', 'a restart does not lead it back'
+
+
+@pytest.mark.parametrize('group', ['', 'team'])
+def test_a_failure_of_either_log_takes_the_robot_out_of_all_groups(host: Host, group: str) -> None:
+    host.step(StorageFailed(reason='disk full', group=group), Instant(0.2, 0.2))
+    vote = encode_message(Vote(term=9, last_index=0, last_term=0, is_poll=False))
+    for sender, where in (('a2', ''), ('b1', 'team')):
+        effects = host.step(EnvelopeReceived(sender, 1, 1, *vote, where), Instant(30.0, 30.0))
+        assert not any(isinstance(one, Persist) for one in effects), 'votes are written down first'

@@ -400,9 +400,10 @@ class Host:
         match event:
             case Persisted(sequence=sequence, group=group) if group:
                 self.stations[group].replica.persisted(sequence, now.steady)
-            case StorageFailed(reason=reason, group=group) if group:
-                leave = self.stations[group].replica.leave
-                leave('storage_failed', f'{group}: {reason}; mend the disk')
+            case StorageFailed(reason=reason):  # all logs of a robot are on the same disk
+                for station in self.stations.values():
+                    station.replica.leave('storage_failed', f'{reason}; mend the disk')
+                return False
             case SearchEnded(group=group) if group:
                 if (directorate := self.stations[group].directorate) is not None:
                     directorate.searched(event, now)
