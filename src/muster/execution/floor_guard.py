@@ -110,6 +110,8 @@ class FloorGuard:
             return step if met is None else replace(step, obstacle=step.obstacle or met)
         if before and goals != before[-len(goals) :] and not held.is_wide:
             held.shorten(self._config.stopping_m(view.top_speed))
+        if self._leads_into_awaited_zone(zone[0]):
+            return replace(step, command=STANDING)
         if held.is_wide:
             ahead = geometry.prefix(self._itinerary.path, NARROW_M)
             stops_at = held.stops_at(here, self._command)
@@ -156,7 +158,7 @@ class FloorGuard:
             self._walked_at = now
         path = self._path(view, wish)
         is_shut_in = zone[1] != zone[0] and bool(self._zones.at(here))
-        must_narrow = self.is_led and held.is_wide
+        must_narrow = self.is_led and (held.is_wide or self._leads_into_awaited_zone(zone[0]))
         if wish != STANDING or self.holds_skill or not path:
             self._wished_at = now
         is_pausing = now - self._wished_at > STOPS_S  # for a zone, a door or a reason of its own
@@ -186,6 +188,7 @@ class FloorGuard:
             is_coupled=is_coupled,
             senses_others=view.senses_others,
             obstacles=self._obstacles.points(view, self.is_led, now),
+            shut_in=zone[1] if is_shut_in else '',
         )
         if not (self.is_waiting and spec is not None):
             return step if share == 1.0 else replace(step, command=self._command)
@@ -194,6 +197,14 @@ class FloorGuard:
         is_said = not awaited or step.activity.startswith('waiting') or step.outcome is not None
         activity = step.activity if is_said else f'waiting for floor from {awaited}'
         return replace(step, command=self._command, activity=activity)
+
+    def _leads_into_awaited_zone(self, own_zone: str) -> bool:
+        """Whether the floor enters a zone that the body queues for. The body could not follow it
+        to its end, so it would never reach a route that goes on from there."""
+        if not self._itinerary.waits or self.held is None:
+            return False
+        line = [Pose2D(at.real, at.imag, 0.0, self.held.level) for at in self.held.line]
+        return bool(self._zones.ahead(line, math.inf, besides=own_zone)[0])
 
     def _path(self, view: BodyView, wish: Twist2D) -> list[complex]:
         """Where the skill wants to go: to its waiting spot, along its path, or straight on."""

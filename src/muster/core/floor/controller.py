@@ -15,6 +15,7 @@ Safety rests on this module alone, and on no plan, estimate or clock:
 
 from __future__ import annotations
 
+import itertools
 import math
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -42,6 +43,8 @@ OWN_GRANT_S = 0.25
 """[s] between two grants along one skill's path."""
 BARS_S = 10.0
 """[s] of a robot's silence after which those who wait for it give their other tasks back."""
+NEAR_M = 2 * TRACK_M
+"""[m] from a spot within which a body may count as being there."""
 SETTLE_S = 0.6
 """[s] for which new plans wait for a robot that has been told to follow one."""
 
@@ -114,7 +117,11 @@ class TrafficController:
         is_changed = (request.zone, request.waits) != (before.zone, before.waits)
         if goals and is_changed and not self.dispatcher.serves_goals(walker):
             walker.plans_at = -math.inf
-        if request.obstacles != before.obstacles or (before.zone and before.zone != request.zone):
+        has_lost_zone = bool(before.zone) and before.zone != request.zone
+        # A robot that queues returns floor which enters the zone, and needs another route.
+        held = request.held.line
+        has_refused = request.waits and len(held) == 1 and held[0] != before.held.line[-1]
+        if request.obstacles != before.obstacles or has_lost_zone or has_refused:
             self.dispatcher.drop_plan(walker)
 
     def forget(self, robot: RobotId) -> None:
@@ -168,14 +175,15 @@ class TrafficController:
         """
         walker, level = self.walkers[robot], self.walkers[robot].request.held.level
         plan, awaited = self._table.plans[robot], self.walkers.get(walker.waits_for)
-        end, onward = plan[-1].b, next((x.b - x.a for x in plan if not x.is_held), None)
+        onward = next((x.b - x.a for x in plan if not x.is_held), None)
+        makes_room = walker.makes_room and walker.can_make_room
         return FloorGrant(
             life,
             heard_at,
             walker.number,
             walker.granted[-1] if is_fresh and not walker.is_acknowledged else None,
             walker.is_led,
-            self._graph.pose(level, end) if walker.makes_room and walker.can_make_room else None,
+            self._graph.pose(level, _walks_to(plan)) if makes_room else None,
             walker.is_beside,
             walker.waits_for,
             round(math.degrees(math.atan2(onward.imag, onward.real))) if onward else None,
@@ -234,6 +242,8 @@ class TrafficController:
                 is_on_step
                 and (step.is_held or len(line) > 1)
                 and [x.b for x in plan[first : first + len(ahead)]] == ahead
+                # A robot that held several strips may have kept one from which no plan goes on.
+                and all(x.b == y.a for x, y in itertools.pairwise(plan[first:]))
             ):
                 self._table.advance(walker.name, first, line[0])
                 for index, one in enumerate(plan):
@@ -284,6 +294,8 @@ class TrafficController:
         may_escape : the line begins on what the robot holds. It may then lead away from somebody
             who is too near already.
         """
+        if other_name := self._left_at_lift(walker, line, room_m):
+            return other_name
         for other in self._others(walker):
             for shape, other_m in other.shapes:
                 if not self._touch(line, room_m, shape, other_m):
@@ -295,6 +307,25 @@ class TrafficController:
                     is_escape = may_escape and geometry.leads_away(a, b, c, d)
                     if not is_escape and geometry.is_near(a, b, c, d, reach_m):
                         return other.name
+        return ''
+
+    def _left_at_lift(self, walker: Walker, line: Sequence[complex], room_m: float) -> RobotId:
+        """A robot that may stand in the zone of a lift which a strip enters, on any level.
+
+        It cannot move without that zone. A robot that rode up to it could neither leave the cabin
+        nor return the zone.
+        """
+        graph, zone, level = self._graph, walker.request.zone, walker.request.held.level
+        if not graph.is_lift_zone(zone):
+            return ''
+        for other in self._others(walker):
+            strips = self._strips(other) if other.is_silent else ()
+            if other.request.shut_in == zone or any(
+                graph.reaches(zone, x.level, graph.line(x), 0.0) for x in strips
+            ):
+                is_inside = graph.reaches(zone, level, graph.line(walker.request.held)[:1], 0.0)
+                enters = not is_inside and graph.reaches(zone, level, line, room_m)
+                return other.name if enters else ''
         return ''
 
     def _others(self, walker: Walker) -> Iterator[Walker]:
@@ -356,7 +387,7 @@ class TrafficController:
         line = self._graph.line(walker.request.held)
         metres, count = geometry.length(line), len(line)
         # A body may reach so near a spot on the floor that it holds, and would never ask for more.
-        is_near = abs(plan[-1].b - line[-1]) < 2 * TRACK_M
+        is_near = abs(plan[-1].b - line[-1]) < NEAR_M
         is_walking = walker.goals or (
             walker.makes_room and (walker.request.needs_floor or is_near)
         )
@@ -427,6 +458,18 @@ class TrafficController:
             self.dispatcher.clear_way(walker, geometry.prefix(walker.path, OWN_PATH_M[0]))
             walker.plans_at += 2 * OWN_GRANT_S
         return strip if strip != held else None
+
+
+def _walks_to(plan: Sequence[Step]) -> complex:
+    """The goal of the walk with which an idle robot follows a plan.
+
+    A walk to where the robot stands would end at once. If the plan leads away and back, the goal
+    is therefore its farthest point.
+    """
+    here, end = plan[0].a, plan[-1].b
+    if abs(end - here) >= NEAR_M:
+        return end
+    return max((step.b for step in plan), key=lambda at: abs(at - here))
 
 
 def _includes(strip: Strip, other: Strip) -> bool:

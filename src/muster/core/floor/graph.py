@@ -170,6 +170,16 @@ class FloorGraph:
             )
         ]
 
+    def is_lift_zone(self, zone: str) -> bool:
+        """Whether a zone is that of a lift: its cabin, and its doorway on every level."""
+        return bool(zone) and zone in self._lift_zones.values()
+
+    def reaches(self, zone: str, level: str, line: Sequence[complex], room_m: float) -> bool:
+        """Whether a line, or the room around its end, lies partly in a zone."""
+        points = np.array(line) - self._shift(level)
+        along = self._zones_along(level, points[:-1], points[1:]) if len(line) > 1 else []
+        return zone in (*along, *self._zones.at_points(as_xy(points[-1:]), level, room_m))
+
     # Costs
 
     def metres(self, closed: Collection[Lane], zone: str, speed: float) -> Floats:

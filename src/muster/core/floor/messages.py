@@ -86,6 +86,8 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     senses_others: bool = False
     obstacles: Strip | None = None
     """Points that it cannot get past."""
+    shut_in: str = ''
+    """A zone that it is in and does not hold. It stands until it gets that zone."""
 
 
 class FloorReport(msgspec.Struct, frozen=True, array_like=True):

@@ -143,6 +143,7 @@ class Timetable:
             at = now
             for step in plan:
                 if step.is_held:
+                    step.starts = at  # its place in the order, in case the robot returns it
                     step.ends = step.leaves = at = at + step.seconds
                     last[robot] = step
                 else:
