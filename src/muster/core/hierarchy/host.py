@@ -401,8 +401,8 @@ class Host:
             case Persisted(sequence=sequence, group=group) if group:
                 self.stations[group].replica.persisted(sequence, now.steady)
             case StorageFailed(reason=reason):  # all logs of a robot are on the same disk
-                for station in self.stations.values():
-                    station.replica.leave('storage_failed', f'{reason}; mend the disk')
+                for one in self.stations.values():
+                    one.replica.leave('storage_failed', f'{reason}; mend the disk')
                 return False
             case SearchEnded(group=group) if group:
                 if (directorate := self.stations[group].directorate) is not None:
