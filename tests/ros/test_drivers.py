@@ -83,7 +83,8 @@ def test_a_driver_works_or_the_robot_says_why_not(wire: Wire, robots: RobotProce
     unfit(wire, 'has not moved')
     wire.until(lambda: 'has not moved' in wire.warnings().get('driver_fault', ''), 'the alert')
     wire.until(lambda: 'execution_ended' in wire.kinds(), 'the end of the attempt')
-    odometry.pose.pose.position.x = 0.5
+    at = odometry.pose.pose.position
+    wire.node.create_timer(0.05, lambda: setattr(at, 'x', min(0.5, at.x + 0.02)))  # no jump
     wire.until(lambda: wire.status['r1'].is_fit, 'a body that moves again')
 
 
