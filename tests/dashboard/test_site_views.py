@@ -18,7 +18,7 @@ from muster.runtime.files.world_file import World
 
 from .invented_team import InventedTeam
 from .page_hands import click_map, playwright
-from .test_page import browser, page, stage  # noqa: F401
+from .test_page import browser, complaints, page, stage  # noqa: F401
 
 TEAM, _ = read_team(find_config('warehouse', 'teams'))
 CELLS = np.full((80, 120), 255, np.uint8)

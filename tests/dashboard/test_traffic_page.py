@@ -11,7 +11,7 @@ from muster.dashboard.web.floor import Floor
 
 from .invented_team import InventedTeam
 from .page_hands import playwright
-from .test_page import browser, page, stage  # noqa: F401
+from .test_page import browser, complaints, page, stage  # noqa: F401
 from .test_traffic import SITE, TEAM, ZONE
 
 pytestmark = pytest.mark.browser

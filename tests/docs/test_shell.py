@@ -46,7 +46,8 @@ TEAM = """
 team: mine
 world: lab.yaml
 network: subnet
-robots: [{name: g1_1, start: [0, 0, 0], address: 127.0.0.1}]
+robots: [{name: g1_1, start: [0, 0, 0], capabilities: [walk]}]
+skills: {go_to: {requires: [walk], stops: [1, 8]}}
 """
 
 

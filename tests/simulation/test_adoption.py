@@ -83,13 +83,16 @@ def test_robots_that_come_back_late_are_taken_in_too_and_stay_after_a_restart() 
 
 
 def test_a_robot_whose_disk_fails_as_it_is_taken_in_begins_again_when_it_is_mended() -> None:
-    """The write that would have moved it was refused."""
-    run = team_with(Crash(5.0, FOR_GOOD, LOST), DiskFailure(10.0, 25.0, 'robot_4'), seconds=65.0)
+    """The write that would have moved it was refused. An earlier failure would stop it sooner."""
+    run = team_with(Crash(5.0, FOR_GOOD, LOST), DiskFailure(16.9, 18.1, 'robot_4'), seconds=65.0)
     run.agenda.at(34.0, lambda: admitted.extend(members(run)))
+    run.agenda.at(34.0, lambda: homes.append(run.robots['robot_4'].squad))
+    homes: list[str] = []
     admitted: list[RobotId] = []
     result = run.run()
     assert result.violation == ''
     assert 'robot_4' in admitted, 'another squad had admitted it by then'
+    assert homes == ['squad_2']
     assert result.bites['writes refused']
     assert squads(run, ('robot_4',)) < {'squad_1', 'squad_3'}
 
