@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Models on robots: `selection` decides which one answers, `serving` runs them, `building` makes
-ladders, and `rollout` changes their versions.
+ladders, and `rollout` changes their versions. `measures` loads what both compare outputs with.
 
 May import `runtime` and `core`; `selection` does no I/O and imports only `core.types`.
 """

@@ -5,17 +5,16 @@
 
 from __future__ import annotations
 
-import math
 import statistics
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.model_versions import Gates, Phase
+from muster.core.rollout.comparison import Comparison
 
 GIVEN_UP = 0.7
 """Share of the deadline after which a ladder may give a call up, for the sake of its fallback."""
@@ -61,57 +60,106 @@ class _Tally:
         self.flaw = call.flaw or self.flaw
 
 
-class Trial:
-    """One step of a roll-out on one robot. Times are [s] on its steady clock."""
+@dataclass
+class _Pair:
+    """What an old and a new rung have done with the same requests."""
 
-    def __init__(self, gates: Gates, deadline_s: float, now: float) -> None:
-        self.calls = 0
+    comparison: Comparison
+    calls: int = 0
+    warm_calls: int = 0
+    served: int = 0
+    """Those of the warm calls that the new rung has served."""
+    old: _Tally = field(default_factory=_Tally)
+    new: _Tally = field(default_factory=_Tally)
+
+    def add(self, old: Call, new: Call, deadline_s: float, is_warm: bool) -> None:
+        self.calls += 1
+        self.old.add(old, deadline_s)
+        self.new.add(new, deadline_s)
+        self.warm_calls += is_warm
+        if is_warm and new.outputs and new.is_best_rung:
+            self.served += 1
+            if old.outputs:
+                self.comparison.add(old.outputs, new.outputs)
+
+    def bad_outputs(self, gates: Gates) -> str:
+        is_bad = self.new.bad - self.old.bad > gates.max_bad_outputs
+        return f'bad outputs: {self.new.bad} in {self.calls} requests; {self.new.flaw}' * is_bad
+
+    def disagreement(self, gates: Gates) -> str:
+        if self.comparison.requests < max(gates.min_calls, 1):
+            return ''
+        size, example = self.comparison.worst()
+        if size <= gates.max_disagreement:
+            return ''
+        return f'disagreement: {size:.3g}, above {gates.max_disagreement:g}, in {example}'
+
+
+class Trial:
+    """One step of a roll-out on one robot. Times are [s] on its steady clock.
+
+    Parameters
+    ----------
+    compare : makes the comparison of two rungs.
+    fallbacks : the names of the fallback rungs that must pass too.
+    """
+
+    def __init__(
+        self,
+        gates: Gates,
+        deadline_s: float,
+        now: float,
+        compare: Callable[[], Comparison] = Comparison,
+        fallbacks: Iterable[str] = (),
+    ) -> None:
         self._gates = gates
         self._deadline_s = deadline_s
         self._ends_at = now + gates.stage_s
         self._recovered_at = now + RECOVERY_S
-        self._old, self._new = _Tally(), _Tally()
-        self._differences: dict[int, tuple[float, float, bool]] = {}
-        """By output: the sums of `_terms`, and whether they are squares."""
+        self._best = _Pair(compare())
+        self._fallbacks = {name: _Pair(compare()) for name in fallbacks}
 
-    def add(self, old: Call, new: Call) -> None:
-        """Both versions have served the same request."""
-        if old.is_refusal:  # the caller's fault, unless only the new version refuses
-            return
-        self.calls += 1
-        self._old.add(old, self._deadline_s)
-        self._new.add(new, self._deadline_s)
-        if old.outputs and new.outputs and new.is_best_rung:
-            for index, pair in enumerate(zip(old.outputs, new.outputs, strict=False)):
-                difference, size = _terms(*pair)
-                before = self._differences.get(index, (0.0, 0.0, False))
-                is_float = pair[0].dtype.kind == 'f'
-                self._differences[index] = before[0] + difference, before[1] + size, is_float
+    @property
+    def calls(self) -> int:
+        """The requests that both versions have served."""
+        return self._best.calls
+
+    def add(self, old: Call, new: Call, is_warm: bool = True) -> None:
+        """Both versions have served the same request. Outputs are not compared until recurrent
+        networks are warm."""
+        if not old.is_refusal:  # the caller's fault, unless only the new version refuses
+            self._best.add(old, new, self._deadline_s, is_warm)
+
+    def add_fallback(self, rung: str, old: Call, new: Call, is_warm: bool = True) -> None:
+        """The same for a fallback rung and the one that it replaces."""
+        self._fallbacks[rung].add(old, new, self._deadline_s, is_warm)
 
     @property
     def disagreement(self) -> float:
         """Of the output that differs most."""
-        ratios = (
-            (difference / max(size, 1e-30), is_float)
-            for difference, size, is_float in self._differences.values()
-        )
-        return max((math.sqrt(one) if is_float else one for one, is_float in ratios), default=0.0)
+        return self._best.comparison.worst().size
 
     def verdict(self, now: float) -> tuple[Phase, str]:
         """The phase, and for a failure the gate with its measured value."""
-        gates, old, new = self._gates, self._old, self._new
-        if new.bad - old.bad > gates.max_bad_outputs:
-            return Phase.FAILED, f'bad outputs: {new.bad} in {self.calls} requests; {new.flaw}'
+        gates, best = self._gates, self._best
+        if failure := best.bad_outputs(gates):
+            return Phase.FAILED, failure
         if self.calls >= max(gates.min_calls, 1) and (failure := self._failure(now)):
             return Phase.FAILED, failure
+        for name, pair in self._fallbacks.items():
+            failure = pair.bad_outputs(gates) or pair.disagreement(gates)
+            if not failure and pair.calls >= RECOVERY_CALLS and not pair.new.best:
+                failure = f'missed deadlines: no output in {pair.calls} requests'
+            if failure:
+                return Phase.FAILED, f'fallback rung {name}: {failure}'
         if now < self._ends_at:
             return Phase.TRYING, ''
-        if new.best >= gates.min_calls:
+        if all(one.served >= gates.min_calls for one in (best, *self._fallbacks.values())):
             return Phase.PASSED, ''
-        return (Phase.IDLE if self.calls < gates.min_calls else Phase.TRYING), ''
+        return (Phase.IDLE if best.warm_calls < gates.min_calls else Phase.TRYING), ''
 
     def _failure(self, now: float) -> str:
-        gates, old, new = self._gates, self._old, self._new
+        gates, old, new = self._gates, self._best.old, self._best.new
         is_over = now >= self._ends_at
         more_missed = new.missed - old.missed
         if is_over and more_missed > max(FEW_MISSES, gates.max_missed * self.calls):
@@ -122,23 +170,10 @@ class Trial:
             return f'missed deadlines: its best rung served {new.best} of {self.calls}; {why}'
         if new.best < max(gates.min_calls, 1):
             return ''
-        if not self.disagreement <= gates.max_disagreement:
-            return f'disagreement: {self.disagreement:.3g}, above {gates.max_disagreement:g}'
+        if failure := self._best.disagreement(gates):
+            return failure
         if old.latencies and is_over:
             before, after = map(statistics.median, (old.latencies, new.latencies))
             if after > max(gates.max_slowdown * before, before + NOISE * self._deadline_s):
                 return f'latency: {1e3 * after:.3g} ms, against {1e3 * before:.3g} ms before'
         return ''
-
-
-def _terms(old: NDArray[Any], new: NDArray[Any]) -> tuple[float, float]:
-    """The squared difference and the squared old values; for integers, a share and 1."""
-    if old.dtype.kind != 'f':
-        share = float(np.mean(old != new)) if old.shape == new.shape and old.size else 0.0
-        return (share if old.shape == new.shape else 1.0), 1.0
-    old64 = old.astype(np.float64).ravel()
-    size = float(old64 @ old64)
-    if old.shape != new.shape:  # such as another number of detections
-        return size, size
-    difference = new.ravel() - old64
-    return float(difference @ difference), size
