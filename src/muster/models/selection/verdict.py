@@ -33,11 +33,11 @@ class Bounds:
 class Examiner:
     """Looks at the answers of one ladder, in the order in which they come."""
 
-    def __init__(self, bounds: Bounds) -> None:
+    def __init__(self, bounds: Bounds, by_output: Sequence[tuple[str, Bounds]] = ()) -> None:
+        """`by_output` has the name and the bounds of each output, in their order."""
         self._bounds = bounds
-        reach = min(-bounds.least, bounds.most)
-        self._sound_squares = min(reach**2, float(np.finfo(float).max)) if reach > 0.0 else -1.0
-        """Values whose squares have this sum, or less, are finite and within the bounds."""
+        self._limits = [_limits(*one) for one in by_output]
+        self._other_limits = _limits('its answer', bounds)
         self._last: dict[int, tuple[list[bytes], list[bytes]]] = {}
         """Question and answer, by rung."""
         self._repeats: dict[int, int] = {}
@@ -49,16 +49,19 @@ class Examiner:
 
     def out_of_bounds(self, answer: Sequence[Values]) -> str:
         """The part of `flaw` that does not depend on earlier answers."""
-        for values in answer:
-            if _squares(values) <= self._sound_squares or not values.size:
+        for place, values in enumerate(answer):
+            name, bounds, sound_squares = (
+                self._limits[place] if place < len(self._limits) else self._other_limits
+            )
+            if _squares(values) <= sound_squares or not values.size:
                 continue
             least, most = values.min(), values.max()  # what is not finite ends up there, too
             if not (math.isfinite(least) and math.isfinite(most)):
                 return NOT_FINITE
-            if not (self._bounds.least <= least and most <= self._bounds.most):
+            if not (bounds.least <= least and most <= bounds.most):
                 return (
-                    f'its answer reaches from {least:.3g} to {most:.3g}, beyond '
-                    f'{self._bounds.least:g} to {self._bounds.most:g}'
+                    f'{name} reaches from {least:.3g} to {most:.3g}, beyond '
+                    f'{bounds.least:g} to {bounds.most:g}'
                 )
         return ''
 
@@ -74,6 +77,12 @@ class Examiner:
         if self._repeats[rung] < self._bounds.stuck_calls:
             return ''
         return f'it has given the same answer to {self._repeats[rung]} questions'
+
+
+def _limits(name: str, bounds: Bounds) -> tuple[str, Bounds, float]:
+    """Adds a sum of squares up to which values are surely finite and within the bounds."""
+    reach = min(-bounds.least, bounds.most)
+    return name, bounds, min(reach**2, float(np.finfo(float).max)) if reach > 0.0 else -1.0
 
 
 def in_rows(question: Sequence[Values], inputs: Shapes) -> tuple[Values, ...]:

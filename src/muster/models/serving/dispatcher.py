@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from muster.models.selection.governor import LATE, Change, Governor
 from muster.models.selection.signature import InputError
 from muster.models.selection.training import Strangeness
-from muster.models.selection.verdict import NOT_FINITE, Bounds, Examiner, Values, is_sound
+from muster.models.selection.verdict import NOT_FINITE, Values, is_sound
 from muster.models.serving.ladder_file import LadderFile
 from muster.models.serving.loaded_rungs import LoadedRung
 from muster.models.serving.messages import Fault, Reply
@@ -41,6 +41,8 @@ GIVEN_UP = 'given up'
 """It was late, which has been held against its rung."""
 OVERRUN = 'overrun'
 """Nobody waits for it either, but its rung is busy through no fault of its own."""
+WARMING = 'warming'
+"""Nobody waits for it: it keeps the state of a recurrent fallback current."""
 
 
 class Dispatcher:
@@ -58,7 +60,6 @@ class Dispatcher:
         self._tell = tell
         self._deadline_s = file.deadline_s
         self._is_control = bool(file.last_good_s)
-        self._examiner = Examiner(Bounds(file.least, file.most, file.stuck_calls))
         self._strangeness = Strangeness([one.training for one in rungs])
         has_own = any(isinstance(one.model, OwnModel) for one in rungs)
         self._reserve_s = RESERVE * file.deadline_s if has_own else 0.0
@@ -70,6 +71,12 @@ class Dispatcher:
         """The rung in charge has the current input already."""
         self._sample: Arrays = ()
         """A copy of the first input that was served well; until then the models' own probes."""
+        self._recurrent = [place for place, one in enumerate(rungs) if one.model.state]
+        self._caller: str | None = None
+        """Whose state recurrent rungs use now; None for calls that only test a rung."""
+        self._asked: set[int] = set()
+        """The recurrent rungs that have had the current input."""
+        self._until = 0.0
 
     def admit(self, inputs: Arrays) -> bool:
         """Whether an input is finite; if so, `serve` must follow. A network in another process
@@ -85,7 +92,7 @@ class Dispatcher:
             self._open[rung] = OVERRUN
         return False
 
-    def serve(self, inputs: Arrays, until: float) -> tuple[Arrays, int | None]:
+    def serve(self, inputs: Arrays, until: float, caller: str = '') -> tuple[Arrays, int | None]:
         """Have an input served by a time [s, steady clock].
 
         Returns
@@ -99,6 +106,8 @@ class Dispatcher:
         InputError
             the models cannot take the input.
         """
+        self._caller, self._until = caller, until
+        self._asked.clear()
         detour = None if self._is_sent else self._detour(elements(inputs))
         outputs: Arrays = ()
         if detour is not None:
@@ -113,7 +122,19 @@ class Dispatcher:
             self._sample = tuple(one.copy() for one in inputs)
         if self._governor.rung:
             self._try_better(inputs)
+        for rung in self._recurrent:
+            if rung > self._governor.rung and rung not in self._asked:
+                self._put(rung, inputs, WARMING)
         return outputs, detour
+
+    def serve_by(self, rung: int, inputs: Arrays, until: float, caller: str) -> tuple[Arrays, str]:
+        """One rung's outputs, or why they are bad. Neither is held against the rung."""
+        self._caller, self._until = caller, until
+        reply, _ = self._call(rung, inputs, until)
+        if reply is None:
+            return (), ''
+        flaw = reply.trouble or self._rungs[rung].examiner.out_of_bounds(reply.values)
+        return () if flaw else self._rungs[rung].from_model(reply.values), flaw
 
     def _hear_trials(self) -> None:
         """Take in the replies for which nobody waits."""
@@ -123,7 +144,7 @@ class Dispatcher:
 
     def replay(self) -> float:
         """Advance trials while there is no traffic. Returns the seconds that this call costs."""
-        governor = self._governor
+        governor, self._caller = self._governor, None
         self._hear_trials()
         rung = governor.trial(time.monotonic())
         if rung is not None:
@@ -225,6 +246,7 @@ class Dispatcher:
     def _answer_here(self, rung: int, model: OwnModel, inputs: Arrays, until: float) -> Arrays:
         """By a model in this process; empty if the answer is not good."""
         began_at = time.monotonic()
+        self._choose_state(rung)
         reply = model.answer(self._rungs[rung].to_model(inputs))
         return self._accept(rung, inputs, reply, reply.ended_at - began_at, until)
 
@@ -237,11 +259,20 @@ class Dispatcher:
     def _put(self, rung: int, inputs: Arrays, state: str = WANTED) -> bool:
         """Open a call, unless the rung is busy or still loading."""
         one = self._rungs[rung]
+        if self._open.get(rung) == WARMING and one.model.call is not None:
+            one.model.reply(min(self._until, time.monotonic() + RESERVE * self._deadline_s))
         if not one.model.is_ready():
             return False
+        self._choose_state(rung)
         one.model.ask(one.to_model(inputs), 2.0 * self._deadline_s)
         self._open[rung] = state
         return True
+
+    def _choose_state(self, rung: int) -> None:
+        if state := self._rungs[rung].model.state:
+            state.caller = self._caller
+            if self._caller is not None:
+                self._asked.add(rung)
 
     def _wait(self, rung: int, until: float) -> tuple[Reply, float] | None:
         """The reply to a rung's open call and its time, if it comes in time and is wanted."""
@@ -255,11 +286,11 @@ class Dispatcher:
             # Asked in the place of another, it may have had too little time.
             if is_wanted and waited_s >= self._deadline_s - self._reserve_s:
                 self._open[rung] = GIVEN_UP
-                self._record(rung, call.question, waited_s, LATE)
+                self._record(rung, self._rungs[rung].inputs_of(call), waited_s, LATE)
             return None
         took_s = reply.ended_at - call.sent_at
         if self._open.pop(rung) == OVERRUN and reply.trouble and reply.fault == Fault.MODEL:
-            self._record(rung, call.question, took_s, reply.trouble)
+            self._record(rung, self._rungs[rung].inputs_of(call), took_s, reply.trouble)
         return (reply, took_s) if is_wanted else None
 
     def _hear(self, rung: int, until: float) -> None:
@@ -274,10 +305,10 @@ class Dispatcher:
         if reply.fault == Fault.INPUT or (reply.fault == Fault.UNKNOWN and self._governor.is_safe):
             return
         if is_replayed:
-            flaw = reply.trouble or self._examiner.out_of_bounds(reply.values)
+            flaw = reply.trouble or self._rungs[rung].examiner.out_of_bounds(reply.values)
         else:
-            flaw = self._flaw(rung, call.question, reply)
-        self._record(rung, call.question, took_s, flaw)
+            flaw = self._flaw(rung, self._rungs[rung].inputs_of(call), reply)
+        self._record(rung, self._rungs[rung].inputs_of(call), took_s, flaw)
 
     def _accept(
         self, rung: int, inputs: Arrays, reply: Reply, took_s: float, until: float
@@ -294,7 +325,7 @@ class Dispatcher:
     def _flaw(self, rung: int, inputs: Arrays, reply: Reply) -> str:
         return (
             reply.trouble
-            or self._examiner.flaw(rung, inputs, reply.values)
+            or self._rungs[rung].examiner.flaw(rung, inputs, reply.values)
             or self._strangeness.flaw(rung, inputs)
         )
 
@@ -314,10 +345,12 @@ class Dispatcher:
 
     def _serves(self, rung: int, inputs: Arrays, until: float) -> bool | None:
         """Whether a rung gives valid outputs; None if it does not reply."""
+        caller, self._caller = self._caller, None
         reply, _ = self._call(rung, inputs, until)
+        self._caller = caller
         if reply is None:
             return None
-        return not (reply.trouble or self._examiner.out_of_bounds(reply.values))
+        return not (reply.trouble or self._rungs[rung].examiner.out_of_bounds(reply.values))
 
     def _record(self, rung: int, inputs: Arrays, took_s: float, flaw: str) -> None:
         one, size = self._rungs[rung], elements(inputs)

@@ -39,6 +39,10 @@ class RungEntry(Strict):
     """Statistics of its training, found like `model`; empty: it is trusted with any question."""
     providers: tuple[str, ...] = ()
     """Execution providers of ONNX Runtime, preferred first. The CPU is the fallback."""
+    provider_options: dict[str, dict[str, bool | int | float | str]] = Field(default_factory=dict)
+    """Options for ONNX Runtime by provider, such as TensorRT's engine cache."""
+    load_s: float = Field(default=60.0, gt=0, allow_inf_nan=False)
+    """[s] that loading the model may take. Building a TensorRT engine can take many minutes."""
     threads: int = Field(default=1, ge=1, le=256)
     """That ONNX Runtime uses for one call."""
 
@@ -51,10 +55,14 @@ class LadderFile(Strict):
     period_s: float = Field(gt=0, allow_inf_nan=False)
     deadline_s: float = Field(gt=0, allow_inf_nan=False)
     last_good_s: float | None = Field(default=None, ge=0, allow_inf_nan=False)
-    least: float = -math.inf
-    """Smallest value that a sound answer has."""
-    most: float = math.inf
+    least: float | dict[str, float] = -math.inf
+    """Smallest value that a sound answer has: one for all outputs, or one by output name."""
+    most: float | dict[str, float] = math.inf
     """Largest, likewise."""
+    state: dict[str, str] = Field(default_factory=dict)
+    """For each state input of recurrent rungs, the output that feeds it. Callers see neither."""
+    compare: dict[str, str] = Field(default_factory=dict)
+    """By output name, the measure with which a roll-out compares it."""
     stuck_calls: int = Field(default=50, ge=0)
     """Equal answers to as many different questions are no sound ones; 0: they may be."""
     safe_speed_factor: float = Field(default=0.0, ge=0, le=1)
@@ -101,6 +109,16 @@ def read_ladder(path: Path) -> tuple[LadderFile, tuple[Path, ...]]:
         the file has a mistake, or a model is not there.
     """
     ladder = read_yaml(path, LadderFile)
+    if ladder.state and ladder.reuse_s:
+        raise ConfigurationError(
+            f'{path.name}: a recurrent model must see every input; remove reuse_s, or state'
+        )
+    for rung in ladder.rungs:
+        if unused := set(rung.provider_options) - set(rung.providers):
+            raise ConfigurationError(
+                f'{path.name}: rung {rung.name!r} has provider_options for {min(unused)!r}; list '
+                'that under its providers, spelled alike'
+            )
     # Before models are loaded, which takes a while, and tells how long a call does.
     rungs = [Rung(rung.name, rung.typical_s or 1.0) for rung in ladder.rungs]
     try:

@@ -6,22 +6,26 @@
 from __future__ import annotations
 
 import logging
+import math
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
+import numpy as np
+
+from muster.core.types import ConfigurationError
 from muster.models.selection.ladder import Rung
 from muster.models.selection.latency import LatencyCurve
 from muster.models.selection.signature import Signature, TensorSpec
+from muster.models.selection.state import RecurrentState
 from muster.models.selection.training import Training
-from muster.models.selection.verdict import Shapes, Values, are_compatible
+from muster.models.selection.verdict import Bounds, Examiner, Shapes, Values, are_compatible
 from muster.models.serving.ladder_file import LadderFile, RungEntry
 from muster.models.serving.messages import Load, Loaded
 from muster.models.serving.model_cache import ModelCache
-from muster.models.serving.model_process import Seat
+from muster.models.serving.model_process import Call, Seat
 from muster.models.serving.own_model import OwnModel
 
-START_S = 60.0
-"""[s] that loading a model may take at first."""
 EARLY_ELEMENTS = 10_000
 """Size of an input from which checking it takes longer than a message to another process."""
 OTHER_ANSWERS = (
@@ -44,6 +48,7 @@ class LoadedRung:
         model: Seat | OwnModel,
         loaded: Loaded,
     ) -> None:
+        self._file = file
         self.entry, self.path, self.training = entry, path, training
         self.model, self.loaded = model, loaded
         typical_s = entry.typical_s or loaded.typical_s
@@ -58,7 +63,7 @@ class LoadedRung:
         """In the ladder's order."""
         self.is_static = all(map(all, loaded.inputs))
         """It has no dynamic axis."""
-        is_large = self.is_static and loaded.timings[0][0] >= EARLY_ELEMENTS
+        is_large = self.is_static and loaded.timings[0][0] >= EARLY_ELEMENTS and not model.state
         self.may_start_early = is_large and isinstance(model, Seat) and path.suffix != '.py'
         """It may be given an input that is still being checked: it keeps no state."""
         self._curve = LatencyCurve(loaded.timings)
@@ -67,6 +72,9 @@ class LoadedRung:
         self._unit_s = max(self._curve.seconds(0), 1e-9) if is_relative else typical_s
         self._input_order: list[int] = []
         self._output_order: list[int] = []
+        self._output_types: dict[int, str] = {}
+        """The ladder's types of the outputs that this model gives in another type."""
+        self.examiner = _examiner(file, loaded.signature)
 
     def scale(self, elements: int) -> float:
         """How many typical calls an input of this size is worth."""
@@ -83,6 +91,18 @@ class LoadedRung:
         self._output_order = _order(ladder.outputs, own.outputs)
         if back := _order(ladder.inputs, own.inputs):
             self.inputs = tuple(self.loaded.inputs[place] for place in back)
+        outputs = [own.outputs[place] for place in self._output_order] or own.outputs
+        for place, (one, wanted) in enumerate(zip(outputs, ladder.outputs, strict=False)):
+            if one.dtype == wanted.dtype:
+                continue
+            if np.dtype(wanted.dtype).kind != 'f' and not np.can_cast(one.dtype, wanted.dtype):
+                raise ConfigurationError(
+                    f'rung {self.rung.name!r} gives {one.name} as {one.dtype}, which the type '
+                    f'{wanted.dtype} of the best rung cannot hold; export both with one type'
+                )
+            self._output_types[place] = wanted.dtype
+        if not self._output_order:  # its outputs are known by the ladder's names
+            self.examiner = _examiner(self._file, ladder)
 
     def to_model(self, inputs: tuple[Values, ...]) -> tuple[Values, ...]:
         """Inputs in the model's order."""
@@ -90,9 +110,18 @@ class LoadedRung:
         return tuple(inputs[place] for place in order) if order and inputs else inputs
 
     def from_model(self, outputs: tuple[Values, ...]) -> tuple[Values, ...]:
-        """Outputs in the ladder's order."""
-        order = self._output_order
-        return tuple(outputs[place] for place in order) if len(order) == len(outputs) else outputs
+        """Outputs in the ladder's order and types."""
+        order, types = self._output_order, self._output_types
+        if len(order) == len(outputs):
+            outputs = tuple(outputs[place] for place in order)
+        if not types:
+            return outputs
+        return tuple(x.astype(types[n]) if n in types else x for n, x in enumerate(outputs))
+
+    def inputs_of(self, call: Call) -> tuple[Values, ...]:
+        """What a call has given the model, without its state."""
+        state = self.model.state
+        return state.other_inputs(call.question) if state else call.question
 
 
 def load_rungs(
@@ -104,16 +133,13 @@ def load_rungs(
 ) -> Iterator[LoadedRung]:
     """The rungs that can be used. The others are left out with a warning, and listed."""
     models: Iterable[Seat | OwnModel] = cache.take(
-        (
-            Load(path, one.sha256, file.priority, one.providers, one.threads, file.deadline_s),
-            one.in_process,
-        )
+        (_load_of(file, one, path), one.in_process)
         for path, one in zip(paths, file.rungs, strict=True)
     )
     if not file.memory_mb:
         models = list(models)  # They load at the same time.
     for model, entry, path, training in zip(models, file.rungs, paths, trainings, strict=True):
-        loaded = model.load(START_S)
+        loaded = _hide_state(model, model.load(entry.load_s), file)
         trouble = loaded.trouble or (training.misfit(loaded.inputs) if training else '')
         if trouble:
             _log.warning('rung %r is left out: %s', entry.name, trouble)
@@ -123,6 +149,63 @@ def load_rungs(
         if loaded.warning:
             _log.warning('rung %r: %s', entry.name, loaded.warning)
         yield LoadedRung(file, entry, path, training, model, loaded)
+
+
+def _load_of(file: LadderFile, rung: RungEntry, path: Path) -> Load:
+    options = tuple(
+        (provider, name, str(value))
+        for provider, values in rung.provider_options.items()
+        for name, value in values.items()
+    )
+    return Load(
+        path, rung.sha256, file.priority, rung.providers, rung.threads, file.deadline_s, options
+    )
+
+
+def _hide_state(model: Seat | OwnModel, loaded: Loaded, file: LadderFile) -> Loaded:
+    """Have a recurrent model carry its state, and describe it as its callers see it."""
+    try:
+        state = RecurrentState(loaded.signature, file.state)
+    except ConfigurationError as error:
+        return Loaded(trouble=str(error))
+    if not state:
+        return loaded
+    model.state, whole = state, loaded.signature
+    return replace(
+        loaded,
+        inputs=state.other_inputs(loaded.inputs),
+        outputs=state.other_outputs(loaded.outputs),
+        signature=Signature(state.other_inputs(whole.inputs), state.other_outputs(whole.outputs)),
+        is_batchable=False,
+    )
+
+
+def _examiner(file: LadderFile, signature: Signature) -> Examiner:
+    """Judges outputs that come in the order of a signature."""
+
+    def bounds(name: str) -> Bounds:
+        least = file.least.get(name, -math.inf) if isinstance(file.least, dict) else file.least
+        most = file.most.get(name, math.inf) if isinstance(file.most, dict) else file.most
+        return Bounds(least, most, file.stuck_calls)
+
+    is_named = isinstance(file.least, dict) or isinstance(file.most, dict)
+    by_output = [(f'its output {one.name}', bounds(one.name)) for one in signature.outputs]
+    return Examiner(bounds(''), by_output if is_named else ())
+
+
+def unknown_names(file: LadderFile, rungs: Sequence[LoadedRung]) -> str:
+    """Why a ladder file does not fit the tensors of its rungs; empty if it does."""
+    signature = signature_of(rungs)
+    outputs = [one.name for one in signature.outputs]
+    for field, given in (('least', file.least), ('most', file.most), ('compare', file.compare)):
+        for name in given if isinstance(given, dict) else ():
+            if name not in outputs:
+                return f'{field} names {name!r}, but the outputs are {", ".join(outputs)}'
+    fed = {name for one in rungs if one.model.state for name in one.model.state.names}
+    if len(rungs) == len(file.rungs) and (unknown := set(file.state) - fed):
+        inputs = ', '.join(one.name for one in signature.inputs)
+        return f'state names {min(unknown)!r}, but the other inputs are {inputs}'
+    return ''
 
 
 def signature_of(rungs: Sequence[LoadedRung]) -> Signature:

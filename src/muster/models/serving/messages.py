@@ -37,6 +37,8 @@ class Load:
     threads: int = 1
     deadline_s: float = 0.0
     """Of its ladder. Only ladders with equal deadlines share a process."""
+    provider_options: tuple[tuple[str, str, str], ...] = ()
+    """The provider, the name and the value of each."""
 
 
 @dataclass(frozen=True)

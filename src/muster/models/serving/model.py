@@ -69,7 +69,7 @@ class Model:
         self._bound: tuple[Sequence[Values], ...] = ()
         """The arrays of `_in_place`, which only knows their addresses."""
         self._network, self.inputs = load_network(
-            load.model, load.sha256, load.providers, load.threads
+            load.model, load.sha256, load.providers, load.threads, load.provider_options
         )
         has_weights = self._has_weights = load.model.suffix != '.py'
         self._probe = self._try(has_weights)

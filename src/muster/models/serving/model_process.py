@@ -14,6 +14,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 
 from muster.models.selection.hits import Hits
+from muster.models.selection.state import RecurrentState
 from muster.models.selection.verdict import Values
 from muster.models.serving.messages import Load, Loaded, Reply
 from muster.models.serving.model_line import ModelLine
@@ -214,6 +215,7 @@ class Seat:
         self.call: Call | None = None
         """What the model is to answer."""
         self.is_in_charge = False
+        self.state: RecurrentState | None = None
         self.trouble = ''
         """Why the process is being replaced, for a ladder that did not ask it when it ended."""
         process.seats.append(self)
@@ -242,6 +244,8 @@ class Seat:
 
     def ask(self, question: tuple[Values, ...], patience_s: float = 0.0) -> None:
         """Only while it `is_ready`."""
+        if self.state:
+            question = self.state.add_to(question)
         if self.trouble:
             now = time.monotonic()
             self.call = Call(question, now, Reply(now, trouble=self.trouble))
@@ -264,7 +268,12 @@ class Seat:
             finally:
                 self.process.lock.release()
         self.call = None
-        return call.reply
+        return without_state(call.reply, self.state)
+
+
+def without_state(reply: Reply, state: RecurrentState | None) -> Reply:
+    """A reply as a ladder sees it. The state of a recurrent model is kept for its next call."""
+    return reply._replace(values=state.take_from(reply.values)) if state else reply
 
 
 def _kill_started(line: Future[ModelLine]) -> None:

@@ -51,7 +51,11 @@ def open_network(
 
 
 def load_network(
-    path: Path, sha256: str, providers: Sequence[str], threads: int
+    path: Path,
+    sha256: str,
+    providers: Sequence[str],
+    threads: int,
+    provider_options: Sequence[tuple[str, str, str]] = (),
 ) -> tuple[Network, Shapes]:
     """`open_network` for a caller that reports `OnnxNetwork.warning` itself."""
     try:
@@ -68,7 +72,9 @@ def load_network(
         return dense, ((0, dense.features),)
     if path.suffix == '.py':
         return open_program(path)
-    return _with_shapes(OnnxNetwork(data, path.name, path.parent, providers, threads))
+    return _with_shapes(
+        OnnxNetwork(data, path.name, path.parent, providers, threads, provider_options)
+    )
 
 
 def open_program(path: Path) -> tuple[Network, Shapes]:

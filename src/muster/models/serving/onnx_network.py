@@ -34,6 +34,7 @@ class OnnxNetwork:
     folder : of its external weights.
     providers : execution providers, preferred first, such as `CUDA` or `CUDAExecutionProvider`.
         The CPU comes last.
+    provider_options : the provider, the name and the value of each.
 
     Raises
     ------
@@ -42,7 +43,13 @@ class OnnxNetwork:
     """
 
     def __init__(
-        self, data: bytes, name: str, folder: Path, providers: Sequence[str] = (), threads: int = 1
+        self,
+        data: bytes,
+        name: str,
+        folder: Path,
+        providers: Sequence[str] = (),
+        threads: int = 1,
+        provider_options: Sequence[tuple[str, str, str]] = (),
     ) -> None:
         try:
             import onnxruntime
@@ -61,7 +68,7 @@ class OnnxNetwork:
         usable = list(dict.fromkeys([*usable, CPU]))
         problems = [f'{one} is not installed' for one in providers if _short(one) not in installed]
         while True:
-            settings = [_settings(one, threads) for one in usable]
+            settings = [_settings(one, threads, provider_options) for one in usable]
             try:
                 self._session = onnxruntime.InferenceSession(
                     data, options, usable, settings, enable_fallback=0
@@ -149,9 +156,12 @@ def _short(provider: str) -> str:
     return provider.lower().removesuffix(SUFFIX.lower())
 
 
-def _settings(provider: str, threads: int) -> dict[str, str]:
+def _settings(
+    provider: str, threads: int, options: Sequence[tuple[str, str, str]]
+) -> dict[str, str]:
     """OpenVINO has a thread pool of its own."""
-    return {'num_of_threads': str(threads)} if _short(provider) == 'openvino' else {}
+    usual = {'num_of_threads': str(threads)} if _short(provider) == 'openvino' else {}
+    return usual | {name: value for of, name, value in options if _short(of) == _short(provider)}
 
 
 def _spec(tensor: Any, dtype: str) -> TensorSpec:

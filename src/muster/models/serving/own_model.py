@@ -10,10 +10,11 @@ import time
 from collections.abc import Callable
 
 from muster.core.types import ConfigurationError
+from muster.models.selection.state import RecurrentState
 from muster.models.selection.verdict import Values
 from muster.models.serving.messages import Loaded, Reply
 from muster.models.serving.model import Model
-from muster.models.serving.model_process import Call
+from muster.models.serving.model_process import Call, without_state
 
 
 class OwnModel:
@@ -28,6 +29,7 @@ class OwnModel:
         self._opened = opened
         self.call: Call | None = None
         self.is_in_charge = False
+        self.state: RecurrentState | None = None
         self._reply = Reply(0.0)
 
     def close(self) -> None:
@@ -48,12 +50,13 @@ class OwnModel:
     def answer(self, question: tuple[Values, ...]) -> Reply:
         """`ask` and `reply` in one."""
         with self._model.lock:
-            reply = self._model.answer(question)
+            reply = self._model.answer(self.state.add_to(question) if self.state else question)
             self._model.look_after()
-        return reply
+        return without_state(reply, self.state)
 
     def ask(self, question: tuple[Values, ...], patience_s: float = 0.0) -> None:
-        self.call = Call(question, time.monotonic())
+        whole = self.state.add_to(question) if self.state else question
+        self.call = Call(whole, time.monotonic())
         self._reply = self.answer(question)
 
     def reply(self, until: float) -> Reply | None:

@@ -33,9 +33,15 @@ from muster.models.selection.training import Training
 from muster.models.selection.verdict import Shapes, Values, in_rows, misfit
 from muster.models.serving.dispatcher import Dispatcher
 from muster.models.serving.ladder_file import LadderFile, read_ladder, read_trainings
-from muster.models.serving.loaded_rungs import LoadedRung, load_rungs, mismatch, signature_of
+from muster.models.serving.loaded_rungs import (
+    LoadedRung,
+    load_rungs,
+    mismatch,
+    signature_of,
+    unknown_names,
+)
 from muster.models.serving.model_cache import ModelCache
-from muster.models.serving.model_process import Seat
+from muster.models.serving.model_process import HUNG_S, Seat
 from muster.models.serving.priority import is_ordinary, take_priority
 from muster.models.serving.shared_arrays import Forms, forms_of, have_forms
 
@@ -149,9 +155,13 @@ class Respondent:
             if not self._rungs:
                 raise _NoLadderError(f'none of its models can be used: {self.left_out[0]}')
             self._signature = signature or signature_of(self._rungs)
-            for rung in self._rungs:
-                rung.follow(self._signature)
-            if problem := mismatch(self._rungs):
+            try:
+                for rung in self._rungs:
+                    rung.follow(self._signature)
+            except ConfigurationError as error:
+                raise _NoLadderError(str(error)) from None
+            problem = '' if signature else unknown_names(file, self._rungs)
+            if problem := problem or mismatch(self._rungs):
                 raise _NoLadderError(problem)
             self._ends = ends.pop_all()
             """What `close` is to do, the last first."""
@@ -167,6 +177,7 @@ class Respondent:
         self._asked_at = 0.0
         self._last: tuple[float, Shapes, tuple[Values, ...]] = (0.0, (), ())
         """The last good output, with its time and the shapes of its input."""
+        self._last_caller = ''
         self._fitting: Forms | None = None
         """Types and shapes of the last question that all models can take."""
         self.prioritise_thread()
@@ -201,6 +212,11 @@ class Respondent:
     def signature(self) -> Signature:
         """The names, types and shapes of the ladder's inputs and outputs."""
         return self._signature
+
+    @property
+    def rungs(self) -> Sequence[LoadedRung]:
+        """Those that can be used, best first."""
+        return self._rungs
 
     @property
     def in_charge(self) -> LoadedRung | None:
@@ -258,12 +274,33 @@ class Respondent:
         self.remember(values, answer)
         return answer
 
-    def ask_models(self, values: tuple[Values, ...]) -> Answer:
+    def ask_as(self, caller: str, /, *question: ArrayLike, **named: ArrayLike) -> Answer:
+        """`ask` for one of several callers, each of which has its own recurrent state."""
+        return self.ask_models(self.read(*question, **named), caller)
+
+    def reset(self, caller: str = '') -> None:
+        """Have a caller's recurrent state start from zeros again."""
+        with self._lock:
+            for rung in self._rungs:
+                if rung.model.state:
+                    rung.model.state.forget(caller)
+
+    def ask_rung(
+        self, name: str, values: tuple[Values, ...], caller: str = ''
+    ) -> tuple[tuple[Values, ...], str]:
+        """The outputs of one rung, whichever is in charge, or else why they are bad. Both are
+        empty if it does not answer."""
+        rung = [one.rung.name for one in self._rungs].index(name)
+        with self._lock:
+            until = time.monotonic() + max(self.file.deadline_s, HUNG_S)
+            return self._dispatcher.serve_by(rung, values, until, caller)
+
+    def ask_models(self, values: tuple[Values, ...], caller: str = '') -> Answer:
         """`ask` what `read` has returned, whatever is remembered."""
         until = time.monotonic() + self.file.deadline_s
         with self._lock:
             try:
-                return self._serve(values, until)
+                return self._serve(values, until, caller)
             finally:
                 self._asked_at = time.monotonic()
                 self._make_room(self.governor.rung)
@@ -302,7 +339,7 @@ class Respondent:
         """Whether the rung in charge has a process, and one more copy of it would fit beside so
         many into `memory_mb` and into half of the computer's free memory."""
         rung = self.in_charge
-        if rung is None or not isinstance(rung.model, Seat):
+        if rung is None or not isinstance(rung.model, Seat) or self.file.state:
             return False
         try:
             taken = {
@@ -319,15 +356,18 @@ class Respondent:
     def replica(self, rung: LoadedRung) -> Respondent:
         """One rung alone, in a new process, to serve requests beside this ladder. Any thread may
         call it. Raises ConfigurationError if the model cannot be loaded again."""
-        assert isinstance(rung.model, Seat)
-        entry = rung.entry.model_copy(update={'sha256': rung.model.process.sha256})
+        entry = rung.entry
+        if isinstance(rung.model, Seat):
+            entry = entry.model_copy(update={'sha256': rung.model.process.sha256})
         file = self.file.model_copy(update={'rungs': (entry,), 'last_good_s': 0.0, 'reuse_s': 0.0})
         copy = Respondent.__new__(Respondent)
         copy._start(file, [rung.path], [rung.training], lambda _: None, None, self._signature)
         return copy
 
-    def _serve(self, values: tuple[Values, ...], until: float) -> Answer:
+    def _serve(self, values: tuple[Values, ...], until: float, caller: str) -> Answer:
         governor = self.governor
+        if caller != self._last_caller:
+            self._last, self._last_caller = (0.0, (), ()), caller
         if self.file.last_good_s is None:
             governor.begin_request(time.monotonic())
         if not self._dispatcher.admit(values):
@@ -336,7 +376,7 @@ class Respondent:
             return self._stand_in(values, f'{BAD_INPUT}some values are NaN or infinite')
         if governor.is_suspended:
             self._tell(governor.resume(time.monotonic()))
-        found, detour = self._dispatcher.serve(values, until)
+        found, detour = self._dispatcher.serve(values, until, caller)
         if not found:
             if detour is not None:
                 return self._stand_in(

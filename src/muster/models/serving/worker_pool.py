@@ -70,6 +70,8 @@ class Request:
     inputs: tuple[Values, ...] = field(default=(), compare=False)
     on_done: Callable[[Result], None] = field(default=lambda result: None, compare=False)
     """Called once, from any thread. It must not block."""
+    caller: str = field(default='', compare=False)
+    """Whose recurrent state it continues."""
 
 
 Batch = list[Waiting[Request]]
@@ -286,7 +288,8 @@ class WorkerPool:
             if len(batch) > 1:
                 parts = zip(*(one.item.inputs for one in batch), strict=True)
                 inputs = tuple(map(np.concatenate, parts))
-            answer = server.ask_models(inputs)
+            caller = batch[0].item.caller
+            answer = server.ask_models(inputs, caller) if caller else server.ask_models(inputs)
         except InputError as error:
             reason = f'{BAD_INPUT}{error}'
         except Exception as error:  # the thread must go on, or every later request would hang

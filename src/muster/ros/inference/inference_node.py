@@ -213,7 +213,8 @@ class InferenceNode(BaseLifecycleNode):
         self, request: InferTensors.Request, is_untyped: bool
     ) -> InferTensors.Response:
         response = InferTensors.Response()
-        desk = self._desks.get(request.ladder)
+        ladder, _, caller = request.ladder.partition('#')
+        desk = self._desks.get(ladder)
         if desk is None:
             if self._colleagues and not request.asked_by:
                 return await self._answer_elsewhere(request, is_untyped)
@@ -224,6 +225,9 @@ class InferenceNode(BaseLifecycleNode):
             desk.pool.withdraw(request.asked_by, request.number)
             return response
         file = desk.respondent.file
+        if file.state and request.asked_by:
+            response.reason = f'{ladder} is recurrent, so it serves only its own robot'
+            return response
         try:
             positional, named = arguments(request.inputs)
             inputs = desk.respondent.read(*positional, **named)
@@ -231,15 +235,15 @@ class InferenceNode(BaseLifecycleNode):
             response.reason = f'{BAD_INPUT}{error}'
             response.speed_factor = desk.respondent.speed_factor if file.limits_speed else 1.0
             return response
-        exchange = self._exchanges.get(request.ladder)
-        if exchange is not None and not request.asked_by:
+        exchange = self._exchanges.get(ladder)
+        if exchange is not None and not (request.asked_by or file.state):
             response = await exchange.answer(
                 request, request.within_s or file.deadline_s, is_untyped
             )
             response.speed_factor = response.speed_factor if file.limits_speed else 1.0
             return response
         within_s = request.within_s or (math.inf if is_untyped else file.deadline_s)
-        return await desk.answer(request, inputs, within_s)
+        return await desk.answer(request, inputs, within_s, caller)
 
     async def _answer_elsewhere(
         self, request: InferTensors.Request, is_untyped: bool

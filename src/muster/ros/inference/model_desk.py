@@ -41,7 +41,11 @@ class ModelDesk:
         return self.pool.server
 
     async def answer(
-        self, request: InferTensors.Request, inputs: tuple[Values, ...], within_s: float
+        self,
+        request: InferTensors.Request,
+        inputs: tuple[Values, ...],
+        within_s: float,
+        caller: str = '',
     ) -> InferTensors.Response:
         """Have inputs served within so many seconds."""
         done: Future[Result] = Future()
@@ -50,7 +54,7 @@ class ModelDesk:
             self._executor.create_task(done.set_result, result)
 
         until = time.monotonic() + within_s
-        self.pool.submit(Request(request.asked_by, request.number, inputs, on_done), until)
+        self.pool.submit(Request(request.asked_by, request.number, inputs, on_done, caller), until)
         result = await done
         assert result is not None
         response = InferTensors.Response(reason=result.reason, waiting=result.waiting)
