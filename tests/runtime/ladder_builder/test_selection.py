@@ -39,7 +39,8 @@ def test_a_rung_must_save_time_or_memory_over_every_better_one(
 
 
 @pytest.mark.parametrize(
-    ('metric', 'score'), [('agreement', 0.8), ('cosine', 0.98), ('top1', 0.5), ('accuracy', 1.0)]
+    ('metric', 'score'),
+    [('agreement', 1 - 18**-0.5), ('cosine', 0.98), ('top1', 0.5), ('accuracy', 1.0)],
 )
 def test_the_built_in_metrics(metric: str, score: float) -> None:
     reference = [(np.array([[3.0, 4.0]]),), (np.array([[3.0, 4.0]]),)]

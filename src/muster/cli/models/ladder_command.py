@@ -16,6 +16,13 @@ from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 MODEL_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 
+def _pairs(ctx: click.Context, param: click.Parameter, given: tuple[str, ...]) -> dict[str, str]:
+    pairs = {name: value for name, _, value in (one.partition('=') for one in given)}
+    if not (all(pairs) and all(pairs.values())):
+        raise click.BadParameter(f'write it as {param.metavar}')
+    return pairs
+
+
 @click.command()
 @click.argument('model', type=MODEL_FILE)
 @click.option(
@@ -36,6 +43,24 @@ MODEL_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
     default='agreement',
     show_default=True,
     help='Quality: agreement, cosine, top1, accuracy, or your own FILE.py:FUNCTION.',
+)
+@click.option(
+    '--compare',
+    multiple=True,
+    metavar='OUTPUT=MEASURE',
+    callback=_pairs,
+    help='How agreement measures an output: channels, actions, detections, classes, pooled, '
+    'ignore, or your own FILE.py:FUNCTION. May be repeated.',
+)
+@click.option(
+    '--state',
+    multiple=True,
+    metavar='INPUT=OUTPUT',
+    callback=_pairs,
+    help='A state input of a recurrent model, and the output that feeds it. May be repeated.',
+)
+@click.option(
+    '--symmetric', 'is_symmetric', is_flag=True, help='Make the static int8 rung for TensorRT.'
 )
 @click.option(
     '--min-quality',

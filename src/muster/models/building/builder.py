@@ -13,20 +13,24 @@ import math
 import re
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from muster.core.rollout.comparison import MEASURES, Comparison
 from muster.core.types import ConfigurationError
 from muster.models.building.measuring import Measurement, Outputs, measure
-from muster.models.building.metrics import METRICS, find_metric
+from muster.models.building.metrics import METRICS, compared, find_metric
 from muster.models.building.onnx_files import copy_model, read_inputs
 from muster.models.building.quantise import QuantisationError, Quantiser
+from muster.models.building.recurrent import with_state
 from muster.models.building.report import write_plot, write_table
 from muster.models.building.samples import Sample, read_samples
 from muster.models.building.selection import FULL, Candidate, select
+from muster.models.measures import find_measures
+from muster.models.serving.onnx_weights import read_graph
 from muster.runtime.files.text_file import warn
 
 DYNAMIC, STATIC = 'int8_dynamic', 'int8_static'
@@ -52,6 +56,10 @@ class BuildOptions:
     period_s: float | None = None
     most_samples: int = 200
     may_overwrite: bool = False
+    compare: Mapping[str, str] = field(default_factory=dict)
+    state: Mapping[str, str] = field(default_factory=dict)
+    """Both as in a ladder file."""
+    is_symmetric: bool = False
 
 
 @dataclass(frozen=True)
@@ -105,7 +113,10 @@ def _build(
 ) -> tuple[tuple[Candidate, ...], dict[str, Any], str]:
     """The judged candidates, the content of the ladder file, and a sentence on the method."""
     metric = find_metric(options.metric)
-    inputs = read_inputs(options.model)
+    inputs = [one for one in read_inputs(options.model) if one.name not in options.state]
+    outputs = read_graph(options.model).graph.output
+    names = [one.name for one in outputs if one.name not in options.state.values()]
+    measures = find_measures(options.compare, names)
     samples = read_samples(options.samples, inputs, options.most_samples)
     if len(samples) < FEW_SAMPLES:
         warn(f'only {len(samples)} samples: give {FEW_SAMPLES} or more for reliable figures')
@@ -113,29 +124,37 @@ def _build(
     copy_model(options.model, models[FULL])
     for rung, path in smaller.items():
         copy_model(path, models[rung], like=options.model)
-        _check_inputs(path, models[rung], options.model, samples)
-    feeds = [{one.name: sample[one.name] for one in inputs} for sample in samples]
+        _check_inputs(path, models[rung], options, samples)
+    feeds: list[Sample] = [{one.name: sample[one.name] for one in inputs} for sample in samples]
     # Scoring static quantisation on its calibration samples would flatter it.
-    calibration, held_out = feeds[1::2] or feeds, samples[::2]
-    failed = _quantise(models, calibration, progress)
+    calibration, measured_at = feeds[1::2] or feeds, range(0, len(feeds), 2)
+    if options.state:
+        half = len(feeds) // 2
+        calibration = with_state(models[FULL], options.state, feeds[:half] or feeds)
+        measured_at = range(half, len(feeds))
+    held_out = [samples[at] for at in measured_at]
+    failed = _quantise(models, calibration, options.is_symmetric, progress)
     progress(f'measuring {len(models)} models on {len(held_out)} samples')
-    requests = {2 * at + 1: list(feed.values()) for at, feed in enumerate(feeds[::2])}
-    results = measure(models, requests)
+    requests = {at + 1: list(feeds[at].values()) for at in measured_at}
+    results = measure(models, requests, options.state)
     if results[FULL].failure:
         raise ConfigurationError(
             f'{options.model} {results[FULL].failure}; check the samples in {options.samples}'
         )
     reference = results[FULL].outputs
-    measured = [
-        _candidate(rung, models[rung], result, lambda own: metric(own, reference, held_out))
-        for rung, result in results.items()
-    ]
+
+    def score(own: Sequence[Outputs]) -> tuple[float, str]:
+        if options.metric == 'agreement':
+            return compared(own, reference, Comparison(names, measures))
+        return float(metric(own, reference, held_out)), ''
+
+    measured = [_candidate(rung, models[rung], result, score) for rung, result in results.items()]
     if measured[0].quality is None:
         raise ConfigurationError(f'--metric {options.metric}: {measured[0].dropped}')
     least = options.least_quality
     if least is None:
         least = measured[0].quality / 2 if options.metric in METRICS else -math.inf
-    candidates = tuple(select([*measured, *failed], least))
+    candidates = tuple(select([*measured, *failed], least, STATIC if options.is_symmetric else ''))
     rungs = {one.name: models[one.name] for one in candidates if not one.dropped}
     method = (
         f'`{options.model.name}` on one CPU thread: measured on {len(held_out)} samples, '
@@ -145,14 +164,17 @@ def _build(
 
 
 def _quantise(
-    models: dict[str, Path], calibration: Sequence[Sample], progress: Callable[[str], None]
+    models: dict[str, Path],
+    calibration: Sequence[Sample],
+    is_symmetric: bool,
+    progress: Callable[[str], None],
 ) -> list[Candidate]:
     """Add the quantised models to `models`; returns those that cannot be made."""
     folder, failed = models[FULL].parent, []
     quantiser = Quantiser(models[FULL], folder / 'quantiser-input.onnx')
     methods: dict[str, Callable[[Path], None]] = {
         DYNAMIC: quantiser.dynamic,
-        STATIC: lambda target: quantiser.static(target, calibration),
+        STATIC: lambda target: quantiser.static(target, calibration, is_symmetric),
     }
     for rung, write in methods.items():
         progress(f'making {rung}')
@@ -165,12 +187,15 @@ def _quantise(
 
 
 def _candidate(
-    rung: str, model: Path, result: Measurement, score: Callable[[Sequence[Outputs]], float]
+    rung: str,
+    model: Path,
+    result: Measurement,
+    score: Callable[[Sequence[Outputs]], tuple[float, str]],
 ) -> Candidate:
     if result.failure:
         return Candidate(rung, dropped=result.failure)
     try:
-        quality = float(score(result.outputs))
+        quality, example = score(result.outputs)
     except Exception as error:  # the user's metric may raise anything
         return Candidate(rung, dropped=f'the metric raised {type(error).__name__}: {error}')
     if not math.isfinite(quality):
@@ -182,6 +207,7 @@ def _candidate(
         slowest_ms=1e3 * max(result.seconds),
         memory_mb=result.memory_bytes / 1e6,
         file_mb=model.stat().st_size / 1e6,
+        example=example,
     )
 
 
@@ -208,6 +234,10 @@ def _ladder_file(
     distinct = {b''.join(array.tobytes() for array in one) for one in outputs}
     if len(distinct) < len(outputs) or all(one.dtype.kind != 'f' for one in outputs[0]):
         ladder['stuck_calls'] = 0  # equal outputs, such as class numbers, are normal for it
+    built_in = {output: one for output, one in options.compare.items() if one in MEASURES}
+    for key, value in (('state', options.state), ('compare', built_in)):
+        if value:
+            ladder[key] = dict(value)
     ladder['rungs'] = [
         {'name': rung, 'model': path.name, 'sha256': hashlib.sha256(path.read_bytes()).hexdigest()}
         for rung, path in rungs.items()
@@ -215,8 +245,13 @@ def _ladder_file(
     return ladder
 
 
-def _check_inputs(source: Path, copy: Path, full: Path, samples: Sequence[Sample]) -> None:
-    own, wanted = read_inputs(copy), read_inputs(full)
+def _check_inputs(
+    source: Path, copy: Path, options: BuildOptions, samples: Sequence[Sample]
+) -> None:
+    full = options.model
+    own, wanted = (
+        [x for x in read_inputs(one) if x.name not in options.state] for one in (copy, full)
+    )
     if [one.dtype for one in own] != [one.dtype for one in wanted] or not all(
         one.accepts(sample[other.name].shape)
         for one, other in zip(own, wanted, strict=True)

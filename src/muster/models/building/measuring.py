@@ -17,17 +17,17 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 
 import numpy as np
-import onnxruntime
+import onnxruntime  # noqa: F401 (its memory is not that of a model)
 import psutil
 
 from muster.models.building.samples import Array
+from muster.models.selection.state import RecurrentState
+from muster.models.serving.onnx_network import OnnxNetwork
 from muster.runtime.processes.child_process import ChildProcess, run_child
 
 MODULE = 'muster.models.building.measuring'
 CALLS = 3
 """Per sample. The fastest counts, since other processes can only add time."""
-FATAL_ONLY = 4
-"""Log level of ONNX Runtime: its errors are reported as exceptions anyway."""
 
 Outputs = tuple[Array, ...]
 
@@ -50,23 +50,28 @@ class Measurement:
 
 
 def measure(
-    models: Mapping[str, Path], requests: Mapping[int, Sequence[Array]]
+    models: Mapping[str, Path],
+    requests: Mapping[int, Sequence[Array]],
+    state: Mapping[str, str] | None = None,
 ) -> dict[str, Measurement]:
-    """Run every model on every request: one array per input, by the number of its sample."""
+    """Run every model on every request: one array per input, by the number of its sample. With
+    the `state` of a ladder file, the requests are one sequence, and hold no state."""
     results = {name: Measurement() for name in models}
     with ExitStack() as stack:
         workers = {name: stack.enter_context(closing(ChildProcess(MODULE))) for name in models}
         for number, request in requests.items():
             for name, result in results.items():
                 if not result.failure:
-                    failure = _call(workers[name].connection, models[name], request, result)
+                    failure = _call(
+                        workers[name].connection, (models[name], state or {}, request), result
+                    )
                     result.failure = failure and f'fails on sample {number}: {failure}'
     return results
 
 
-def _call(worker: Connection, model: Path, request: Sequence[Array], result: Measurement) -> str:
+def _call(worker: Connection, message: object, result: Measurement) -> str:
     try:
-        worker.send((model, request))
+        worker.send(message)
         reply = worker.recv()
     except (EOFError, OSError):
         return 'its process ended'
@@ -85,29 +90,29 @@ def _call(worker: Connection, model: Path, request: Sequence[Array], result: Mea
 
 def serve(connection: Connection) -> None:
     """Answer each request with the outputs, the latency and the memory, or with an error text."""
-    process, session = psutil.Process(), None
+    process, opened = psutil.Process(), None
     before = process.memory_info().rss
     while True:
-        model, request = connection.recv()
+        model, state, request = connection.recv()
         try:
-            session = session or _open(model)
-            names = (one.name for one in session.get_inputs())
-            feed, seconds = dict(zip(names, request, strict=True)), []
+            network, carried = opened = opened or _open(model, state)
+            inputs, seconds = carried.add_to(request), []
             for _ in range(CALLS):
                 began = time.perf_counter()
-                outputs = session.run(None, feed)
+                outputs = network(inputs)
                 seconds.append(time.perf_counter() - began)
+            outputs = carried.take_from(outputs)
         except Exception as error:  # the library's errors have no common base
             connection.send(' '.join(str(error).split()))
         else:
             connection.send((outputs, min(seconds), process.memory_info().rss - before))
 
 
-def _open(model: Path) -> onnxruntime.InferenceSession:
-    options = onnxruntime.SessionOptions()
-    options.intra_op_num_threads = options.inter_op_num_threads = 1
-    options.log_severity_level = FATAL_ONLY
-    return onnxruntime.InferenceSession(str(model), options, providers=['CPUExecutionProvider'])
+def _open(model: Path, state: Mapping[str, str]) -> tuple[OnnxNetwork, RecurrentState]:
+    network = OnnxNetwork(model.read_bytes(), model.name, model.parent)
+    carried = RecurrentState(network.signature, state)
+    carried.caller = ''
+    return network, carried
 
 
 if __name__ == '__main__':

@@ -5,17 +5,14 @@
 
 from __future__ import annotations
 
-import importlib
-import math
-import runpy
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from pathlib import Path
 
 import numpy as np
 
-from muster.core.types import ConfigurationError
+from muster.core.rollout.comparison import Comparison
 from muster.models.building.measuring import Outputs
 from muster.models.building.samples import LABELS, Array, Sample
+from muster.models.measures import find_function
 
 Metric = Callable[[Sequence[Outputs], Sequence[Outputs], Sequence[Sample]], float]
 """Takes a model's outputs, the full model's outputs and the samples, each listed by sample."""
@@ -24,17 +21,18 @@ Metric = Callable[[Sequence[Outputs], Sequence[Outputs], Sequence[Sample]], floa
 def agreement(
     outputs: Sequence[Outputs], reference: Sequence[Outputs], samples: Sequence[Sample]
 ) -> float:
-    """One minus the relative L2 error, or the share of equal integers, of the worst output."""
-    scores = []
-    for place, first in enumerate(reference[0]):
-        pairs = list(_pairs(outputs, reference, place))
-        if first.dtype.kind == 'f':
-            error = sum(float(np.square(own - full).sum()) for own, full in pairs)
-            size = sum(float(np.square(full).sum()) for _, full in pairs)
-            scores.append(1.0 - math.sqrt(error / size) if size else float(not error))
-        else:
-            scores.append(float(np.mean([np.mean(a == b) if b.size else 1.0 for a, b in pairs])))
-    return max(0.0, min(scores))
+    """One minus the disagreement that a roll-out's gate would measure."""
+    return compared(outputs, reference, Comparison())[0]
+
+
+def compared(
+    outputs: Sequence[Outputs], reference: Sequence[Outputs], comparison: Comparison
+) -> tuple[float, str]:
+    """The agreement by a comparison, and where the outputs differ most."""
+    for own, full in zip(outputs, reference, strict=True):
+        comparison.add(full, own)
+    size, example = comparison.worst()
+    return max(0.0, 1.0 - size), example
 
 
 def cosine(
@@ -78,27 +76,7 @@ def find_metric(name: str) -> Metric:
     """One of `METRICS`, or the user's function as `FILE.py:FUNCTION` or `MODULE:FUNCTION`."""
     if name in METRICS:
         return METRICS[name]
-    place, _, function = name.rpartition(':')
-    if not place:
-        raise ConfigurationError(
-            f'--metric is {name!r}; choose {", ".join(METRICS)}, or FILE.py:FUNCTION'
-        )
-    try:
-        if place.endswith('.py'):
-            members = runpy.run_path(str(Path(place).expanduser()))
-        else:
-            members = vars(importlib.import_module(place))
-    except Exception as error:  # the user's code may raise anything
-        raise ConfigurationError(
-            f'--metric: {place} cannot be loaded: {type(error).__name__}: {error}'
-        ) from error
-    if not callable(members.get(function)):
-        raise ConfigurationError(
-            f'--metric: {place} has no function {function!r}; define '
-            f'{function}(outputs, reference, samples)'
-        )
-    metric: Metric = members[function]
-    return metric
+    return find_function('--metric', name, METRICS, 'outputs, reference, samples')
 
 
 def _pairs(

@@ -23,6 +23,7 @@ LAYERS = ('Conv', 'Gemm', 'MatMul')
 QUANTISERS = frozenset({'QuantizeLinear', 'DynamicQuantizeLinear', 'DequantizeLinear'})
 ATTENTION = frozenset({'LayerNormalization', 'Erf', 'Gelu', 'Attention'})
 """Operators that mark a transformer, whose masks and residual sums do not fit in 8 bits."""
+SYMMETRIC = {'ActivationSymmetric': True, 'QuantizeBias': False, 'DedicatedQDQPair': True}
 
 
 class QuantisationError(Exception):
@@ -35,7 +36,10 @@ class Quantiser:
     def __init__(self, source: Path, scratch: Path) -> None:
         model = onnx.load(source)
         self._operators = {node.op_type for node in model.graph.node}
-        self._prepared = source
+        # PyTorch's exporter states the shapes of weights, which ONNX Runtime's tools then change.
+        del model.graph.value_info[:]
+        onnx.save(model, scratch)
+        self._prepared = scratch
         # Both steps only improve the result, and either may fail on an unusual graph.
         with _quiet():
             if _opset(model) < PER_CHANNEL_OPSET:
@@ -45,7 +49,13 @@ class Quantiser:
             with contextlib.suppress(Exception):
                 onnx.save(model, scratch)
                 quantization.quant_pre_process(scratch, scratch, skip_symbolic_shape=True)
-                self._prepared, self._per_channel = scratch, _opset(model) >= PER_CHANNEL_OPSET
+                self._per_channel = _opset(model) >= PER_CHANNEL_OPSET
+        model = onnx.load(scratch)
+        for number, node in enumerate(model.graph.node):
+            node.name = f'{node.name or node.op_type}_{number}'
+        del model.graph.value_info[:]
+        onnx.save(model, scratch)
+        self._head = _head(model.graph)
 
     def dynamic(self, target: Path) -> None:
         """8-bit weights; the ranges of activations are found in each call."""
@@ -61,19 +71,23 @@ class Quantiser:
                 weight_type=kinds.QUInt8 if has_conv else kinds.QInt8,
             )
 
-    def static(self, target: Path, samples: Sequence[Sample]) -> None:
-        """8-bit weights and activations, with the ranges that the samples give."""
+    def static(self, target: Path, samples: Sequence[Sample], is_symmetric: bool = False) -> None:
+        """8-bit weights and activations, with the ranges that the samples give. Symmetric ranges
+        have no zero point, as TensorRT requires."""
         is_convolutional = 'Conv' in self._operators and not ATTENTION & self._operators
+        kinds, covers_all = quantization.QuantType, is_convolutional and not is_symmetric
         with self._writing(target):
             quantization.quantize_static(
                 self._prepared,
                 target,
                 _Calibration(samples),
-                op_types_to_quantize=None if is_convolutional else list(LAYERS),
+                op_types_to_quantize=None if covers_all else list(LAYERS),
+                nodes_to_exclude=self._head,
                 per_channel=self._per_channel,
                 reduce_range=True,  # full-range weights saturate on x86 processors without VNNI
-                activation_type=quantization.QuantType.QUInt8,
-                weight_type=quantization.QuantType.QInt8,
+                activation_type=kinds.QInt8 if is_symmetric else kinds.QUInt8,
+                weight_type=kinds.QInt8,
+                extra_options=SYMMETRIC if is_symmetric else {},
             )
 
     @contextlib.contextmanager
@@ -97,6 +111,24 @@ class _Calibration(quantization.CalibrationDataReader):
 
     def get_next(self) -> Sample | None:
         return next(self._samples, None)
+
+
+def _head(graph: onnx.GraphProto) -> list[str]:
+    """The names of the last layers and of all nodes after them, which stay in floating point.
+
+    Outputs often join quantities of different sizes, such as pixels and scores. One 8-bit scale
+    for both would round the smaller to zero.
+    """
+    feeds_layer: set[str] = set()
+    head = []
+    for node in reversed(graph.node):
+        if feeds_layer.isdisjoint(node.output):
+            head.append(node)
+        if node.op_type in LAYERS or not feeds_layer.isdisjoint(node.output):
+            feeds_layer.update(node.input)
+    layers = sum(node.op_type in LAYERS for node in graph.node)
+    has_others = layers > sum(node.op_type in LAYERS for node in head)
+    return [node.name for node in head if has_others or node.op_type not in LAYERS]
 
 
 def _opset(model: onnx.ModelProto) -> int:

@@ -30,10 +30,15 @@ class Candidate:
     file_mb: float | None = None
     dropped: str = ''
     """Why it is no rung; empty if it is one."""
+    example: str = ''
+    """Where it differs most from the full model, if the metric is `agreement`."""
 
 
-def select(candidates: Sequence[Candidate], least_quality: float) -> list[Candidate]:
-    """The candidates best first, each dropped one with the reason."""
+def select(
+    candidates: Sequence[Candidate], least_quality: float, for_gpu: str = ''
+) -> list[Candidate]:
+    """The candidates best first, each dropped one with the reason. The one named `for_gpu` is
+    judged by its quality alone."""
     ordered = sorted(
         candidates,
         key=lambda one: (
@@ -46,14 +51,17 @@ def select(candidates: Sequence[Candidate], least_quality: float) -> list[Candid
     judged = ordered[:1]
     for one in ordered[1:]:
         kept = [better for better in judged if not better.dropped]
-        judged.append(replace(one, dropped=one.dropped or _why_dropped(one, kept, least_quality)))
+        why = one.dropped or _why_dropped(one, () if one.name == for_gpu else kept, least_quality)
+        judged.append(replace(one, dropped=why))
     return judged
 
 
 def _why_dropped(one: Candidate, kept: Sequence[Candidate], least_quality: float) -> str:
     assert one.quality is not None and one.median_ms is not None and one.memory_mb is not None
     if one.quality < least_quality:
-        return f'quality below {least_quality:.3g}'
+        return f'quality below {least_quality:.3g}' + (one.example and f', in {one.example}')
+    if not kept:
+        return ''
     fastest_ms, fastest = min((better.median_ms or 0.0, better.name) for better in kept)
     if one.median_ms <= (1 - TIME_GAIN) * fastest_ms:
         return ''
