@@ -20,7 +20,7 @@ from muster.core.learning.own_models import (
     flaw_in,
     flaw_of_arrays,
 )
-from muster.core.learning.own_rounds import STEP_S, OwnRounds, advanced
+from muster.core.learning.own_rounds import FIRST_VOTE_S, STEP_S, OwnRounds, advanced
 from muster.core.model_versions import ModelFile
 
 START, OTHER = (ModelFile('', 100, digit * 64, digit * 64) for digit in '01')
@@ -95,3 +95,54 @@ def test_a_step_whose_files_are_lost_begins_anew():
     again = advanced(trial, Trained(), STEP_S + 1)
     assert (again.weights, again.candidate) == (START, None)
     assert advanced(OwnModel(step=1, weights=START), Trained(), STEP_S + 1).weights is None
+
+
+def after_votes(votes, model=MODEL, at=0.0):
+    """`votes` has each robot's examples and vote, which is 0 if it has not voted."""
+    trial = replace(model, candidate=OTHER)
+    results = {
+        f'r{n}': Trained(voted_in=3 if vote else -1, votes=vote, examples=examples)
+        for n, (examples, vote) in enumerate(votes)
+    }
+    after = advanced(trial, OwnRounds('grip', 0).combined(results, trial, True), at)
+    return 'waits' if after == trial else 'taken' if after.weights == OTHER else 'refused'
+
+
+@pytest.mark.parametrize(
+    ('votes', 'result'),
+    [
+        ([(5, 1), (1000, 0), (1000, 0)], 'waits'),
+        ([(5, 1), (5, 1), (2000, 0)], 'waits'),
+        ([(5, 0), (5, 0), (2000, 1)], 'waits'),
+        ([(5, 1), (5, 1), (2000, -1)], 'refused'),
+        ([(5, -1), (5, -1), (2000, 1)], 'refused'),
+        ([(5, 1), (5, 0), (2000, 1)], 'taken'),
+        ([(5, 1), (1000, 1), (1000, 0)], 'taken'),
+    ],
+)
+def test_a_vote_needs_most_robots_and_half_the_examples(votes, result):
+    assert after_votes(votes) == result
+
+
+def test_the_first_version_waits_a_while_for_robots_whose_examples_are_unknown():
+    first, votes = replace(MODEL, version=0), [(5, 1), (5, 1), (0, 0)]
+    assert after_votes(votes, first, FIRST_VOTE_S - 1) == 'waits'
+    assert after_votes(votes, first, FIRST_VOTE_S + 1) == 'taken'
+
+
+@pytest.mark.parametrize('is_out', [False, True])
+def test_an_average_waits_for_the_others_unless_they_are_out(is_out):
+    other = Trained(is_out=is_out)
+    results = {'a': Trained(Fit(3, OTHER, 5)), 'b': other, 'c': other}
+    combined = OwnRounds('grip', 0).combined(results, MODEL, True)
+    assert advanced(MODEL, combined, 0.0).candidate == (OTHER if is_out else None)
+
+
+def test_a_small_squad_does_not_decide_for_a_large_one():
+    trial, yes = replace(MODEL, candidate=OTHER), Trained(voted_in=3, votes=1, examples=10)
+    squads = {
+        name: OwnRounds('grip', 0).combined(dict.fromkeys(robots, result), trial, False)
+        for name, robots, result in (('small', 'ab', yes), ('large', 'cde', Trained(examples=10)))
+    }
+    assert not any(flaw_in(one, 3) for one in squads.values())
+    assert advanced(trial, OwnRounds('grip', 0).combined(squads, trial, True), 0.0) == trial

@@ -5,7 +5,8 @@
 
 A model goes through steps. In the first, robots offer initial weights, and one set is taken. Then
 they fit and evaluate in turn: the average of the fits is the candidate, and it is taken if most
-robots find its loss lower. Messages and the ledger name weights by their hash; the files travel
+robots find its loss lower. Both steps wait for a quorum of robots and examples.
+Messages and the ledger name weights by their hash; the files travel
 by `muster.core.transfer`.
 """
 
@@ -14,7 +15,7 @@ from __future__ import annotations
 import math
 import re
 import statistics
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any, TypeAlias
 
 import msgspec
@@ -29,6 +30,7 @@ MAX_MODELS = 2
 MAX_BYTES = 32_000_000
 """Of a model's file. A leader holds the files of a round in memory."""
 MAX_EXAMPLES = 2**40
+MAX_ROBOTS = 2**16
 CLIP = 3.0
 """No change is longer, and no weight larger, than this many times the median."""
 REST_S = 600.0
@@ -55,6 +57,35 @@ class Fit(msgspec.Struct, frozen=True):
     examples: int = 0
 
 
+class Share(msgspec.Struct, frozen=True, array_like=True):
+    """A number of robots, and of the examples that they have."""
+
+    robots: int = 0
+    examples: int = 0
+
+    @staticmethod
+    def total(shares: Iterable[Share]) -> Share:
+        listed = list(shares)
+        return Share(sum(one.robots for one in listed), sum(one.examples for one in listed))
+
+    def is_quorum_of(self, whole: Share) -> bool:
+        """Whether it has more than half of the robots, and at least half of the examples."""
+        return 2 * self.robots > whole.robots and 2 * self.examples >= whole.examples
+
+
+class Counts(msgspec.Struct, frozen=True, array_like=True):
+    """How much of a group its results stand for."""
+
+    members: Share
+    """Those that take part, whether or not they have a result."""
+    fitted: Share
+    voted: Share
+    gain: int
+    """The examples of the robots that have voted for the candidate, less those of the others."""
+    unknown: int
+    """Members that have not yet said how many examples they have."""
+
+
 class Trained(msgspec.Struct, frozen=True):
     """The newest results of one robot, or of a group."""
 
@@ -63,6 +94,22 @@ class Trained(msgspec.Struct, frozen=True):
     """The step that `votes` belong to."""
     votes: int = 0
     """Robots for which the candidate has a lower loss, less those for which it has not."""
+    examples: int = 0
+    """That a robot has evaluated on. They count if it has no fit."""
+    is_out: bool = False
+    """The robot has no data, or its last step has failed. Nobody waits for it."""
+    group: Counts | None = None
+    """None for one robot."""
+
+    @property
+    def counts(self) -> Counts:
+        """How many robots and examples the results stand for."""
+        if self.group is not None:
+            return self.group
+        own = Share(1, (self.fit.examples if self.fit else 0) or self.examples)
+        gain = own.examples if self.votes > 0 else -own.examples
+        is_unknown = not (self.is_out or own.examples)
+        return Counts(Share() if self.is_out else own, own, own, gain, int(is_unknown))
 
 
 class Training(msgspec.Struct, frozen=True):
@@ -75,6 +122,8 @@ class Training(msgspec.Struct, frozen=True):
     """By member."""
     group: str = ''
     """For which it averages; empty for the robot's squad."""
+    partition: tuple[int, int] = (0, 1)
+    """The robot's position among those with which its squad began, and their number."""
 
     @property
     def is_fit(self) -> bool:
@@ -102,6 +151,12 @@ def flaw_in(result: Trained, robots: int = 1) -> str:
     """Why a member's results must be dropped; empty if they are sound."""
     fit = result.fit
     if abs(result.votes) > robots or (fit and not 0 <= fit.examples <= MAX_EXAMPLES * robots):
+        return 'its counts are out of range'
+    counts = result.counts
+    for share in (counts.members, counts.fitted, counts.voted):
+        if not (0 <= share.robots <= MAX_ROBOTS and 0 <= share.examples <= MAX_EXAMPLES * robots):
+            return 'its counts are out of range'
+    if abs(counts.gain) > counts.voted.examples or not 0 <= counts.unknown <= MAX_ROBOTS:
         return 'its counts are out of range'
     if fit is None:
         return ''

@@ -15,10 +15,21 @@ from collections.abc import Mapping
 from msgspec.structs import replace
 
 from muster.core.learning.averaging import sampled
-from muster.core.learning.own_models import REST_S, Fit, OwnModel, StepResult, Trained, Training
+from muster.core.learning.own_models import (
+    REST_S,
+    Counts,
+    Fit,
+    OwnModel,
+    Share,
+    StepResult,
+    Trained,
+    Training,
+)
 
 STEP_S = 1800.0
 """[s] after which a step begins anew: the only robot with one of its files may be gone."""
+FIRST_VOTE_S = 600.0
+"""[s] for which the vote on a first version waits for robots whose examples are not known."""
 
 
 class OwnRounds:
@@ -29,16 +40,22 @@ class OwnRounds:
         self.averaging: Training | None = None
         self._name = name
         self._mean: Fit | None = None
+        self._fitted = Share()
+        """What the newest average stands for."""
         self._used: dict[str, int] = {}
         """By member: the step of its last fit that went into an average."""
 
     def combined(self, results: Mapping[str, Trained], model: OwnModel, is_top: bool) -> Trained:
         """The group's results so far. Begins an averaging if there are fits for one."""
         fits = {member: one.fit for member, one in results.items() if one.fit is not None}
+        counts = {member: one.counts for member, one in results.items()}
+        members = Share.total(one.members for one in counts.values())
+        unknown = sum(one.unknown for one in counts.values())
         if model.weights is None:
             offers = [one for one in fits.values() if one.step == model.step]
             sizes = Counter(one.weights.size for one in offers)
-            return Trained(max(offers, key=lambda one: sizes[one.weights.size], default=None))
+            offer = max(offers, key=lambda one: sizes[one.weights.size], default=None)
+            return Trained(offer, group=Counts(members, Share(), Share(), 0, unknown))
         unused = {
             member: one
             for member, one in fits.items()
@@ -47,10 +64,20 @@ class OwnRounds:
         # A fit that has missed its step's average waits for the next one.
         newest = max((one.step for one in unused.values()), default=-1)
         is_due = newest > (self._mean.step if self._mean else -1)
+        fitted = Share.total(counts[member].fitted for member in unused)
+        is_due = is_due and fitted.is_quorum_of(members)
         if is_due and self.averaging is None and (newest == model.step or not is_top):
+            self._fitted = fitted
             self._begin(unused, model)
-        votes = [one.votes for one in results.values() if one.voted_in == model.step]
-        return Trained(self._mean, model.step if votes else -1, sum(votes))
+        voters = [member for member, one in results.items() if one.voted_in == model.step]
+        voted = Share.total(counts[member].voted for member in voters)
+        gain = sum(counts[member].gain for member in voters)
+        return Trained(
+            self._mean,
+            model.step if voters else -1,
+            sum(results[member].votes for member in voters),
+            group=Counts(members, self._fitted, voted, gain, unknown),
+        )
 
     def averaged(self, training: Training, result: StepResult) -> None:
         if self.averaging is not None and self.averaging.fits == training.fits:
@@ -76,9 +103,12 @@ def advanced(model: OwnModel, result: Trained, at: float) -> OwnModel:
     """The model after the team's combined results; the same while its step goes on."""
     after = replace(model, step=model.step + 1, candidate=None, begins_at=at)
     if model.candidate is not None:
-        if result.voted_in == model.step and result.votes > 0:
-            return replace(after, version=model.version + 1, weights=model.candidate)
-        if result.voted_in == model.step:
+        counts = result.counts
+        is_early = not model.version and counts.unknown and at < model.begins_at + FIRST_VOTE_S
+        has_quorum = result.voted_in == model.step and counts.voted.is_quorum_of(counts.members)
+        if has_quorum and not (is_early and result.group):
+            if result.votes > 0 and counts.gain >= 0:
+                return replace(after, version=model.version + 1, weights=model.candidate)
             return replace(after, begins_at=at + REST_S)
     elif result.fit is not None and result.fit.step == model.step:
         if model.weights is None:

@@ -99,7 +99,8 @@ def _run(make_client: Callable[[], Any], training: Training, files: WeightFiles)
     client = make_client()
     before, examples, _ = client.evaluate(present, config)
     after, _, _ = client.evaluate(candidate, config)
-    return StepResult(votes=(1 if after < before else -1) if examples else 0)
+    vote = 1 if before is None or after < before else -1
+    return StepResult(votes=vote if examples else 0, examples=int(examples))
 
 
 def _average(training: Training, present: Arrays, files: WeightFiles) -> StepResult:
@@ -127,7 +128,13 @@ def main(scratch: Path, files: Path) -> None:
     training = msgspec.msgpack.decode((scratch / 'step').read_bytes(), type=Training)
 
     def make_client() -> Any:
-        return entry_points(group=ENTRY_POINT_GROUP)[training.name].load()()
+        entry = entry_points(group=ENTRY_POINT_GROUP)[training.name]
+        found = entry.load()
+        if type(found).__name__ != 'ClientApp':
+            return found()
+        from muster.models.rollout.flower_app import FlowerLearner
+
+        return FlowerLearner(found, entry.module, training.partition)
 
     result = run_step(make_client, training, WeightFiles(files, scratch))
     (scratch / 'result').write_bytes(msgspec.msgpack.encode(result))

@@ -27,6 +27,8 @@ class OwnTraining:
         self._outbox = outbox
         self._results: dict[str, tuple[int, Trained]] = {}
         """By model: the newest, and the `resets` that it belongs to."""
+        robots = sorted({*config.founders, config.me})
+        self._partition = robots.index(config.me), len(robots)
         self._retry_at: dict[str, float] = {}
 
     def due(self, at: float) -> Training | None:
@@ -35,10 +37,10 @@ class OwnTraining:
         if team.is_frozen or not self._ledger.all_have(Feature.LEARNING):
             return None
         for name in self._config.trains:
-            model, done = team.own.get(name, OwnModel()), self.results().get(name, Trained())
+            model, done = team.own.get(name, OwnModel()), self.results()[name]
             is_resting = at < max(model.begins_at, self._retry_at.get(name, 0.0))
             if not is_resting and model.step not in (done.voted_in, done.fit and done.fit.step):
-                return Training(name, team.resets, model)
+                return Training(name, team.resets, model, partition=self._partition)
         return None
 
     def ended(self, event: ModelTrained, at: float) -> None:
@@ -47,16 +49,18 @@ class OwnTraining:
         if training.resets != self._ledger.learned.resets:
             return
         name, step = training.name, training.model.step
-        done = self.results().get(name, Trained())
+        done = self.results()[name]
         if result.weights is not None:
             done = replace(done, fit=Fit(step, result.weights, result.examples))
         elif result.votes:
-            done = replace(done, voted_in=step, votes=result.votes)
+            done = replace(done, voted_in=step, votes=result.votes, examples=result.examples)
         flaw = result.failure or flaw_in(done)
         if not flaw and (result.weights or result.votes):
-            self._results[name] = training.resets, done
+            self._results[name] = training.resets, replace(done, is_out=False)
             self.count += 1
             return
+        self._results[name] = training.resets, replace(self.results()[name], is_out=True)
+        self.count += 1
         self._retry_at[name] = at + REST_S
         if flaw:
             self._outbox.report(
@@ -67,5 +71,7 @@ class OwnTraining:
             )
 
     def results(self) -> dict[str, Trained]:
+        """Of every model. An empty one tells the leader that this robot takes part."""
         resets = self._ledger.learned.resets
-        return {name: one for name, (of, one) in self._results.items() if of == resets}
+        known = {name: one for name, (of, one) in self._results.items() if of == resets}
+        return {name: known.get(name, Trained()) for name in self._config.trains}
