@@ -56,7 +56,7 @@ class Gates(msgspec.Struct, frozen=True, kw_only=True):
     max_bad_outputs: int = 0
     """Rejected outputs beyond those of the old version."""
     max_disagreement: float = 0.25
-    """Relative RMS difference of the outputs; for integers, the share that differs."""
+    """Of the output that differs most, by the measure that the ladder file gives it."""
     max_failed_tasks: int = 1
     max_falls: int = 0
 
@@ -108,6 +108,10 @@ class Rollout(msgspec.Struct, frozen=True, kw_only=True):
     """An operator has waived the rest of this step."""
     reason: str = ''
     """Why it was rolled back."""
+    older: Version | None = None
+    """What the team ran before `previous`."""
+    can_go_further: bool = False
+    """`previous` was itself rolled out, so the team can go back from it to `older`."""
 
     @property
     def stable(self) -> Version | None:

@@ -42,6 +42,8 @@ class Feature(enum.IntFlag):
     PATCHES = enum.auto()
     """`AmendTask.fields`, changes that stop no robot, stated times of requests, and the cron forms
     of `muster.core.cron_forms`."""
+    OLDER_VERSIONS = enum.auto()
+    """`Rollout.can_go_further`: the running version is rolled back after a rejected one."""
 
 
 _ALL = sum(Feature)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import msgspec
 
 from muster.core.ledger.commands import AdvanceRollout, FollowRollouts, StartRollout, SteerRollout
+from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.model_versions import Rollout, Rollouts, Stage
@@ -36,18 +37,30 @@ def start(state: LedgerState, command: StartRollout) -> Applied:
         return reject(state, command.request_id, reason)
     previous = None if last is None else last.stable
     rollout = Rollout(plan=plan, run=all_rollouts.number + 1, previous=previous, since=command.at)
+    if last is not None and state.all_have(Feature.OLDER_VERSIONS):
+        has_finished = last.stage is Stage.ALL
+        rollout = msgspec.structs.replace(
+            rollout,
+            older=last.previous if has_finished else last.older,
+            can_go_further=has_finished or last.can_go_further,
+        )
     change = Change('rollout_started', detail=_name(rollout), data=_store(state, rollout))
     return accept(state, command.request_id, '', change)
 
 
 def steer(state: LedgerState, command: SteerRollout) -> Applied:
-    """Pause, resume, promote or roll back. A finished roll-out can still be rolled back."""
+    """Pause, resume, promote or roll back. A finished roll-out can still be rolled back, also
+    after later ones have failed."""
     if (known := state.answer_to(command.request_id)) is not None:
         return Applied(response=known)
     rollout, action = state.rollouts.by_ladder.get(command.ladder), command.action
     if rollout is None:
         reason = f'there is no roll-out of {command.ladder[:64]!r}; see `muster model status`'
         return reject(state, command.request_id, reason)
+    if rollout.stage is Stage.ROLLED_BACK and action == 'rollback' and rollout.can_go_further:
+        assert rollout.previous is not None
+        plan = msgspec.structs.replace(rollout.plan, version=rollout.previous)
+        rollout = Rollout(plan=plan, run=state.rollouts.number + 1, previous=rollout.older)
     if rollout.stage is Stage.ROLLED_BACK:
         return reject(state, command.request_id, f'{_name(rollout)} is rolled back already')
     if action == 'rollback':
@@ -102,6 +115,9 @@ def _roll_back(state: LedgerState, rollout: Rollout, reason: str, at: float) -> 
         step=rollout.step + 1,
         since=at,
         reason=reason,
+        # A repeated request to take back a finished roll-out must not go two versions back.
+        older=None if rollout.stage is Stage.ALL else rollout.older,
+        can_go_further=rollout.can_go_further and rollout.stage is not Stage.ALL,
     )
     detail = f'{_name(rollout)}: {reason}'
     return Change('rollout_rolled_back', detail=detail, data=_store(state, rollout))

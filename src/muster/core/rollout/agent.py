@@ -103,7 +103,7 @@ class RolloutAgent:
             ladder=plan.ladder,
             stable=rollout.stable,
             candidate=plan.version if is_on_trial else None,
-            kept=rollout.previous,
+            kept=rollout.previous if rollout.stage is Stage.ALL else rollout.older,
             mode='act' if self._robot in rollout.acting else mode,
             run=rollout.run,
             step=rollout.step,

@@ -33,6 +33,8 @@ class RolloutSummary(msgspec.Struct, frozen=True, kw_only=True):
     is_paused: bool
     reason: str
     """Why it was rolled back."""
+    can_go_further: bool = False
+    """After it has been rolled back, `previous` can be rolled back too."""
 
 
 class RobotModels(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -71,6 +73,7 @@ def summaries_of(rollouts: Rollouts) -> tuple[RolloutSummary, ...]:
             acting=one.acting,
             is_paused=one.is_paused,
             reason=one.reason,
+            can_go_further=one.can_go_further,
         )
         for ladder, one in sorted(rollouts.by_ladder.items())
     )

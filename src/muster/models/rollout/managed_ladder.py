@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import time
+from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -46,6 +47,7 @@ class ManagedLadder:
         on_change: Callable[[Change], None] = lambda change: None,
         cache: ModelCache | None = None,
     ) -> None:
+        self._resets: Counter[str] = Counter()
         self._was_ordinary = is_ordinary()
         self._versions = VersionManager(ladder_file, ModelFolder(data, robot), on_change, cache)
 
@@ -91,15 +93,25 @@ class ManagedLadder:
             self.remember(values, answer)
         return answer
 
-    def ask_models(self, values: tuple[Values, ...]) -> Answer:
+    def ask_as(self, caller: str, /, *inputs: ArrayLike, **named: ArrayLike) -> Answer:
+        """As `Respondent.ask_as`."""
+        return self.ask_models(self.read(*inputs, **named), caller)
+
+    def reset(self, caller: str = '') -> None:
+        """As `Respondent.reset`."""
+        self._resets[caller] += 1
+
+    def ask_models(self, values: tuple[Values, ...], caller: str = '') -> Answer:
         """As `Respondent.ask_models`."""
+        # Under a new name, a caller starts from zeros in both versions at the same request.
+        caller = f'{self._resets[caller]} {caller}'
         versions = self._versions
         with versions.lock:
             acting, began_at = versions.acting, time.monotonic()
             try:
-                answer = acting.respondent.ask_models(values)
+                answer = acting.respondent.ask_models(values, caller)
             except InputError as error:
-                versions.observe(acting, values, error, 0.0)
+                versions.observe(acting, values, error, 0.0, caller)
                 raise
-            versions.observe(acting, values, answer, time.monotonic() - began_at)
+            versions.observe(acting, values, answer, time.monotonic() - began_at, caller)
         return answer

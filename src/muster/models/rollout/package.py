@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 import yaml
 
 from muster.core.model_versions import LADDER_FILE, Version
+from muster.core.rollout.comparison import MEASURES
 from muster.core.rollout.plans import DATA_ONLY, MAX_VERSION_BYTES, version_of
 from muster.core.types import ConfigurationError
 from muster.models.rollout.store import describe, read_range
@@ -20,6 +22,8 @@ from muster.models.serving.ladder_file import LadderFile, locate, read_ladder
 from muster.runtime.files.yaml_file import read_yaml
 
 DATA_SUFFIXES = ('.onnx', '.npz')
+NAMES_FILE = re.compile('path|lib|dir|file|config|prefix|table|stream|external|context')
+"""Matches the provider options that load a library, write a file or hold an address."""
 
 
 @dataclass(frozen=True)
@@ -105,6 +109,30 @@ def read_received(ladder_file: Path, version: Version) -> LadderFile:
                     f'rung {rung.name!r} names {name}, which is not a file of the version'
                 )
     return ladder
+
+
+def require_own_code(ladder: LadderFile, own: LadderFile) -> None:
+    """Raise ConfigurationError if a version names a function, a library or a path that the
+    robot's own ladder file does not."""
+    for output, measure in ladder.compare.items():
+        if measure not in MEASURES and measure not in own.compare.values():
+            raise ConfigurationError(
+                f'compare of {output} is {measure!r}; choose {", ".join(MEASURES)}, or a function '
+                'that the ladder file on the robots names too'
+            )
+    allowed = set(_file_options(own))
+    for name, value in _file_options(ladder):
+        if (name, value) not in allowed:
+            raise ConfigurationError(
+                f'a roll-out cannot set the provider option {name} to {value!r}: give it that '
+                'value in the ladder file on the robots first'
+            )
+
+
+def _file_options(ladder: LadderFile) -> Iterator[tuple[str, object]]:
+    for rung in ladder.rungs:
+        for options in rung.provider_options.values():
+            yield from (one for one in options.items() if NAMES_FILE.search(one[0].lower()))
 
 
 def _require_data(where: str, name: str) -> None:

@@ -19,7 +19,7 @@ import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import msgspec
@@ -27,11 +27,14 @@ import psutil
 
 from muster.core.model_versions import Phase, Version
 from muster.core.rollout.agent import LadderStatus, ModelOrder
-from muster.core.rollout.gates import Call, Trial
+from muster.core.rollout.comparison import Comparison
+from muster.core.rollout.gates import Trial
 from muster.core.rollout.stages import SILENCE_S
 from muster.core.types import ConfigurationError
+from muster.models.measures import find_measures
 from muster.models.rollout.folder import ModelFolder, StoredStatus
-from muster.models.rollout.package import read_received
+from muster.models.rollout.package import read_received, require_own_code
+from muster.models.rollout.shadow import LoadedVersion, Served, Shadow, changed_fallbacks
 from muster.models.selection.governor import Change
 from muster.models.selection.signature import InputError, incompatibility
 from muster.models.selection.verdict import Values
@@ -48,27 +51,6 @@ SWITCH_S = 0.0002
 """[s] for which loading may keep the interpreter from a thread that serves requests."""
 
 _log = logging.getLogger(__name__)
-
-
-@dataclass
-class LoadedVersion:
-    """One version of the ladder, ready to serve."""
-
-    id: str
-    """Empty for the robot's own ladder file."""
-    respondent: Respondent
-    rejected: int = 0
-    """Outputs that its governor had rejected after the last request."""
-
-    def call(self, result: Answer | InputError, took_s: float) -> Call:
-        """A request that it has just served or refused, as the gates see it."""
-        if isinstance(result, InputError):
-            return Call(took_s, flaw=str(result), is_refusal=True)
-        governor = self.respondent.governor
-        flaw = governor.last_rejection if governor.rejected > self.rejected else ''
-        self.rejected = governor.rejected
-        outputs = () if result.is_old else [one.copy() for one in result.values]
-        return Call(took_s, outputs, result.rung == governor.ladder.rungs[0].name, flaw)
 
 
 class VersionManager:
@@ -97,8 +79,10 @@ class VersionManager:
         self.lock = threading.Lock()
         self._claim = folder.claim(self._own.ladder)
         self._candidate: LoadedVersion | None = None
-        self._trial: Trial | None = None
-        self._sample: tuple[LoadedVersion, tuple[Values, ...], Call] | None = None
+        self._trial: Shadow | None = None
+        self._fallbacks: dict[str, Respondent | None] | None = None
+        """Of the candidate, that have yet to pass; None until they have been looked for."""
+        self._fallback_copies = contextlib.ExitStack()
         self._latencies: deque[float] = deque(maxlen=50)
         self._unusable: dict[tuple[str, int], str] = {}
         """Why stable versions could not be loaded, by id and the inode of their folder."""
@@ -131,16 +115,15 @@ class VersionManager:
         inputs: tuple[Values, ...],
         result: Answer | InputError,
         took_s: float,
+        caller: str = '',
     ) -> None:
-        """A request was served. While the other version is busy, only the newest is kept."""
+        """A request was served."""
         if isinstance(result, Answer) and not result.is_old:  # a safe answer runs no model
             self._latencies.append(took_s)
-        if self._trial is None:
+        if (shadow := self._trial) is None:
             served.rejected = served.respondent.governor.rejected
             return
-        call, waiting = served.call(result, took_s), self._sample
-        if waiting is None or not waiting[2].flaw:
-            self._sample = served, tuple([one.copy() for one in inputs]), call
+        shadow.offer(Served(served, inputs, caller, served.call(result, took_s)))
         self._wake.set()
 
     def close(self) -> None:
@@ -157,7 +140,9 @@ class VersionManager:
         while not self._is_closed:
             self._wake.clear()
             try:
-                self._shadow()
+                if (shadow := self._trial) is not None and shadow.has_work:
+                    shadow.step(self.acting)
+                    self._judge(shadow.trial)
                 if (now := time.monotonic()) >= due:
                     due = now + POLL_S
                     self._follow(now)
@@ -165,25 +150,8 @@ class VersionManager:
             except Exception as error:  # the robot must go on with what it has
                 _log.exception('the roll-out of %s has failed', self._own.ladder)
                 self._fail(f'{type(error).__name__}: {error}')
-            self._wake.wait(POLL_S)
-
-    def _shadow(self) -> None:
-        """Have the version that does not act serve the newest request too."""
-        sample, self._sample = self._sample, None
-        trial, candidate = self._trial, self._candidate
-        if sample is None or trial is None or candidate is None or sample[0] is not self.acting:
-            return
-        served, inputs, first = sample
-        other = self._stable if served is candidate else candidate
-        began_at = time.monotonic()
-        result: Answer | InputError
-        try:
-            result = other.respondent.ask_models(other.respondent.read(*inputs))
-        except InputError as error:
-            result = error
-        second = other.call(result, time.monotonic() - began_at)
-        trial.add(*((second, first) if served is candidate else (first, second)))
-        self._judge(trial)
+            if self._trial is None or not self._trial.has_work:
+                self._wake.wait(POLL_S)
 
     def _follow(self, now: float) -> None:
         orders = self._folder.read_orders()
@@ -226,6 +194,7 @@ class VersionManager:
                 self._unusable[key] = str(error)
                 return str(error)
         former, self._stable, self._trial = self._stable, loaded, None
+        self._end_fallbacks(None)
         self._act(loaded)
         former.respondent.close()
         return ''
@@ -250,9 +219,39 @@ class VersionManager:
             self._set(Phase.READY if order.mode == 'load' else Phase.TRYING)
             return
         if self._trial is None:
-            deadline_s = self._stable.respondent.governor.ladder.deadline_s
-            self._trial = Trial(order.gates, deadline_s, time.monotonic())
-        self._judge(self._trial)
+            try:
+                self._trial = self._begin_trial(order, self._candidate)
+            except ConfigurationError as error:
+                self._fail(str(error))
+                return
+        self._judge(self._trial.trial)
+
+    def _begin_trial(self, order: ModelOrder, candidate: LoadedVersion) -> Shadow:
+        """Fallback rungs are compared until they have passed once, and not while they may act."""
+        old, new = self._stable.respondent, candidate.respondent
+        if order.mode == 'act':
+            self._end_fallbacks({})
+        elif self._fallbacks is None:
+            with _without_long_pauses():
+                self._fallbacks = changed_fallbacks(old, new, self._fallback_copies)
+            take_priority(0)  # `Respondent` has raised that of this thread
+        names, fallbacks = [one.name for one in old.signature.outputs], self._fallbacks or {}
+        compare = {**self._own.compare, **old.file.compare, **new.file.compare}
+        measures = find_measures(compare, names, self._own_file.parent)
+        trial = Trial(
+            order.gates,
+            old.governor.ladder.deadline_s,
+            time.monotonic(),
+            partial(Comparison, names, measures),
+            fallbacks,
+        )
+        return Shadow(trial, self._stable, candidate, fallbacks)
+
+    def _end_fallbacks(self, left: dict[str, Respondent | None] | None) -> None:
+        if self._fallbacks:
+            self._fallbacks.clear()
+        self._fallbacks = left
+        self._fallback_copies.close()
 
     def _judge(self, trial: Trial) -> None:
         phase, reason = trial.verdict(time.monotonic())
@@ -260,6 +259,8 @@ class VersionManager:
             self._fail(reason)
         else:
             self._set(phase)
+        if phase is Phase.PASSED:
+            self._end_fallbacks({})
 
     def _fail(self, reason: str) -> None:
         self._set(Phase.FAILED, reason)
@@ -277,6 +278,7 @@ class VersionManager:
     def _drop_candidate(self) -> None:
         self._act(self._stable)
         candidate, self._candidate, self._trial = self._candidate, None, None
+        self._end_fallbacks(None)
         if candidate is not None:
             self._crashes = max(self._crashes - 1, 0)
             candidate.respondent.close()
@@ -337,6 +339,7 @@ class VersionManager:
             ladder = read_received(file, version)
             if ladder.ladder != self._own.ladder:
                 raise ConfigurationError(f'it is a version of {ladder.ladder}')
+            require_own_code(ladder, self._own)
 
         def changed(change: Change) -> None:
             if _id(version) == self.acting.id:

@@ -110,7 +110,7 @@ class ReleaseManager:
             return None
         if rollout is not None:
             self._shared.bites[f'roll-outs that ended: {rollout.stage.value}'] += 1
-            if rollout.stage is Stage.ALL and chance < 0.15:
+            if (rollout.stage is Stage.ALL or rollout.can_go_further) and chance < 0.15:
                 return SteerRollout(next(self._ids), LADDER, 'rollback')
         request_id = next(self._ids)
         digest = hashlib.sha256(request_id.encode()).hexdigest()

@@ -162,6 +162,7 @@
  * @property {number} since
  * @property {string[]} acting
  * @property {boolean} is_paused
+ * @property {boolean} [can_go_further]
  * @property {string} reason why it was rolled back
  *
  * @typedef {object} Learning

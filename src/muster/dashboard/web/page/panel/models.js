@@ -80,8 +80,9 @@ export function modelsView(team, steering) {
 }
 
 /** @param {Rollout} rollout @param {string} action */
-function allows({ stage, is_paused }, action) {
-  if (stage === 'rolled_back' || stage === 'all') return stage === 'all' && action === 'rollback';
+function allows({ stage, is_paused, can_go_further }, action) {
+  if (stage === 'rolled_back') return Boolean(can_go_further) && action === 'rollback';
+  if (stage === 'all') return action === 'rollback';
   return action !== (is_paused ? 'pause' : 'resume');
 }
 
