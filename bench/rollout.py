@@ -18,11 +18,13 @@ sys.path.append(str(Path(__file__).parents[1]))  # the robots are those of the t
 from harness import Peer, Report, parser, publish
 from neighbours import neighbour_slowdown_p99
 from rollout_gates import gates
+from rollout_subtle import subtle
 from rollout_swap import swap
 from rollout_transfer import transfer
 
 PARTS = {
     'gates': gates,
+    'subtle': subtle,
     'swap': swap,
     'neighbour': lambda folder, quick: {'neighbour_slowdown_p99': neighbour_slowdown_p99(quick)},
     'transfer': transfer,
@@ -30,6 +32,8 @@ PARTS = {
 AIMS = {
     'bad_rollouts_stopped': '1',
     'good_rollouts_rolled_back': '0',
+    'subtle_bad_stopped': '1',
+    'equivalent_rolled_back': '0',
     'robots_on_bad_model': 'at most 1',
     'missed_deadlines_in_swap': '0',
     'neighbour_slowdown_p99': 'at most 1.5',

@@ -90,9 +90,9 @@ SHORT_RUNS = (
     ),
     short_run(
         'rollout',
-        '--quick --only gates swap',
+        '--quick --only gates subtle swap',
         '',
-        ('bad_rollouts_stopped', 'swaps'),
+        ('bad_rollouts_stopped', 'subtle_bad_stopped', 'swaps'),
         (pytest.mark.physics,),
     ),
     short_run(
