@@ -57,6 +57,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'goal': campaign_file.Goal,
     'Ladder files': ladder_file.LadderFile,
     'rungs': ladder_file.RungEntry,
+    'server': ladder_file.ServerEntry,
     'Health files': health_file.HealthFile,
     'health faults': health_file.FaultEntry,
     'health modes': health_file.ModeEntry,
