@@ -18,6 +18,7 @@ sys.path.append(str(Path(__file__).parents[1]))  # the robots are those of the t
 from harness import Peer, Report, parser, publish
 from neighbours import neighbour_slowdown_p99
 from rollout_gates import gates
+from rollout_remote import remote
 from rollout_subtle import subtle
 from rollout_swap import swap
 from rollout_transfer import transfer
@@ -26,6 +27,7 @@ PARTS = {
     'gates': gates,
     'subtle': subtle,
     'swap': swap,
+    'remote': remote,
     'neighbour': lambda folder, quick: {'neighbour_slowdown_p99': neighbour_slowdown_p99(quick)},
     'transfer': transfer,
 }
@@ -36,6 +38,7 @@ AIMS = {
     'equivalent_rolled_back': '0',
     'robots_on_bad_model': 'at most 1',
     'missed_deadlines_in_swap': '0',
+    'missed_deadlines_remote': '0',
     'neighbour_slowdown_p99': 'at most 1.5',
     'transfer_vs_link_limit': 'at most 1.5',
     'elections_in_transfer': '0',

@@ -23,7 +23,8 @@ def rungs_to_train(ladder_file: Path, named: Sequence[str] = ()) -> list[str]:
     Quantised and pruned rungs cannot take them, so a ladder is never updated in part unasked.
     """
     ladder, models = read_ladder(ladder_file)
-    rungs = [one.name for one in ladder.rungs]
+    rungs = [one.name for one in ladder.rungs if not one.is_remote]
+    models = models[-len(rungs) :]
     if unknown := [one for one in named if one not in rungs]:
         raise ConfigurationError(
             f'--rung: {ladder_file.name} has no rung {unknown[0]!r}, only {", ".join(rungs)}'
@@ -60,7 +61,7 @@ def trained_ladder(
                 made[path] = out, put_weights(weights, path, out, names)
             model, replaced[rung.name] = made[path]
             entry.pop('sha256', None)
-        entry['model'] = str(model.absolute())
+        entry['model'] = rung.model if rung.is_remote else str(model.absolute())
         if rung.trained_on:
             statistics = locate(ladder_file, rung, 'trained_on', rung.trained_on)
             entry['trained_on'] = str(statistics.absolute())

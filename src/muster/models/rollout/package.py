@@ -62,13 +62,17 @@ def make_package(ladder_file: Path, scratch: Path) -> Package:
     content = ladder.model_dump(mode='python', exclude_unset=True)
     content['rungs'] = [dict(rung) for rung in content['rungs']]
     for rung, entry, model in zip(ladder.rungs, content['rungs'], models, strict=True):
-        named = {'model': model}
+        named = {} if rung.is_remote else {'model': model}
         if rung.trained_on:
             named['trained_on'] = locate(ladder_file, rung, 'trained_on', rung.trained_on)
         for path in named.values():
             _require_data(f'{ladder_file.name}: rung {rung.name!r}', path.name)
             _require_size(path)
-        if rung.sha256 and rung.sha256 != (found := describe(model, model.name)[0].sha256):
+        if (
+            'model' in named
+            and rung.sha256
+            and rung.sha256 != (found := describe(model, model.name)[0].sha256)
+        ):
             raise ConfigurationError(
                 f'{ladder_file.name}: the model of rung {rung.name!r} is corrupt, or not the one '
                 f'that its sha256 names: the file has {found}'
@@ -78,7 +82,8 @@ def make_package(ladder_file: Path, scratch: Path) -> Package:
             entry[field] = _add(sources, _in_one_file(path, scratch), name)
     described = {name: describe(path, name) for name, path in sources.items()}
     for entry in content['rungs']:
-        entry['sha256'] = described[entry['model']][0].sha256
+        if entry['model'] in described:
+            entry['sha256'] = described[entry['model']][0].sha256
     sources[LADDER_FILE] = scratch / LADDER_FILE
     sources[LADDER_FILE].write_text(yaml.safe_dump(content), encoding='utf-8')
     described[LADDER_FILE] = describe(sources[LADDER_FILE], LADDER_FILE)
@@ -102,7 +107,7 @@ def read_received(ladder_file: Path, version: Version) -> LadderFile:
     ladder = read_yaml(ladder_file, LadderFile)
     names = {file.name for file in version.files}
     for rung in ladder.rungs:
-        for name in filter(None, (rung.model, rung.trained_on)):
+        for name in filter(None, ('' if rung.is_remote else rung.model, rung.trained_on)):
             _require_data(f'rung {rung.name!r}', name)
             if name not in names:
                 raise ConfigurationError(
@@ -112,14 +117,23 @@ def read_received(ladder_file: Path, version: Version) -> LadderFile:
 
 
 def require_own_code(ladder: LadderFile, own: LadderFile) -> None:
-    """Raise ConfigurationError if a version names a function, a library or a path that the
-    robot's own ladder file does not."""
+    """Raise ConfigurationError if a version names a function, a library, a path or a server that
+    the robot's own ladder file does not."""
     for output, measure in ladder.compare.items():
         if measure not in MEASURES and measure not in own.compare.values():
             raise ConfigurationError(
                 f'compare of {output} is {measure!r}; choose {", ".join(MEASURES)}, or a function '
                 'that the ladder file on the robots names too'
             )
+    best, known = ladder.rungs[0], own.rungs[0]
+    if best.is_remote and (best.model, best.server.api_key_variable) != (
+        known.model,
+        known.server.api_key_variable,
+    ):
+        raise ConfigurationError(
+            f'a roll-out cannot send inputs to {best.model}: name that server, and its '
+            'api_key_variable, in the ladder file on the robots first'
+        )
     allowed = set(_file_options(own))
     for name, value in _file_options(ladder):
         if (name, value) not in allowed:

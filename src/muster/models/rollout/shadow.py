@@ -130,13 +130,13 @@ def changed_fallbacks(
 ) -> dict[str, Respondent | None]:
     """The `fallbacks` of a `Shadow`. The copies are closed with `ends`."""
     before = {one.rung.name: one for one in old.rungs}
-    known = {name: _identity(one) for name, one in before.items()}
+    known = {name: _identity(one) for name, one in before.items() if not one.entry.is_remote}
     fallbacks: dict[str, Respondent | None] = {}
     for one in new.rungs[1:]:
         name, identity = one.rung.name, _identity(one)
-        if name not in before and identity not in known.values():
+        if name not in known and identity not in known.values():
             fallbacks[name] = None
-        elif name in before and identity != known[name]:
+        elif name in known and identity != known[name]:
             fallbacks[name] = ends.enter_context(old.replica(before[name]))
     return fallbacks
 

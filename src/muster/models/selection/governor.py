@@ -124,7 +124,8 @@ class Governor:
 
     def observe(self, rung: int, took_s: float, scale: float = 1.0) -> None:
         """Learn how slow the computer is from a call for which its rung is not to be blamed."""
-        self._slowness.add(took_s, scale * self.ladder.rungs[rung].typical_s)
+        if not self.ladder.rungs[rung].is_remote:
+            self._slowness.add(took_s, scale * self.ladder.rungs[rung].typical_s)
 
     def is_held_back(self) -> bool:
         """Whether a better rung is passed over only because recent calls were slow."""
@@ -252,7 +253,9 @@ class Governor:
                 yield rung
 
     def _expected_s(self, rung: int) -> float:
-        return self.ladder.rungs[rung].typical_s * self._slowness.factor
+        """Only its calls can tell whether a server is in time."""
+        one = self.ladder.rungs[rung]
+        return 0.0 if one.is_remote else one.typical_s * self._slowness.factor
 
     def _is_affordable(self, rung: int) -> bool:
         return self.ladder.rungs[rung].energy_j <= self._power_w * self.ladder.period_s

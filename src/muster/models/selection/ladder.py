@@ -23,6 +23,8 @@ class Rung:
     """[J] of a call."""
     speed_factor: float = 1.0
     """[0..1] of its speed that the robot may use while this rung answers; 0: it stands."""
+    is_remote: bool = False
+    """It runs on another computer, so its times say nothing about this one."""
 
 
 @dataclass(frozen=True)

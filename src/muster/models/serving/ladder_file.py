@@ -19,13 +19,27 @@ from muster.runtime.files.share import is_file
 from muster.runtime.files.yaml_file import Strict, read_yaml
 
 
+class ServerEntry(Strict):
+    """How a ladder's tensors are named in the requests to a policy server."""
+
+    inputs: dict[str, str] = Field(default_factory=dict)
+    """The server's key for each input that it names differently. A dot separates nested keys."""
+    outputs: dict[str, str] = Field(default_factory=dict)
+    """The server's key for each output that it names differently."""
+    constants: dict[str, str] = Field(default_factory=dict)
+    """Texts that every request holds, such as a `prompt`."""
+    api_key_variable: str = ''
+    """The environment variable that holds the server's key."""
+
+
 class RungEntry(Strict):
     """A model."""
 
     name: str = Field(min_length=1)
     model: str = Field(min_length=1)
     """A file that `open_network` takes: a path from the ladder file, or `package:path` inside an
-    installed package."""
+    installed package. For the best rung, it may be a policy server: `ws://host:port`."""
+    server: ServerEntry = Field(default_factory=ServerEntry)
     sha256: str = Field(default='', pattern='^([0-9a-f]{64})?$')
     """Of the file; another one is refused."""
     typical_s: float = Field(default=0.0, ge=0, allow_inf_nan=False)
@@ -45,6 +59,11 @@ class RungEntry(Strict):
     """[s] that loading the model may take. Building a TensorRT engine can take many minutes."""
     threads: int = Field(default=1, ge=1, le=256)
     """That ONNX Runtime uses for one call."""
+
+    @property
+    def is_remote(self) -> bool:
+        """Whether it is a policy server."""
+        return self.model.startswith(('ws://', 'wss://'))
 
 
 class LadderFile(Strict):
@@ -113,6 +132,11 @@ def read_ladder(path: Path) -> tuple[LadderFile, tuple[Path, ...]]:
         raise ConfigurationError(
             f'{path.name}: a recurrent model must see every input; remove reuse_s, or state'
         )
+    if ladder.rungs[-1].is_remote or any(one.is_remote for one in ladder.rungs[1:]):
+        raise ConfigurationError(
+            f'{path.name}: only the first rung may be a server, and it needs a rung on the robot '
+            'below it'
+        )
     for rung in ladder.rungs:
         if unused := set(rung.provider_options) - set(rung.providers):
             raise ConfigurationError(
@@ -145,6 +169,8 @@ def read_trainings(path: Path, ladder: LadderFile) -> tuple[Training | None, ...
 
 
 def locate(ladder_file: Path, rung: RungEntry, field: str, place: str) -> Path:
+    if field == 'model' and rung.is_remote:
+        return Path(place)  # it has no file
     package, colon, inside = place.partition(':')
     if not colon:
         found = ladder_file.parent / place

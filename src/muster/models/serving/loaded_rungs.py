@@ -10,6 +10,7 @@ import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -26,6 +27,11 @@ from muster.models.serving.model_cache import ModelCache
 from muster.models.serving.model_process import Call, Seat
 from muster.models.serving.own_model import OwnModel
 
+if TYPE_CHECKING:
+    from muster.models.serving.remote.remote_model import RemoteModel
+
+FALLBACK_SHARE, FALLBACK_CALLS = 0.25, 3.0
+"""A server leaves the rung below it this share of the deadline, and time for so many calls."""
 EARLY_ELEMENTS = 10_000
 """Size of an input from which checking it takes longer than a message to another process."""
 OTHER_ANSWERS = (
@@ -45,23 +51,23 @@ class LoadedRung:
         entry: RungEntry,
         path: Path,
         training: Training | None,
-        model: Seat | OwnModel,
+        model: Seat | OwnModel | RemoteModel,
         loaded: Loaded,
     ) -> None:
         self._file = file
         self.entry, self.path, self.training = entry, path, training
         self.model, self.loaded = model, loaded
         typical_s = entry.typical_s or loaded.typical_s
-        self.power_w = file.processor_w * entry.threads
+        self.power_w = 0.0 if entry.is_remote else file.processor_w * entry.threads
         energy_j = entry.energy_j or typical_s * self.power_w
-        self.rung = Rung(entry.name, typical_s, energy_j, entry.speed_factor)
+        self.rung = Rung(entry.name, typical_s, energy_j, entry.speed_factor, entry.is_remote)
         self.measured_s = loaded.typical_s
         """[s] Moving average of its calls."""
         self.largest_served = 0
         """Elements of the largest input that it has served in time."""
         self.inputs: Shapes = loaded.inputs
         """In the ladder's order."""
-        self.is_static = all(map(all, loaded.inputs))
+        self.is_static = entry.is_remote or all(map(all, loaded.inputs))
         """It has no dynamic axis."""
         is_large = self.is_static and loaded.timings[0][0] >= EARLY_ELEMENTS and not model.state
         self.may_start_early = is_large and isinstance(model, Seat) and path.suffix != '.py'
@@ -131,14 +137,15 @@ def load_rungs(
     cache: ModelCache,
     left_out: list[str],
 ) -> Iterator[LoadedRung]:
-    """The rungs that can be used. The others are left out with a warning, and listed."""
+    """The rungs on the robot that can be used. The others are left out with a warning, and
+    listed."""
+    local = [one for one in zip(file.rungs, paths, trainings, strict=True) if not one[0].is_remote]
     models: Iterable[Seat | OwnModel] = cache.take(
-        (_load_of(file, one, path), one.in_process)
-        for path, one in zip(paths, file.rungs, strict=True)
+        (_load_of(file, one, path), one.in_process) for one, path, _ in local
     )
     if not file.memory_mb:
         models = list(models)  # They load at the same time.
-    for model, entry, path, training in zip(models, file.rungs, paths, trainings, strict=True):
+    for model, (entry, path, training) in zip(models, local, strict=True):
         loaded = _hide_state(model, model.load(entry.load_s), file)
         trouble = loaded.trouble or (training.misfit(loaded.inputs) if training else '')
         if trouble:
@@ -149,6 +156,28 @@ def load_rungs(
         if loaded.warning:
             _log.warning('rung %r: %s', entry.name, loaded.warning)
         yield LoadedRung(file, entry, path, training, model, loaded)
+
+
+def remote_rung(
+    file: LadderFile, below: Sequence[LoadedRung], training: Training | None
+) -> LoadedRung:
+    """The first rung of a file, which is a server. It has the tensors of the rungs below it."""
+    from muster.models.serving.remote.remote_model import RemoteModel  # aiohttp loads slowly
+
+    entry, signature = file.rungs[0], signature_of(below)
+    spare_s = max(FALLBACK_SHARE * file.deadline_s, FALLBACK_CALLS * below[0].rung.typical_s)
+    limit_s = file.deadline_s - spare_s
+    if not isinstance(below[0].model, OwnModel) and any(x.entry.in_process for x in below):
+        limit_s -= FALLBACK_SHARE * file.deadline_s
+    if limit_s <= 0.0:
+        raise ConfigurationError(
+            f'rung {below[0].rung.name!r} needs {1e3 * spare_s:.0f} ms, which leaves the server '
+            'no time; raise deadline_s'
+        )
+    like = next(one.loaded for one in below if one.loaded.signature is signature)
+    loaded = replace(like, typical_s=limit_s / 2, is_batchable=False, provider='')
+    model = RemoteModel(entry.model, entry.server, signature, limit_s)
+    return LoadedRung(file, entry, Path(entry.model), training, model, loaded)
 
 
 def _load_of(file: LadderFile, rung: RungEntry, path: Path) -> Load:

@@ -37,6 +37,7 @@ from muster.models.serving.loaded_rungs import (
     LoadedRung,
     load_rungs,
     mismatch,
+    remote_rung,
     signature_of,
     unknown_names,
 )
@@ -156,6 +157,9 @@ class Respondent:
                 raise _NoLadderError(f'none of its models can be used: {self.left_out[0]}')
             self._signature = signature or signature_of(self._rungs)
             try:
+                if file.rungs[0].is_remote:
+                    self._rungs.insert(0, remote_rung(file, self._rungs, trainings[0]))
+                    ends.callback(self._rungs[0].model.close)
                 for rung in self._rungs:
                     rung.follow(self._signature)
             except ConfigurationError as error:

@@ -1,0 +1,127 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A policy server in the place of a model, with a time limit for each call."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import threading
+import time
+from concurrent.futures import Future, wait
+
+import numpy as np
+
+from muster.core.types import ConfigurationError
+from muster.models.selection.governor import LATE
+from muster.models.selection.signature import Signature, TensorSpec
+from muster.models.selection.verdict import Values
+from muster.models.serving.ladder_file import ServerEntry
+from muster.models.serving.messages import Reply
+from muster.models.serving.model_process import Call
+from muster.models.serving.remote.openpi import PolicyClient, ServerError, array_in, encode
+
+LONGEST_TROUBLE = 300
+
+
+class RemoteModel:
+    """To its callers, a `Seat`. The network is used on a thread of its own.
+
+    Parameters
+    ----------
+    signature : of the ladder. The server's tensors lack a first axis of size 1.
+    limit_s : after which a call has failed.
+    """
+
+    def __init__(
+        self, url: str, server: ServerEntry, signature: Signature, limit_s: float
+    ) -> None:
+        for field, specs in (('inputs', signature.inputs), ('outputs', signature.outputs)):
+            names = [one.name for one in specs]
+            if unknown := set(getattr(server, field)) - set(names):
+                raise ConfigurationError(
+                    f'server.{field} names {min(unknown)!r}, but the {field} of the rungs on the '
+                    f'robot are {", ".join(names)}'
+                )
+        if server.api_key_variable and not os.environ.get(server.api_key_variable):
+            raise ConfigurationError(
+                f'the variable {server.api_key_variable} is not set: give it the key of {url}'
+            )
+        self.call: Call | None = None
+        self.is_in_charge = False
+        self.state = None
+        self._server, self._signature, self._limit_s = server, signature, limit_s
+        self._client = PolicyClient(url, os.environ.get(server.api_key_variable, ''))
+        self._pending: Future[Reply] = Future()
+        self._loop = asyncio.new_event_loop()
+        self._turn = asyncio.Lock()
+        self._thread = threading.Thread(target=self._loop.run_forever, name=url, daemon=True)
+        self._thread.start()
+
+    def close(self) -> None:
+        self._pending.cancel()
+        asyncio.run_coroutine_threadsafe(self._close(), self._loop).result()
+        self._loop.call_soon_threadsafe(self._loop.stop)
+        self._thread.join()
+        self._loop.close()
+
+    def is_ready(self) -> bool:
+        if self.call is not None:
+            self.reply(time.monotonic())
+        return self.call is None
+
+    def ask(self, question: tuple[Values, ...], patience_s: float = 0.0) -> None:
+        """Only while it `is_ready`. An empty question stands for zeros."""
+        self.call, specs = Call(question, time.monotonic()), self._signature.inputs
+        arrays = question or [np.zeros([n or 1 for n in one.shape], one.dtype) for one in specs]
+        observation: dict[str, object] = dict(self._server.constants)
+        for spec, array in zip(specs, arrays, strict=True):
+            has_batch = array.ndim > 1 and len(array) == 1
+            observation[self._server.inputs.get(spec.name, spec.name)] = array[
+                0 if has_batch else ...
+            ]
+        call = self._infer(encode(observation))
+        self._pending = asyncio.run_coroutine_threadsafe(call, self._loop)
+
+    def reply(self, until: float) -> Reply | None:
+        """The reply to the open call; None if it may still come after `until`."""
+        assert self.call is not None
+        ends_at = self.call.sent_at + self._limit_s
+        is_done = wait([self._pending], max(0.0, min(until, ends_at) - time.monotonic())).done
+        if not is_done and time.monotonic() < ends_at:
+            return None
+        self.call = None
+        if is_done and (reply := self._pending.result()).ended_at <= ends_at:
+            return reply
+        self._pending.cancel()
+        return Reply(ends_at, trouble=LATE)
+
+    async def _infer(self, request: bytes) -> Reply:
+        try:
+            async with self._turn:
+                reply = await self._client.infer(request)
+            keys = self._server.outputs
+            values = tuple(
+                _fitted(array_in(reply, keys.get(one.name, one.name)), one)
+                for one in self._signature.outputs
+            )
+        except ServerError as error:
+            return Reply(time.monotonic(), trouble=f'the server: {error}'[:LONGEST_TROUBLE])
+        return Reply(time.monotonic(), values)
+
+    async def _close(self) -> None:
+        async with self._turn:
+            await self._client.close()
+
+
+def _fitted(array: Values, spec: TensorSpec) -> Values:
+    """An output in the type and the shape that the ladder's callers expect."""
+    whole = array[None] if array.ndim == len(spec.shape) - 1 else array
+    sizes = zip(spec.shape, whole.shape, strict=False)
+    if whole.ndim != len(spec.shape) or any(wanted not in (0, size) for wanted, size in sizes):
+        raise ServerError(
+            f'{spec.name} has the shape {array.shape}, but on the robot it has {spec.shape}'
+        )
+    with np.errstate(over='ignore', invalid='ignore'):
+        return whole.astype(spec.dtype)
