@@ -118,6 +118,16 @@ def test_a_small_channel_is_seen_to_be_lost_amid_the_noise_of_large_ones(factor)
     assert worst(mixed_units, change).size > 0.9
 
 
+def test_a_joint_that_rests_near_zero_passes_with_the_offsets_of_quantisation():
+    def standing(rng):
+        return rng.normal([[0.004, 0.4, 0.6, 0.3, 0.5]], 0.001)
+
+    def quantised(values, rng):
+        return np.array([[0.035, 0.39, 0.62, 0.31, 0.48]])
+
+    assert worst(standing, quantised).size < GATE / 2
+
+
 def test_the_order_of_detections_does_not_matter():
     assert worst(rows, lambda x, rng: x[::-1], 'detections').size == 0.0
 

@@ -28,6 +28,8 @@ MOST_POWER = 6.0
 largest channel's scale."""
 SMALL = 0.1
 """Share of the largest channel's scale below which a channel may drown in the others' noise."""
+NOISE = 3.0
+"""Multiple of the median channel's RMS error up to which a small channel's error is noise."""
 SCORE_NOISE = 0.05
 """Smaller changes of a score between 0 and 1 do not count."""
 SCORE_PRIOR = 4.0
@@ -92,10 +94,13 @@ class ChannelSums:
 
     @property
     def is_lost(self) -> Array:
-        """Whether a channel has become constant, or has changed its sign."""
+        """Whether a channel has become zero, or one that varied has become constant or changed
+        its sign."""
         new_spread = self.new_squares - np.square(self.new_total) / self.values
         mirror_errors = 2 * (self.squares + self.new_squares) - self.errors
-        lost: Array = (new_spread < 1e-3 * self.spread) | (mirror_errors < 0.02 * self.squares)
+        is_broken = (new_spread < 1e-3 * self.spread) | (mirror_errors < 0.02 * self.squares)
+        varied = self.spread > 0.25 * self.squares
+        lost: Array = (self.new_squares < 1e-6 * self.squares) | (varied & is_broken)
         return lost
 
     def worst(self, ratios: Array) -> Difference:
@@ -254,12 +259,13 @@ def _relative(sums: ChannelSums, squares: Array) -> Array:
 
     A small channel, such as an idle wrist, shares the noise of the large ones. A ratio below 1 is
     therefore raised to a power that grows as the channel gets smaller. A lost channel stays at 1.
-    While its error is below that of most channels, it counts only if it is lost.
+    While its error is like that of most channels, it counts only if it is lost.
     """
     share = 1.0 if len(squares) > WIDE else LEAST_SCALE**2
     scales = np.maximum(squares, max(share * float(np.median(squares)), 1e-30))
     powers = np.interp(np.log10(scales.max() / scales) / 2, np.log10([2, 50]), [1.0, MOST_POWER])
-    is_noise = (scales < SMALL**2 * scales.max()) & (sums.errors < np.median(sums.errors))
+    is_small = scales < SMALL**2 * scales.max()
+    is_noise = is_small & (sums.errors < NOISE**2 * np.median(sums.errors))
     ratios = np.where(is_noise & ~sums.is_lost, 0.0, sums.errors / scales)
     relative: Array = ratios * np.minimum(ratios, 1.0) ** (powers - 1.0)
     return relative
