@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs a Flower `ClientApp` as a learner. Import this module only where Flower is installed."""
+"""Runs a Flower `ClientApp` as a learner. Flower is imported only when one is run."""
 
 from __future__ import annotations
 
@@ -11,9 +11,6 @@ import sys
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
-
-from flwr.app import Array, ArrayRecord, Context, Message, RecordDict
-from flwr.common.config import get_fused_config_from_dir
 
 from muster.core.learning.own_models import Arrays
 from muster.core.types import ConfigurationError
@@ -36,6 +33,9 @@ class FlowerLearner:
     """
 
     def __init__(self, app: Any, module: str, partition: tuple[int, int]) -> None:
+        from flwr.app import Context, RecordDict
+        from flwr.common.config import get_fused_config_from_dir
+
         self._app = app
         with contextlib.suppress(ImportError):  # newer releases of Flower need it for any message
             identity = importlib.import_module('flwr.supercore.task_identity').TaskIdentity
@@ -69,6 +69,8 @@ class FlowerLearner:
 
     def _send(self, kind: str, arrays: Arrays, config: Mapping[str, Any]) -> tuple[Any, Any]:
         """The content of the app's reply, and its metrics."""
+        from flwr.app import Array, ArrayRecord, Message, RecordDict
+
         content = RecordDict(dict(self._first))
         named = zip(self._initial, arrays, strict=True)
         content[self._key] = ArrayRecord({name: Array(one) for name, one in named})

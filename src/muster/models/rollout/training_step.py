@@ -29,6 +29,7 @@ from muster.core.learning.own_models import (
 )
 from muster.core.model_versions import ModelFile
 from muster.core.types import ConfigurationError, StorageError
+from muster.models.rollout.flower_app import FlowerLearner
 from muster.models.rollout.store import describe
 from muster.models.rollout.trainer import ENTRY_POINT_GROUP
 from muster.runtime.files.weights_file import read_weights
@@ -132,8 +133,6 @@ def main(scratch: Path, files: Path) -> None:
         found = entry.load()
         if type(found).__name__ != 'ClientApp':
             return found()
-        from muster.models.rollout.flower_app import FlowerLearner
-
         return FlowerLearner(found, entry.module, training.partition)
 
     result = run_step(make_client, training, WeightFiles(files, scratch))
