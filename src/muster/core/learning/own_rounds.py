@@ -106,7 +106,7 @@ def advanced(model: OwnModel, result: Trained, at: float) -> OwnModel:
         counts = result.counts
         is_early = not model.version and counts.unknown and at < model.begins_at + FIRST_VOTE_S
         has_quorum = result.voted_in == model.step and counts.voted.is_quorum_of(counts.members)
-        if has_quorum and not (is_early and result.group):
+        if has_quorum and not is_early:
             if result.votes > 0 and counts.gain >= 0:
                 return replace(after, version=model.version + 1, weights=model.candidate)
             return replace(after, begins_at=at + REST_S)

@@ -22,7 +22,8 @@ def with_state(model: Path, state: Mapping[str, str], feeds: Sequence[Sample]) -
         raise ConfigurationError(
             f'--state names the input {unknown[0]!r}, but the model takes {", ".join(names)}'
         )
-    carried, whole = RecurrentState(network.signature, state), []
+    whole: list[Sample] = []
+    carried = RecurrentState(network.signature, state)
     carried.caller = ''
     for feed in feeds:
         inputs = carried.add_to(list(feed.values()))
@@ -33,4 +34,4 @@ def with_state(model: Path, state: Mapping[str, str], feeds: Sequence[Sample]) -
             raise ConfigurationError(
                 f'the model fails on a sample: {error}; check the samples and --state'
             ) from error
-    return list(whole)
+    return whole

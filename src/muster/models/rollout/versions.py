@@ -79,7 +79,7 @@ class VersionManager:
         self.lock = threading.Lock()
         self._claim = folder.claim(self._own.ladder)
         self._candidate: LoadedVersion | None = None
-        self._trial: Shadow | None = None
+        self._shadow: Shadow | None = None
         self._fallbacks: dict[str, Respondent | None] | None = None
         """Of the candidate, that have yet to pass; None until they have been looked for."""
         self._fallback_copies = contextlib.ExitStack()
@@ -120,7 +120,7 @@ class VersionManager:
         """A request was served."""
         if isinstance(result, Answer) and not result.is_old:  # a safe answer runs no model
             self._latencies.append(took_s)
-        if (shadow := self._trial) is None:
+        if (shadow := self._shadow) is None:
             served.rejected = served.respondent.governor.rejected
             return
         shadow.offer(Served(served, inputs, caller, served.call(result, took_s)))
@@ -140,7 +140,7 @@ class VersionManager:
         while not self._is_closed:
             self._wake.clear()
             try:
-                if (shadow := self._trial) is not None and shadow.has_work:
+                if (shadow := self._shadow) is not None and shadow.has_work:
                     shadow.step(self.acting)
                     self._judge(shadow.trial)
                 if (now := time.monotonic()) >= due:
@@ -150,7 +150,7 @@ class VersionManager:
             except Exception as error:  # the robot must go on with what it has
                 _log.exception('the roll-out of %s has failed', self._own.ladder)
                 self._fail(f'{type(error).__name__}: {error}')
-            if self._trial is None or not self._trial.has_work:
+            if self._shadow is None or not self._shadow.has_work:
                 self._wake.wait(POLL_S)
 
     def _follow(self, now: float) -> None:
@@ -166,7 +166,7 @@ class VersionManager:
             self._crashes = 0
             self._set(None)
         if (order.run, order.step) != (self.status.run, self.status.step):
-            self._trial = None
+            self._shadow = None
             self.status = msgspec.structs.replace(self.status, run=order.run, step=order.step)
         trouble = self._follow_stable(order.stable)
         if order.candidate is None:
@@ -193,7 +193,7 @@ class VersionManager:
             except ConfigurationError as error:
                 self._unusable[key] = str(error)
                 return str(error)
-        former, self._stable, self._trial = self._stable, loaded, None
+        former, self._stable, self._shadow = self._stable, loaded, None
         self._end_fallbacks(None)
         self._act(loaded)
         former.respondent.close()
@@ -215,16 +215,16 @@ class VersionManager:
             return  # the order may have changed meanwhile
         self._act(self._candidate if order.mode == 'act' and is_confirmed else self._stable)
         if order.mode == 'load' or not is_confirmed:
-            self._trial = None
+            self._shadow = None
             self._set(Phase.READY if order.mode == 'load' else Phase.TRYING)
             return
-        if self._trial is None:
+        if self._shadow is None:
             try:
-                self._trial = self._begin_trial(order, self._candidate)
+                self._shadow = self._begin_trial(order, self._candidate)
             except ConfigurationError as error:
                 self._fail(str(error))
                 return
-        self._judge(self._trial.trial)
+        self._judge(self._shadow.trial)
 
     def _begin_trial(self, order: ModelOrder, candidate: LoadedVersion) -> Shadow:
         """Fallback rungs are compared until they have passed once, and not while they may act."""
@@ -277,7 +277,7 @@ class VersionManager:
 
     def _drop_candidate(self) -> None:
         self._act(self._stable)
-        candidate, self._candidate, self._trial = self._candidate, None, None
+        candidate, self._candidate, self._shadow = self._candidate, None, None
         self._end_fallbacks(None)
         if candidate is not None:
             self._crashes = max(self._crashes - 1, 0)
