@@ -9,6 +9,7 @@ from itertools import combinations
 
 from muster.core.types import ConfigurationError, separation
 from muster.runtime.files.floor import floor_of
+from muster.runtime.files.gait_file import read_gait
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import read_world
@@ -34,7 +35,8 @@ def read_setup(
     ConfigurationError
         listing the mistakes in either file, or the robots that start where there is no room.
     """
-    described, place = read_team(find_config(team, 'teams'))
+    team_file = find_config(team, 'teams')
+    described, place = read_team(team_file)
     if world is not None:
         place = read_world(find_config(world, 'worlds'))
     starts = {robot.name: described.start_pose(robot.name) for robot in described.robots}
@@ -68,6 +70,7 @@ def read_setup(
                 described.motion_of(robot).charge_w,
                 robot.level,
                 policy_address(robot.name) if robot.walks_by else '',
+                read_gait(robot.gait, team_file.parent) if robot.gait else None,
             )
             for robot in described.robots
         ),

@@ -8,6 +8,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import Literal
 
+from muster.core.types import ConfigurationError
+from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.world_file import World
 from muster_sim.bodies.battery import PowerModel
 from muster_sim.scene.levels import LevelLayout
@@ -37,6 +39,12 @@ class RobotStart:
     policy_address: str = ''
     """Of the robot's own process that runs its walking policy; empty: the simulator runs it. That
     process's latency is real, so runs with one are not reproducible."""
+    gait: GaitFile | None = None
+    """The interface of that process's policy; None: that of the model's included policy."""
+
+    def __post_init__(self) -> None:
+        if self.gait is not None and not self.policy_address:
+            raise ConfigurationError(f'{self.name} has a gait; give it a `policy_address` too')
 
 
 @dataclass(frozen=True)

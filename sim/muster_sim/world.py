@@ -35,11 +35,13 @@ from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.guides import Guides
 from muster_sim.bodies.hoist import Hoist
 from muster_sim.bodies.humanoids import Humanoids
+from muster_sim.bodies.joint_dynamics import physics_steps
 from muster_sim.bodies.kinematics import Kinematics
-from muster_sim.bodies.robot_model import PHYSICS_STEP_S, STEPS_PER_TICK, TICK_S
+from muster_sim.bodies.robot_model import STEPS_PER_TICK, TICK_S
 from muster_sim.events import Event
 from muster_sim.failures.injury import Motion
 from muster_sim.failures.registry import Failures
+from muster_sim.models import MODELS
 from muster_sim.requests import Grip, Obstruct, Request, Sit
 from muster_sim.scene.beams import Beams
 from muster_sim.scene.constraints import Constraints
@@ -55,6 +57,7 @@ from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Contact, Snapshot
 from muster_sim.verdict import Verdict, refusal
 from muster_sim.walking.locomotion import Locomotion
+from muster_sim.walking.policy_file import included_gait
 from muster_sim.walking.policy_link import policy_links
 
 Array = NDArray[np.float64]
@@ -65,9 +68,6 @@ COMMAND_TIMEOUT_S = Setup.command_timeout_s
 UNATTENDED_S = 3.0
 """[s] without a command after which the body itself sets down what it holds: its software is gone,
 or has no use for it, and others must be able to take it."""
-POLICY_LIMIT = np.array([1.0, 0.6, 1.0])
-"""vx, vy [m/s] and turning rate [rad/s] that may be asked of the policy: within what it was
-trained for."""
 DOCK_M = 0.5
 """From a dock's middle, within which a robot has contact."""
 FALLEN_TILT = 0.5
@@ -80,7 +80,6 @@ START_JITTER_RAD = 0.02
 """Of each joint, drawn from the seed: identical robots would do identical things."""
 BATTERY_TICKS = 5
 """Between two looks at the batteries: they change slowly."""
-STEP_TIMES = PHYSICS_STEP_S * np.arange(STEPS_PER_TICK)[:, np.newaxis, np.newaxis]
 
 
 class World:
@@ -95,12 +94,18 @@ class World:
     ticks_per_second = round(1.0 / TICK_S)
 
     def __init__(self, setup: Setup) -> None:
+        self._steps = max(
+            (physics_steps(MODELS[one.model], one.gait) for one in setup.robots),
+            default=STEPS_PER_TICK,
+        )
+        self._step_s = TICK_S / self._steps
+        self._step_times = self._step_s * np.arange(self._steps)[:, np.newaxis, np.newaxis]
         client = open_window() if setup.with_window else pybullet.connect(pybullet.DIRECT)
         self._client = client
         self._end = weakref.finalize(self, pybullet.disconnect, physicsClientId=client)
         pybullet.setGravity(0.0, 0.0, -GRAVITY, physicsClientId=client)
         pybullet.setPhysicsEngineParameter(
-            fixedTimeStep=PHYSICS_STEP_S,
+            fixedTimeStep=self._step_s,
             numSolverIterations=10,
             deterministicOverlappingPairs=1,
             physicsClientId=client,
@@ -154,7 +159,11 @@ class World:
         self._fence()
         places = [setup.world.places[name] for name in setup.world.docks()]
         self._docks = np.array([(dock.x, dock.y) for dock in places]).reshape(-1, 2)
-        self._gains = np.array([model.walking_gain for model in self.robots.models])
+        pairs = zip(self.robots.gaits, self.robots.models, strict=True)
+        gaits = [gait or included_gait(model) for gait, model in pairs]
+        self._gains = np.array([gait.tracking for gait in gaits])
+        self._most_commands = np.array([gait.max_command for gait in gaits])
+        self._stiff = [at for at in self.robots.dynamic.tolist() if self.robots.gaits[at]]
         self._energy = np.zeros(count)
         self._ticks = 0
         self._commands = np.zeros((count, 3))
@@ -320,7 +329,7 @@ class World:
             if now_s - self._attended_s[robot] > UNATTENDED_S:
                 self._happen(robot, 'sets_down', self._set_down(robot))
         is_told = now_s - self._commanded_s <= self.command_timeout_s
-        most = POLICY_LIMIT * self.locomotion.speed_factor()[:, np.newaxis]
+        most = self._most_commands * self.locomotion.speed_factor()[:, np.newaxis]
         asked = np.minimum(self._commands / self._gains, most)
         asked = np.maximum(asked, -most, out=asked)
         asked *= is_told[:, np.newaxis]
@@ -333,7 +342,7 @@ class World:
         if len(self.robots.dynamic):
             power[self.robots.dynamic], motion = self._drive(asked, sensed)
         elif self.hands.is_busy or self.beams.holders:
-            for _ in range(STEPS_PER_TICK):
+            for _ in range(self._steps):
                 pybullet.stepSimulation(physicsClientId=self._client)
         self._verdicts += self.failures.tick(motion)
         for injury in self.failures.end():
@@ -385,7 +394,8 @@ class World:
         everybody moved.
 
         The joint controllers are springs and dampers. Bullet has the dampers; the springs' torques
-        are computed here for all steps at once, of angles that go on as they do now.
+        are computed here for all steps at once, of angles that go on as they do now. That is
+        unstable with stiff joints, so a robot with its own gait file is read before every step.
         """
         robots, client, injuries = self.robots, self._client, self.failures.injuries
         answers = self.locomotion.targets(asked, sensed)
@@ -404,15 +414,24 @@ class World:
                     stiffness[robot] = 0.0
         braking = robots.damping * robots.speeds
         demanded = stiffness * (targets - robots.angles) - braking
-        demanded = demanded - STEP_TIMES * (stiffness * robots.speeds)
+        demanded = demanded - self._step_times * (stiffness * robots.speeds)
         for robot, lag in self.locomotion.lags():
             if robot not in led:
-                demanded[:, robot] += stiffness[robot] * lag
+                demanded[:, robot] += stiffness[robot] * lag.repeat(self._steps // len(lag), 0)
         torque = np.minimum(demanded, limit)
         torque = np.maximum(torque, -limit, out=torque)
-        for efforts in (torque + braking)[:, robots.rows].tolist():
-            robots.apply(efforts)
-            self.failures.before_step()
+        efforts = torque + braking
+        for step in range(self._steps):
+            for robot in self._stiff if step else ():
+                angles, speeds = robots.read_joints(robot)
+                expected = robots.angles[robot] + self._step_times[step, 0] * robots.speeds[robot]
+                damper = robots.damping[robot] * speeds
+                demanded[step, robot] += stiffness[robot] * (expected - angles)
+                demanded[step, robot] += braking[robot] - damper
+                torque[step, robot] = demanded[step, robot].clip(-limit[robot], limit[robot])
+                efforts[step, robot] = torque[step, robot] + damper
+            robots.apply(efforts[step, robots.rows].tolist())
+            self.failures.before_step(self._step_s)
             pybullet.stepSimulation(physicsClientId=client)
         before = robots.turn @ robots.velocity[:, :, np.newaxis]
         robots.read()

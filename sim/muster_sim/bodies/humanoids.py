@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import tempfile
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -63,8 +64,12 @@ class Humanoids:
     ) -> None:
         self._client = client
         self._ground = ground
-        self.models = [MODELS[robot.model] for robot in robots]
-        policies = [PolicyFile.of(model) for model in self.models]
+        self.gaits = [robot.gait for robot in robots]
+        policies = [PolicyFile.of(MODELS[robot.model], robot.gait) for robot in robots]
+        self.models = [
+            _standing_in(policy, MODELS[robot.model]) if robot.gait else MODELS[robot.model]
+            for robot, policy in zip(robots, policies, strict=True)
+        ]
         self.joint_names = [policy.joint_names for policy in policies]
         self.dynamic = np.flatnonzero([robot.tier == 'dynamic' for robot in robots])
         self.kinematic = np.flatnonzero([robot.tier == 'kinematic' for robot in robots])
@@ -160,6 +165,14 @@ class Humanoids:
         self.rotation_rate[rows] = moves[:, 1]
         # The centre of mass goes round the origin of the link.
         self.velocity[rows] = moves[:, 0] - (moves[:, np.newaxis, 1] @ self._lever)[:, 0]
+
+    def read_joints(self, robot: int) -> tuple[Array, Array]:
+        """A dynamic robot's joint angles and speeds at this moment, between two calls of `read`."""
+        states = pybullet.getJointStates(
+            self.bodies[robot], self.skeleton(robot).joints, physicsClientId=self._client
+        )
+        angles, speeds, _, _ = zip(*states, strict=True)
+        return np.array(angles), np.array(speeds)
 
     def put(self, rows: NDArray[np.int64], points: Array) -> None:
         """Have kinematic robots stand at points (k, 2)."""
@@ -264,6 +277,23 @@ def _borne(points: Iterable[tuple[Any, ...]], feet: tuple[int, int]) -> tuple[fl
             force[point[3]] += abs(point[7][2]) * point[9]
     left, right = feet
     return force[left], force[right]
+
+
+def _standing_in(policy: PolicyFile, model: RobotModel) -> RobotModel:
+    """The model with the start height at which its feet reach the floor in another posture."""
+    client = pybullet.connect(pybullet.DIRECT)
+    try:
+        body = _load(client, model, (0.0, 0.0, 0.0), 0.0, with_meshes=False)
+        skeleton = Skeleton.of(client, body, model, policy.joint_names)
+        lowest = []
+        for posture in (PolicyFile.of(model).posture, policy.posture):
+            for joint, angle in zip(skeleton.joints, posture, strict=True):
+                pybullet.resetJointState(body, joint, angle, physicsClientId=client)
+            boxes = (pybullet.getAABB(body, f, physicsClientId=client) for f in skeleton.feet)
+            lowest.append(min(low[2] for low, _ in boxes))
+    finally:
+        pybullet.disconnect(physicsClientId=client)
+    return replace(model, start_height=model.start_height + lowest[0] - lowest[1])
 
 
 def _load(

@@ -11,11 +11,14 @@ slow enough to be computed once a tick (world.py).
 
 from __future__ import annotations
 
+import math
+
 import numpy as np
 import pybullet
 
+from muster.runtime.files.gait_file import GaitFile
 from muster_sim import rotations
-from muster_sim.bodies.robot_model import RobotModel
+from muster_sim.bodies.robot_model import PHYSICS_STEP_S, STEPS_PER_TICK, RobotModel
 from muster_sim.bodies.skeleton import Skeleton
 from muster_sim.scene.scenery import ROBOT, STATIC
 from muster_sim.walking.policy_file import PolicyFile
@@ -27,6 +30,19 @@ OWN_GROUPS = tuple(1 << bit for bit in range(4, 31))
 some hundred pairs of its links in every step."""
 CROWD = 8
 """Collision group of all robots for which there is none left: Bullet has 32."""
+STABLE_RATIO = 0.7
+"""The largest share of its speed that a joint's controller may take away in one physics step."""
+
+
+def physics_steps(model: RobotModel, gait: GaitFile | None) -> int:
+    """The steps per tick with which a robot's joints are stable: a multiple of `STEPS_PER_TICK`."""
+    if gait is None:
+        return STEPS_PER_TICK
+    policy = PolicyFile.of(model, gait)
+    rotors = [model.joints[name].armature * model.armature_scale for name in policy.joint_names]
+    damping = np.array(policy.damping) + np.array(policy.stiffness) * PHYSICS_STEP_S / 2.0
+    ratio = float(np.max(damping * PHYSICS_STEP_S / rotors))
+    return STEPS_PER_TICK * max(2, math.ceil(ratio / STABLE_RATIO))
 
 
 def prepare_joints(

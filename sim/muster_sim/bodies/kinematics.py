@@ -25,7 +25,7 @@ from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.bodies.robot_model import TICK_S
 from muster_sim.simulation_setup import RobotStart, Setup
 from muster_sim.walking.gait import Gait, record_gait
-from muster_sim.walking.walking_policy import GAIT_HZ
+from muster_sim.walking.policy_file import GAIT_HZ
 
 Array = NDArray[np.float64]
 

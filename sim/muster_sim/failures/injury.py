@@ -97,7 +97,7 @@ class Injury(abc.ABC):
     def impair(self, injuries: Injuries) -> None:  # noqa: B027 (some are over at once)
         """Write down what it changes. Called again whenever any failure begins or ends."""
 
-    def before_step(self) -> None:  # noqa: B027 (few need it)
+    def before_step(self, step_s: float) -> None:  # noqa: B027 (few need it)
         """Called before every physics step while it is watched: forces last for one."""
 
     @abc.abstractmethod

@@ -11,11 +11,10 @@ from collections.abc import Mapping
 import numpy as np
 
 from muster.runtime.faults.failures import Failure
-from muster_sim.bodies.robot_model import PHYSICS_STEP_S
 from muster_sim.failures.injury import Bodies, Injury, Motion
 
-PUSH_STEPS = round(0.1 / PHYSICS_STEP_S)
-"""Of the physics, over which the impulse acts: 0.1 s."""
+PUSH_S = 0.1
+"""[s] over which the impulse acts."""
 BITE = 0.4
 """A push has bitten when the body gained this share of impulse / mass; its feet take some of
 it."""
@@ -34,11 +33,12 @@ class Push(Injury):
         self._gain = 0.0
         self._steps = 0
 
-    def before_step(self) -> None:
-        if self._steps <= PUSH_STEPS:
+    def before_step(self, step_s: float) -> None:
+        steps = round(PUSH_S / step_s)
+        if self._steps <= steps:
             self._gain = max(self._gain, self._speed() - self._speed_before)
-        if self._steps < PUSH_STEPS:
-            force = self.severity / (PUSH_STEPS * PHYSICS_STEP_S)
+        if self._steps < steps:
+            force = self.severity / (steps * step_s)
             self.bodies.robots.push(self.robot, self._along * force)
         self._steps += 1
 

@@ -139,13 +139,13 @@ class Failures:
                     injury.compare(truth, shown)
         return shown
 
-    def before_step(self) -> None:
+    def before_step(self, step_s: float) -> None:
         """To be called before every physics step."""
         for robot in np.flatnonzero(self.injuries.load_n).tolist():
             weight = np.array((0.0, 0.0, -self.injuries.load_n[robot]))
             self._bodies.robots.push(robot, weight, LOAD_AT)
         for injury in self._watched.values():
-            injury.before_step()
+            injury.before_step(step_s)
 
     def tick(self, motion: Motion) -> list[tuple[int, Verdict]]:
         """Go on by one tick; returns the verdicts that are due, with their request numbers."""

@@ -21,7 +21,7 @@ from numpy.typing import NDArray
 from muster.runtime.files.world_file import World
 from muster_sim.bodies.battery import PowerModel
 from muster_sim.simulation_setup import RobotStart, Setup
-from muster_sim.walking.walking_policy import GAIT_HZ
+from muster_sim.walking.policy_file import GAIT_HZ
 
 Array = NDArray[np.float64]
 

@@ -37,7 +37,7 @@ class Locomotion:
         self._past: deque[Array] = deque(maxlen=MOST_LATE_TICKS + 1)
         self._groups: list[tuple[NDArray[np.int64], slice | NDArray[np.int64], WalkingPolicy]] = []
         self._ladders: list[WalkingLadder | OnboardNetwork] = []
-        self._onboard: dict[int, OnboardNetwork] = {}
+        self._onboard: dict[int, tuple[WalkingPolicy, OnboardNetwork]] = {}
         for number in dict.fromkeys(models):
             rows = simulated[np.array(models) == number]
             model = robots.models[rows[0]]
@@ -48,20 +48,24 @@ class Locomotion:
             chosen = slice(None) if len(rows) == len(robots) else rows
             self._groups.append((rows, chosen, policy))
         for robot in links:
-            policy, rows = WalkingPolicy(robots.models[robot], 1), np.array([robot])
-            policy.network = self._onboard[robot] = OnboardNetwork(robot, policy.shape, computers)
+            policy = WalkingPolicy(robots.models[robot], 1, robots.gaits[robot])
+            rows = np.array([robot])
+            policy.network = OnboardNetwork(robot, policy.shape, computers, policy.gait.ticks)
+            self._onboard[robot] = policy, policy.network
             self._ladders.append(policy.network)
             self._groups.append((rows, rows, policy))
 
     def await_policy_processes(self) -> None:
         """Wait for the robots' own processes; ConfigurationError if one cannot be used."""
-        for network in self._onboard.values():
+        for _, network in self._onboard.values():
             network.await_process()
 
     def lags(self) -> Iterator[tuple[int, Array]]:
         """For each robot with its own process, (steps, joints) [rad] by which the targets in this
         tick's physics steps differ from those at its end."""
-        return ((robot, network.lag) for robot, network in self._onboard.items())
+        for robot, (policy, network) in self._onboard.items():
+            offsets = policy.offsets(network.steps)
+            yield robot, offsets - offsets[-1]
 
     @property
     def policies(self) -> tuple[WalkingPolicy, ...]:
@@ -89,7 +93,7 @@ class Locomotion:
     def restart(self, robot: int) -> None:
         """Forget what a robot was doing, as after a fall."""
         if robot in self._onboard:
-            self._onboard[robot].restart()
+            self._onboard[robot][1].restart()
         for rows, _, policy in self._groups:
             for row in np.flatnonzero(rows == robot).tolist():
                 policy.restart(row)
@@ -105,6 +109,7 @@ class Locomotion:
                 sensed['gravity'][rows],
                 sensed['angles'][rows],
                 sensed['speeds'][rows],
+                self._robots.velocity[rows],
             )
         self._past.append(targets)
         return targets

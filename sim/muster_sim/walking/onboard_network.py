@@ -20,7 +20,6 @@ from muster.core.types import ConfigurationError
 from muster.models.selection.governor import Change
 from muster_sim.bodies.computers import Computers
 from muster_sim.bodies.robot_model import PHYSICS_STEP_S, STEPS_PER_TICK
-from muster_sim.walking.walking_policy import ACTION_SCALE
 
 Array = NDArray[np.float64]
 
@@ -35,21 +34,27 @@ class OnboardNetwork:
     Parameters
     ----------
     shape : the sizes of an observation and of an action.
+    period_ticks : between two observations.
     """
 
-    def __init__(self, robot: int, shape: tuple[int, int], computers: Computers) -> None:
+    def __init__(
+        self, robot: int, shape: tuple[int, int], computers: Computers, period_ticks: int = 1
+    ) -> None:
         self.speed_factor: Array = np.ones(1)
         self.changes: list[tuple[int, Change]] = []
         self._robot = robot
         self._features, self._joints = shape
         self._link = computers.policy_links[robot]
         self._reason = ''
-        self.lag: Array = np.zeros((STEPS_PER_TICK, self._joints))
-        """[rad] the targets in each step of this tick, minus those at its end."""
+        self._period_ticks = period_ticks
+        self.steps: Array = np.zeros((STEPS_PER_TICK, self._joints))
+        """The actions that the joints have in each physics step of this tick."""
         self.restart()
 
     def restart(self) -> None:
-        """Forget the last actions, as after a fall."""
+        """Forget the last actions and a recurrent policy's state, as after a fall."""
+        self._ticks = 0
+        self._is_first = True
         self._applied: Array = np.zeros(self._joints)
         self._coming: Array | None = None
         self._steps_left = 0
@@ -58,7 +63,7 @@ class OnboardNetwork:
     def await_process(self) -> None:
         """Wait for a first reply. ConfigurationError if none comes, or it does not fit."""
         link, deadline = self._link, time.monotonic() + START_S
-        while link.exchange(np.zeros(self._features, np.float32)) is None:
+        while link.exchange(np.zeros(self._features, np.float32), True) is None:
             if time.monotonic() > deadline:
                 raise ConfigurationError(
                     f'{link.robot} has walks_by, but its policy process did not reply within '
@@ -70,20 +75,22 @@ class OnboardNetwork:
         if link.latest.error or count not in (0, self._joints):
             raise ConfigurationError(
                 f'walks_by of {link.robot} must name a ladder from {self._features} observations '
-                f'to {self._joints} actions: {link.latest.error or f"it gives {count}"}'
+                f'to {self._joints} actions, or its `gait` file must describe that ladder: '
+                f'{link.latest.error or f"it gives {count}"}'
             )
 
     def answer(self, observation: NDArray[np.float32]) -> Array:
         """(1, joints) the actions that the joints have at the end of this tick."""
         self._arrive()
-        if self._coming is None:
+        if self._coming is None and self._ticks % self._period_ticks == 0:
             self._request(observation)
+        self._ticks += 1
         steps = []
         for _ in range(STEPS_PER_TICK):
             self._arrive()
             steps.append(self._applied)
             self._steps_left -= 1
-        self.lag = ACTION_SCALE * (np.array(steps) - self._applied)
+        self.steps = np.array(steps)
         return self._applied[np.newaxis].copy()
 
     def handicaps(self) -> tuple[tuple[int, Handicap], ...]:
@@ -97,11 +104,12 @@ class OnboardNetwork:
 
     def _request(self, observation: NDArray[np.float32]) -> None:
         """No reply: the joints keep their targets. No output: they get the posture."""
-        exchanged = self._link.exchange(observation)
+        exchanged = self._link.exchange(observation, self._is_first)
         if exchanged is None:
             self.speed_factor[0], self._reason = 0.0, 'its policy process does not reply'
             return
         reply, latency_s = exchanged
+        self._is_first = False
         fits = len(reply.actions) == self._joints
         self._coming = np.array(reply.actions) if fits else np.zeros(self._joints)
         self._steps_left = round(latency_s / PHYSICS_STEP_S)

@@ -17,7 +17,7 @@ import psutil
 from numpy.typing import NDArray
 
 from muster_sim.simulation_setup import RobotStart
-from muster_sim.walking.policy_messages import PACKET_BYTES, PolicyReply, peer_of
+from muster_sim.walking.policy_messages import PACKET_BYTES, PolicyReply, PolicyRequest, peer_of
 from muster_sim.walking.starvation import Starvation
 
 REPLY_S = 0.5
@@ -45,8 +45,11 @@ class PolicyLink:
     def __deepcopy__(self, memo: object) -> PolicyLink:
         return self
 
-    def exchange(self, observation: NDArray[np.float32]) -> tuple[PolicyReply, float] | None:
+    def exchange(
+        self, observation: NDArray[np.float32], is_first: bool = False
+    ) -> tuple[PolicyReply, float] | None:
         """The reply and its latency [s]; None while the process is absent or hangs."""
+        request = msgspec.msgpack.encode(PolicyRequest(observation.tobytes(), is_first))
         try:
             connection = self._socket or self._connect()
             if self._is_overdue:
@@ -54,7 +57,7 @@ class PolicyLink:
                 connection.recv(PACKET_BYTES)  # the reply to an observation that is long past
             connection.settimeout(REPLY_S)
             began_at, self._is_overdue = time.monotonic(), True
-            connection.send(observation.tobytes())
+            connection.send(request)
             reply = msgspec.msgpack.decode(connection.recv(PACKET_BYTES), type=PolicyReply)
         except (TimeoutError, BlockingIOError):
             return None

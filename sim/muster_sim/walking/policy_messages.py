@@ -3,8 +3,8 @@
 
 """The protocol between the simulator and a robot's own policy process.
 
-It stands in for a robot's joint bus: one local socket, on which the simulator sends an observation
-as float32 values and the process returns one `PolicyReply`.
+It stands in for a robot's joint bus: one local socket, on which the simulator sends a
+`PolicyRequest` and the process returns one `PolicyReply`.
 """
 
 from __future__ import annotations
@@ -18,6 +18,15 @@ import msgspec
 from muster.models.selection.governor import Change
 
 PACKET_BYTES = 65536
+
+
+class PolicyRequest(msgspec.Struct, frozen=True):
+    """One observation."""
+
+    observation: bytes
+    """Its values as float32."""
+    is_first: bool = False
+    """The robot has just been stood up, so a recurrent policy starts from zeros."""
 
 
 class PolicyReply(msgspec.Struct, frozen=True):

@@ -25,7 +25,13 @@ from muster.models.rollout.managed_ladder import ManagedLadder
 from muster.models.selection.governor import Change
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
-from muster_sim.walking.policy_messages import PACKET_BYTES, PolicyReply, peer_of, policy_address
+from muster_sim.walking.policy_messages import (
+    PACKET_BYTES,
+    PolicyReply,
+    PolicyRequest,
+    peer_of,
+    policy_address,
+)
 
 IDLE_S = 0.03
 """[s] without an observation after which the last one is used again: more than a tick."""
@@ -60,12 +66,17 @@ def _serve(connection: socket.socket, ladder: ManagedLadder, changes: list[Chang
 
     The ladder measures the age of its last good output in wall time. While the physics is slow or
     paused, the loop therefore goes on with the last observation, as it would on a real joint bus.
+    A recurrent ladder waits instead, because every request advances its state.
     """
     while packet := connection.recv(PACKET_BYTES):
-        connection.send(msgspec.msgpack.encode(_reply(ladder, packet, changes)))
+        request = msgspec.msgpack.decode(packet, type=PolicyRequest)
+        if request.is_first:
+            ladder.reset()
+        connection.send(msgspec.msgpack.encode(_reply(ladder, request.observation, changes)))
         changes.clear()
-        while not select.select([connection], [], [], IDLE_S)[0]:
-            _reply(ladder, packet, changes)
+        idle_s = None if ladder.file.state else max(IDLE_S, 1.5 * ladder.file.period_s)
+        while not select.select([connection], [], [], idle_s)[0]:
+            _reply(ladder, request.observation, changes)
 
 
 def _reply(ladder: ManagedLadder, packet: bytes, changes: list[Change]) -> PolicyReply:

@@ -4,9 +4,8 @@
 """The trained policy that makes humanoids walk by velocity command, evaluated for the whole team
 at once.
 
-It observes a robot's rotation, gravity, joints, its own last action and the phase of the gait, 50
-times a second, and answers with a target angle for each joint. The network belongs to the package
-`holosoma-inference`.
+A gait file says what it observes and what its actions mean. The included networks belong to the
+package `holosoma-inference`.
 """
 
 from __future__ import annotations
@@ -17,19 +16,12 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
-from muster_sim.bodies.robot_model import TICK_S, RobotModel
-from muster_sim.walking.policy_file import PolicyFile, open_network
+from muster.runtime.files.gait_file import GaitFile
+from muster_sim.bodies.robot_model import RobotModel
+from muster_sim.walking.observer import Observer
+from muster_sim.walking.policy_file import PolicyFile, included_gait, open_network
 
 Array = NDArray[np.float64]
-
-ACTION_SCALE = 0.25
-"""[rad] of joint angle per unit of the network's output."""
-GAIT_HZ = 1.0
-"""Full cycles (one step with each foot) a second."""
-STILL = 0.02
-"""Commands smaller than this in every component mean: stand."""
-STANDING_PHASES = (np.pi, np.pi)
-STARTING_PHASES = (0.0, np.pi)
 
 
 class Network(Protocol):
@@ -41,31 +33,47 @@ class Network(Protocol):
 
 
 class WalkingPolicy:
-    """Turns velocity commands into joint targets for `robots` robots of one model."""
+    """Turns velocity commands into joint targets for `robots` robots of one model.
 
-    def __init__(self, model: RobotModel, robots: int) -> None:
-        self._posture = np.array(PolicyFile.of(model).posture)
-        joints = len(self._posture)
-        features = 3 * joints + 13
-        self.shape = features, joints
+    With a `gait` of the user's, the caller must set `network`.
+    """
+
+    network: Network
+
+    def __init__(self, model: RobotModel, robots: int, gait: GaitFile | None = None) -> None:
+        joints = PolicyFile.of(model, gait)
+        self.gait = gait or included_gait(model)
+        self._posture = np.array(joints.posture)
+        driven = self.gait.driven
+        self._driven = np.array([joints.joint_names.index(one.name) for one in driven])
+        self._observed = np.array([joints.joint_names.index(j.name) for j in self.gait.observed])
+        scales = (one.action_scale for one in driven)
+        self._scales = np.array([self.gait.action_scale if s is None else s for s in scales])
+        self._observer = Observer(self.gait, robots)
+        self.shape = self._observer.size, len(driven)
         """Of what the network is asked and what it answers, for one robot."""
-        self.network: Network = _FullNetwork(model, robots, self.shape)
-        self._observation = np.zeros((robots, features), np.float32)
-        self._model = model
-        self._action = np.zeros((robots, joints))
-        self._phases = np.tile(STANDING_PHASES, (robots, 1))
-        self._walks = np.zeros(robots, bool)
+        if gait is None:
+            self.network = _FullNetwork(model, robots, self.shape)
+        self._observation = np.zeros((robots, self._observer.size), np.float32)
+        self._action = np.zeros((robots, len(driven)))
+        self._ticks = 0
 
     def restart(self, robot: int) -> None:
         """Forget what a robot was doing, as after a fall."""
         self._action[robot] = 0.0
-        self._phases[robot] = STANDING_PHASES
-        self._walks[robot] = False
+        self._observer.restart(robot)
+        self._ticks = 0
 
     def step(
-        self, commands: Array, rotation_rate: Array, gravity: Array, angles: Array, speeds: Array
+        self,
+        commands: Array,
+        rotation_rate: Array,
+        gravity: Array,
+        angles: Array,
+        speeds: Array,
+        velocity: Array | None = None,
     ) -> Array:
-        """Joint targets for the next period.
+        """Joint targets for the next tick.
 
         Parameters
         ----------
@@ -73,34 +81,39 @@ class WalkingPolicy:
         rotation_rate : (n, 3) [rad/s] in the body frames.
         gravity : (n, 3) direction of gravity in the body frames.
         angles, speeds : (n, joints) [rad], [rad/s].
+        velocity : (n, 3) [m/s] in the body frames; the included policies do not observe it.
 
         Returns
         -------
         targets : (n, joints) [rad].
         """
-        model = self._model
-        self._advance_gait(np.abs(commands).max(axis=1) > STILL)
-        parts = (
-            self._action,
-            rotation_rate * model.angular_velocity_scale,
-            commands[:, 2:],
-            commands[:, :2],
-            np.cos(self._phases),
-            angles - self._posture,
-            speeds * model.joint_velocity_scale,
-            gravity,
-            np.sin(self._phases),
-        )
-        np.concatenate(parts, axis=1, out=self._observation, casting='same_kind')
-        self._action = self.network.answer(self._observation)
-        return self._posture + ACTION_SCALE * self._action
+        if self._ticks % self.gait.ticks == 0:
+            observed = angles.take(self._observed, axis=1)
+            self._observation = self._observer.observe(
+                {
+                    'base_lin_vel': np.zeros_like(commands) if velocity is None else velocity,
+                    'base_ang_vel': rotation_rate,
+                    'projected_gravity': gravity,
+                    'velocity_commands': commands,
+                    'joint_pos': observed,
+                    'joint_pos_rel': observed - self._posture[self._observed],
+                    'joint_vel': speeds.take(self._observed, axis=1),
+                    'last_action': self._action,
+                }
+            )
+        self._ticks += 1
+        self._action = self._clipped(self.network.answer(self._observation))
+        return self._posture + self.offsets(self._action)
 
-    def _advance_gait(self, walks: NDArray[np.bool_]) -> None:
-        self._phases += 2.0 * np.pi * GAIT_HZ * TICK_S
-        self._phases = np.where(self._phases > np.pi, self._phases - 2.0 * np.pi, self._phases)
-        self._phases[walks & ~self._walks] = STARTING_PHASES
-        self._phases[~walks] = STANDING_PHASES
-        self._walks = walks
+    def offsets(self, actions: Array) -> Array:
+        """(n, joints) [rad] from the posture, for actions (n, driven joints)."""
+        offsets = np.zeros((len(actions), len(self._posture)))
+        offsets[:, self._driven] = self._scales * self._clipped(actions)
+        return offsets
+
+    def _clipped(self, actions: Array) -> Array:
+        most = self.gait.action_clip
+        return actions if most is None else actions.clip(-most, most)
 
 
 class _FullNetwork:

@@ -16,6 +16,7 @@ from typing import Any
 
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
+from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.health_file import read_health
 from muster.runtime.files.scenario_file import Scenario, read_scenario
 from muster.runtime.files.share import find_config
@@ -31,6 +32,7 @@ from muster.sites.world_checks import BAD_NUMBER, PREVENT_RUN, Finding, Severity
 KINDS = {
     'scenario': {'tasks', 'time_limit_s', 'faults'},
     'team': {'robots', 'skills', 'team', 'world'},
+    'gait': {'joints', 'observations'},
 }
 """Fields by which a file is recognised."""
 REPORTED_BY_READERS = {'place_blocked': ', but there is ', 'dock_in_zone': ': the dock '}
@@ -43,7 +45,7 @@ class FileReport:
 
     file: str
     kind: str
-    """scenario, team, or the name of a site format; empty if the file cannot be read."""
+    """scenario, team, gait, or the name of a site format; empty if the file cannot be read."""
     findings: tuple[Finding, ...]
 
     def count(self, severity: Severity) -> int:
@@ -73,6 +75,8 @@ def _check(path: Path, options: dict[str, Any]) -> FileReport:
             _check_scenario(path, findings)
         elif kind == 'team':
             _check_team(path, findings)
+        elif kind == 'gait':
+            read_yaml(path, GaitFile)
         else:
             site = load_site(path, **options)
             kind = site.format
@@ -139,6 +143,12 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
     if any(finding.rule == BAD_NUMBER for finding in findings):
         return
     findings += _in(path, check_team(team, world))
+    for name in dict.fromkeys(robot.gait for robot in team.robots if robot.gait):
+        gait_file = find_config(name, 'gaits', beside=path.parent)
+        try:
+            read_yaml(gait_file, GaitFile)
+        except ConfigurationError as error:
+            findings += _invalid(gait_file, error)
     try:
         team, world = read_team(path)
         health = find_config(team.health, 'health', beside=path.parent)

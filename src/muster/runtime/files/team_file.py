@@ -122,12 +122,20 @@ class RobotEntry(MemberEntry):
     """How its body is simulated: on its own feet, or as a base that follows its commands."""
     walks_by: str = ''
     """In a simulation, the ladder that its own process walks by; empty: the simulator's."""
+    gait: str = ''
+    """The gait file of that ladder; empty: it has the interface of the simulator's policy."""
     ladders: tuple[str, ...] | None = None
     """Ladder files that its inference node serves; left out, the team's."""
     max_speed: float | None = Field(default=None, ge=0.1, le=10, allow_inf_nan=False)
     """[m/s] that no command of any skill exceeds."""
     walking_states: tuple[Annotated[int, Field(ge=0)], ...] = ()
     """Further ids of a real G1's state machine in which it follows velocity commands."""
+
+    @model_validator(mode='after')
+    def _gait_has_ladder(self) -> RobotEntry:
+        if self.gait and not self.walks_by:
+            raise ValueError('has a gait, but no policy; name its ladder file in `walks_by`')
+        return self
 
     @property
     def own_motion(self) -> dict[str, float]:

@@ -77,6 +77,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         **_NO_ADDRESSES,
         'model': _NO_PHYSICS,
         'walks_by': "muster's own navigator walks",
+        'gait': _NO_PHYSICS,
         'ladders': _NO_MODELS,
         'tier': _NO_PHYSICS,
         'walking_states': 'bodies have no firmware',
