@@ -6,14 +6,19 @@
 from __future__ import annotations
 
 from itertools import combinations
+from pathlib import Path
 
 from muster.core.types import ConfigurationError, separation
+from muster.models.serving.ladder_file import LadderFile
 from muster.runtime.files.floor import floor_of
-from muster.runtime.files.gait_file import read_gait
+from muster.runtime.files.gait_file import GaitFile, read_gait
 from muster.runtime.files.share import find_config
-from muster.runtime.files.team_file import read_team
+from muster.runtime.files.team_file import RobotEntry, read_team
 from muster.runtime.files.world_file import read_world
+from muster.runtime.files.yaml_file import read_yaml
+from muster_sim.models import MODELS
 from muster_sim.simulation_setup import RobotStart, Setup
+from muster_sim.walking.policy_file import PolicyFile
 from muster_sim.walking.policy_messages import policy_address
 
 ROOM_M = 0.4
@@ -70,7 +75,8 @@ def read_setup(
                 described.motion_of(robot).charge_w,
                 robot.level,
                 policy_address(robot.name) if robot.walks_by else '',
-                read_gait(robot.gait, team_file.parent) if robot.gait else None,
+                _gait_of(robot, team_file) if robot.gait else None,
+                _ladder_name(robot.walks_by, team_file) if robot.walks_by else '',
             )
             for robot in described.robots
         ),
@@ -80,3 +86,16 @@ def read_setup(
         with_window=with_window,
         command_timeout_s=described.coordination.command_timeout_s,
     )
+
+
+def _gait_of(robot: RobotEntry, team_file: Path) -> GaitFile:
+    gait = read_gait(robot.gait, team_file.parent)
+    try:
+        PolicyFile.of(MODELS[robot.model], gait)
+    except ConfigurationError as error:
+        raise ConfigurationError(f'{robot.gait}, for {robot.name}: {error}') from error
+    return gait
+
+
+def _ladder_name(walks_by: str, team_file: Path) -> str:
+    return read_yaml(find_config(walks_by, 'ladders', team_file.parent), LadderFile).ladder

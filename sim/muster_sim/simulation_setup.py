@@ -41,6 +41,8 @@ class RobotStart:
     process's latency is real, so runs with one are not reproducible."""
     gait: GaitFile | None = None
     """The interface of that process's policy; None: that of the model's included policy."""
+    ladder: str = ''
+    """The name of that process's ladder, for events."""
 
     def __post_init__(self) -> None:
         if self.gait is not None and not self.policy_address:

@@ -12,7 +12,14 @@ from pydantic import BaseModel
 
 from muster.models.serving import ladder_file
 from muster.runtime.configure import coordinator_config
-from muster.runtime.files import health_file, scenario_file, site_entries, team_file, world_file
+from muster.runtime.files import (
+    gait_file,
+    health_file,
+    scenario_file,
+    site_entries,
+    team_file,
+    world_file,
+)
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.scenarios.campaigns import campaign_file
@@ -58,6 +65,10 @@ MODELS: dict[str, type[BaseModel]] = {
     'Ladder files': ladder_file.LadderFile,
     'rungs': ladder_file.RungEntry,
     'server': ladder_file.ServerEntry,
+    'Gait files': gait_file.GaitFile,
+    'joints': gait_file.JointEntry,
+    'observations': gait_file.TermEntry,
+    'phase': gait_file.PhaseEntry,
     'Health files': health_file.HealthFile,
     'health faults': health_file.FaultEntry,
     'health modes': health_file.ModeEntry,

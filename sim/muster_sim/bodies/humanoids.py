@@ -167,7 +167,7 @@ class Humanoids:
         self.velocity[rows] = moves[:, 0] - (moves[:, np.newaxis, 1] @ self._lever)[:, 0]
 
     def read_joints(self, robot: int) -> tuple[Array, Array]:
-        """A dynamic robot's joint angles and speeds at this moment, between two calls of `read`."""
+        """A dynamic robot's joint angles and speeds now, between two calls of `read`."""
         states = pybullet.getJointStates(
             self.bodies[robot], self.skeleton(robot).joints, physicsClientId=self._client
         )

@@ -35,7 +35,7 @@ STABLE_RATIO = 0.7
 
 
 def physics_steps(model: RobotModel, gait: GaitFile | None) -> int:
-    """The steps per tick with which a robot's joints are stable: a multiple of `STEPS_PER_TICK`."""
+    """The steps per tick that keep a robot's joints stable: a multiple of `STEPS_PER_TICK`."""
     if gait is None:
         return STEPS_PER_TICK
     policy = PolicyFile.of(model, gait)

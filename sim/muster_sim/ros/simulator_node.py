@@ -90,7 +90,7 @@ class SimulatorNode(BaseNode):
         for event in frame.events:
             if event.change is not None:
                 robot = self._setup.robots[event.robot]
-                ladder = MODELS[robot.model].ladder.name
+                ladder = robot.ladder or MODELS[robot.model].ladder.name
                 self._model_news.tell(robot.name, ladder, event.change, stamp(event.time_s))
         if self.cameras is not None:
             self.cameras.frame(frame.snapshot)

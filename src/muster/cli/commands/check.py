@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 @import_options
 @json_option
 def check(files: tuple[Path, ...], strict: bool, as_json: bool, **options: Any) -> None:
-    """Find what cannot work in team, world and scenario files.
+    """Find what cannot work in team, world, scenario and gait files.
 
     Each of FILES is checked with the files that it names, and may also be any file that `muster
     import` reads. Nothing is started. The checks find lanes through walls, openings narrower than
