@@ -4,7 +4,8 @@
 """One attempt at one task, from its start to its outcome (no ROS in here).
 
 Each step asks, in this order: was it told to stop, may it still work, can the body work, and only
-then the skill. The body's command is zero whenever the answer ends the attempt.
+then the skill. The body's command is zero, and no joint is commanded, whenever the answer ends the
+attempt.
 """
 
 from __future__ import annotations
@@ -119,7 +120,7 @@ class Execution:
             return self._end(Outcome.ROBOT_FAILED, body.fault, Trouble.SENSOR_FAILED)
         try:
             step = self._skill.step(body)
-            flaw = _flaw(step)
+            flaw = _flaw(step) or _joint_flaw(step, body)
         except Exception as error:  # foreign code: its faults end the attempt, not the robot
             flaw = f'broke: {type(error).__name__}: {error}'
         if flaw:
@@ -166,4 +167,19 @@ def _flaw(step: object) -> str:
         return f'returned the trouble {step.trouble!r}'
     if not (isinstance(step.activity, str) and isinstance(step.detail, str)):
         return f'returned activity {step.activity!r}, detail {step.detail!r}: not texts'
+    if step.wake_s is not None and not 0.0 <= step.wake_s < math.inf:
+        return f'returned wake_s {step.wake_s!r}: not a finite time from now'
+    return ''
+
+
+def _joint_flaw(step: SkillStep, body: BodyView) -> str:
+    """What is wrong with the joint command of a step; empty when nothing is."""
+    command = step.joints
+    if command is None:
+        return ''
+    if command.policy not in body.policies:
+        return f'returned joints for {command.policy!r}: this robot has no such policy'
+    count = len(body.policies[command.policy].entry.joints)
+    if len(command.positions) != count or not all(map(math.isfinite, command.positions)):
+        return f'returned the joint positions {command.positions}: not {count} finite numbers'
     return ''

@@ -276,7 +276,7 @@ class SkillExecutor:
         if execution.cargo is not None:
             self.cargo = (execution.task_id, execution.cargo)
         if step.outcome is not None:
-            self.execution, step = None, replace(step, command=STANDING)
+            self.execution, step = None, replace(step, command=STANDING, joints=None)
         return Output(step, execution, self._access.needs, level)
 
     def _obey_site(

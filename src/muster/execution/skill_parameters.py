@@ -10,17 +10,24 @@ from __future__ import annotations
 
 import json
 import math
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from importlib.metadata import entry_points
 from typing import Any, Literal, get_args
 
+from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.types import ConfigurationError, TaskSpec
+from muster.open_rmf.requests import KEPT
+from muster.open_rmf.work import ZONE
 from muster.runtime.files.call_entry import CallEntry
+from muster.runtime.files.policy_entry import PolicyEntry
 from muster.runtime.files.team_file import SkillEntry
 
 Type = Literal['text', 'number', 'integer', 'boolean', 'place', 'parcel', 'robot', 'any']
 GROUPS = ('muster.piloted_skills', 'muster.skills')
+RESERVED_PARAMETERS = frozenset(('tools', KEPT, ZONE, NOT_PARCELS))
+"""Parameters that muster itself reads or adds."""
+PROMPT = 'prompt'
 _BY_DEFAULT: dict[type, Type] = {bool: 'boolean', int: 'any', float: 'number', str: 'text'}
 
 
@@ -67,6 +74,29 @@ def final_yaw(spec: TaskSpec) -> float | None:
     return None if yaw is None else math.remainder(yaw, math.tau)
 
 
+def given_parameters(spec: TaskSpec, known: Collection[str]) -> dict[str, Any]:
+    """A task's parameters. Raises ConfigurationError if one is neither known nor reserved."""
+    try:
+        given = json.loads(spec.parameters or '{}')
+    except (ValueError, RecursionError) as error:
+        raise ConfigurationError(f'parameters are not JSON: {error}') from error
+    if not isinstance(given, dict):
+        raise ConfigurationError('parameters must be a JSON object of names and values')
+    if unknown := sorted(given.keys() - known - RESERVED_PARAMETERS):
+        names = ', '.join(sorted(known)) or 'none'
+        raise ConfigurationError(
+            f'parameters: {spec.kind} has no {", ".join(unknown)}; it has: {names}'
+        )
+    return given
+
+
+def of_policy(policy: PolicyEntry) -> tuple[Parameter, ...]:
+    """The parameters of a skill that a policy performs."""
+    default = policy.prompt or None
+    prompt = Parameter(PROMPT, 'What to do', default=default, is_required=default is None)
+    return (prompt, YAW) if policy.prompt_input else (YAW,)
+
+
 def declared_parameters(skills: Mapping[str, SkillEntry]) -> dict[str, tuple[Parameter, ...]]:
     """Of a team's skills, by kind. Skills that declare none, or that this computer lacks or cannot
     load, are left out."""
@@ -75,6 +105,8 @@ def declared_parameters(skills: Mapping[str, SkillEntry]) -> dict[str, tuple[Par
     for kind, skill in skills.items():
         if skill.ros is not None:
             found[kind] = _of_call(skill.ros)
+        elif skill.policy is not None:
+            found[kind] = of_policy(skill.policy)
         elif kind in installed:
             try:
                 declared = tuple(installed[kind].load().PARAMETERS)

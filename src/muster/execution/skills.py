@@ -24,6 +24,7 @@ from numpy.typing import NDArray
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution.pilot import STANDING, DockingPilot, Leg
+from muster.execution.policy_link import JointCommand, PolicyLink
 from muster.execution.values import Trouble as Trouble
 from muster.execution.values import Twist2D as Twist2D
 from muster.runtime.files.world_file import World
@@ -130,6 +131,8 @@ class BodyView:
     shut_doors: frozenset[str] = frozenset()
     """The automatic doors that the building reports as not open, and the lifts that do not stand
     open for this robot on its level."""
+    policies: Mapping[str, PolicyLink] = field(default_factory=dict)
+    """The team file's policies that this robot is capable of, by task kind, for `PolicyPlayer`."""
 
 
 @dataclass(frozen=True)
@@ -164,6 +167,10 @@ class SkillStep:
     stops: tuple[Pose2D, ...] = ()
     """The points of `path` that the body must visit, in order, if it is led by another route. The
     last point of `path` always counts."""
+    joints: JointCommand | None = None
+    """Joint positions to publish once. A step with an outcome publishes none."""
+    wake_s: float | None = None
+    """[s] after which the skill wants its next step, if that is sooner than the next period."""
 
 
 class Skill(Protocol):

@@ -29,6 +29,7 @@ class Trouble(enum.IntEnum):
     NO_PILOT = 13, 'Nav2 is absent, inactive or wrongly connected'
     NOT_LOCALISED = 14, 'The pose of the robot cannot be trusted'
     SENSOR_FAILED = 15, 'A range sensor or the localiser of the robot has failed'
+    NO_POLICY = 16, 'A policy lacks its ladder, its controller or fresh observations'
     NO_WAY = 20, 'No route leads to the goal'
     WAY_BLOCKED = 21, 'The route stays blocked'
     OCCUPIED = 22, 'The goal stays occupied'
@@ -41,6 +42,8 @@ class Trouble(enum.IntEnum):
     NO_HELP_CAME = 35, 'The fallen robot was not helped up'
     NO_SEAT = 36, 'There is no seat'
     NOT_SEEN = 37, 'The camera did not detect the object to find'
+    POLICY_MISMATCH = 38, 'A policy refused its inputs, or gave actions that cannot be played'
+    NOT_DONE = 39, 'The done signal of a policy did not come within the duration'
 
 
 @dataclass(frozen=True)

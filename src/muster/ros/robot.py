@@ -30,6 +30,7 @@ from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
 from muster.ros.coordinator.witness_estop import answer_estops
+from muster.ros.policy.host import PolicyHost, policy_skills
 from muster.ros.rollout.model_service import ModelService
 from muster.ros.skills.calls.host import CallHost, call_mappings
 from muster.ros.skills.nav2 import nav2_interfaces
@@ -86,6 +87,7 @@ class Robot:
         faults = read_health(health_file, config.profile.capabilities)
         capabilities = config.profile.capabilities
         mappings = {} if is_witness else call_mappings(team_file, team_model, robot, capabilities)
+        policies = {} if is_witness else policy_skills(team_file, team_model, capabilities)
         key_file = None
         if team_model.keys:
             key_file = KeyFile(
@@ -178,6 +180,12 @@ class Robot:
             known = self._skills.skills
             host = CallHost(self._skills, self._fuse, mappings, known, authority, grace_s)
             self._skills.teach(host.skills)
+        if policies:
+            policy_host = PolicyHost(
+                self._skills, policies, self._skills.skills, self._skills.site_time
+            )
+            self._skills.use_policies(policy_host)
+            self._skills.teach(policy_host.skills)
 
     def run(self) -> int:
         """Spin until a signal or a fault; returns the exit status."""

@@ -14,6 +14,8 @@ from numpy.typing import ArrayLike, NDArray
 
 NUMBERS = 'biuf'
 """Kinds of numpy arrays that models take and give."""
+BAD_INPUT = 'inputs: '
+"""Begins the reason for a request that no model can take."""
 
 
 class InputError(ValueError):

@@ -28,6 +28,8 @@ class ServerEntry(Strict):
     """The server's key for each output that it names differently."""
     constants: dict[str, str] = Field(default_factory=dict)
     """Texts that every request holds, such as a `prompt`."""
+    texts: tuple[str, ...] = ()
+    """Inputs that hold UTF-8 bytes, and are sent as texts."""
     api_key_variable: str = ''
     """The environment variable that holds the server's key."""
 

@@ -22,6 +22,7 @@ from muster.core.types import ConfigurationError
 from muster.models.selection.governor import Change, Governor
 from muster.models.selection.ladder import Ladder
 from muster.models.selection.memory import Memory
+from muster.models.selection.signature import BAD_INPUT as BAD_INPUT
 from muster.models.selection.signature import (
     InputError,
     Signature,
@@ -52,8 +53,6 @@ REPLAY_S = 0.02
 """[s] at least between two such calls."""
 REPLAY_SHARE = 0.3
 """Of a processor that they may take."""
-BAD_INPUT = 'inputs: '
-"""Begins the reason for a request that no model can take."""
 NO_PRIORITY = (
     '%s has no real-time priority: on a busy computer its answers may be late. The system allows '
     'it with "rtprio 99" in /etc/security/limits.conf, or a container with --ulimit rtprio=99'

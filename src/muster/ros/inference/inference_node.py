@@ -249,6 +249,7 @@ class InferenceNode(BaseLifecycleNode):
         self, request: InferTensors.Request, is_untyped: bool
     ) -> InferTensors.Response:
         """By a ladder that only colleagues may have."""
+        request.ladder = request.ladder.partition('#')[0]  # shared ladders keep no state
         exchange = self._exchanges.get(request.ladder)
         if exchange is None:
             if len(self._exchanges) >= MOST_LADDERS:

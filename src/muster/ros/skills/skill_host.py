@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from typing import Protocol
 
 from muster_msgs.action import ExecuteTask
 from rclpy.lifecycle import LifecycleNode
@@ -24,12 +25,14 @@ from muster.execution.authority import Authority
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import SkillExecutor
 from muster.execution.piloted import Piloting
+from muster.execution.policy_link import JointCommand, PolicyLink
 from muster.execution.skills import SkillFactory, SkillStep
 from muster.ros.base import names
 from muster.ros.base.conversions import spec_from_msg
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
+from muster.ros.base.steady_timer import WakeTimer
 from muster.ros.skills.body import Body
 from muster.ros.skills.building_link import BuildingLink
 from muster.ros.skills.drive import Drive
@@ -41,6 +44,18 @@ from muster.runtime.files.world_file import World
 
 DRIFTED_M = 0.25
 """[m] of drift under an emergency stop after which the robot says where it is, each time."""
+
+
+class Policies(Protocol):
+    """A robot's policies, and the topics of their joints."""
+
+    links: Mapping[str, PolicyLink]
+
+    def send(self, command: JointCommand) -> None:
+        """Publish a step that the executor has allowed."""
+
+    def release(self) -> None:
+        """The attempt has ended."""
 
 
 class SkillHost:
@@ -56,6 +71,7 @@ class SkillHost:
     floor : the bounds on the body, for the floor that it holds.
     max_speed : [m/s] that no command exceeds.
     sensors : the range sensors that the body stops by.
+    policies : those that skills may play.
     """
 
     def __init__(
@@ -74,6 +90,7 @@ class SkillHost:
         floor: FloorConfig | None = None,
         max_speed: float | None = None,
         sensors: RangeSensors | None = None,
+        policies: Policies | None = None,
     ) -> None:
         self.stepped_at = 0.0
         """Steady time of the newest step."""
@@ -83,6 +100,8 @@ class SkillHost:
         self._node = node
         self._body = body
         self._sensors = sensors
+        self._policies = policies
+        self._wake = WakeTimer(node, fuse.guard(self.step))
         self._level_change = LevelChange(node, body, world)
         self._stopped_at: tuple[Pose2D, Pose2D] | None = None
         """Where the body came to rest under an emergency stop, and its last reported pose."""
@@ -100,6 +119,7 @@ class SkillHost:
         self._server = SkillServer(node, fuse, self.executor, self._begin)
 
     def destroy(self) -> None:
+        self._wake.destroy()
         self._server.destroy()
         self._gripper.destroy()
         self._seat.destroy()
@@ -146,9 +166,16 @@ class SkillHost:
         view, sensors = body.view(node_time), self._sensors
         if sensors is not None:
             view = replace(view, ranges=sensors.ranges(), fault=view.fault or sensors.problem)
+        if self._policies is not None:
+            view = replace(view, policies=self._policies.links)
         self.executor.keeps_place = self._is_open and not self._is_frozen
         output = self.executor.step(view, self.stepped_at, body.time())
         step, execution = output.step, output.execution
+        if self._policies is not None and step.joints is not None:
+            self._policies.send(step.joints)
+        if self._policies is not None and step.outcome is not None:
+            self._policies.release()
+        self._wake.set(step.wake_s if step.outcome is None else None)
         if output.level:
             self._level_change.begin(output.level)
         if self._is_frozen and body.is_localised:

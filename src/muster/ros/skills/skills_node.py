@@ -44,7 +44,7 @@ from muster.ros.skills.localisation import MAP, TIMEOUT_S
 from muster.ros.skills.nav2 import Nav2, Nav2Interfaces
 from muster.ros.skills.operation_server import OperationServer
 from muster.ros.skills.range_sensors import CLEARANCE, HIGHEST, LOWEST, TOPICS, RangeSensors
-from muster.ros.skills.skill_host import SkillHost
+from muster.ros.skills.skill_host import Policies, SkillHost
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
 from muster.runtime.files.world_file import World
@@ -178,6 +178,7 @@ class SkillsNode(BaseLifecycleNode):
             self, robot, faults, self._body, event_log, fuse, set(devices) - {''}, roster
         )
         self._piloting: Piloting | None = None
+        self._policies: Policies | None = None
         self._host: SkillHost | None = None
 
     @property
@@ -198,6 +199,14 @@ class SkillsNode(BaseLifecycleNode):
         pilot = Nav2(self, self.fuse, interfaces, self._body, self._event_log, connect)
         self._piloting = Piloting(pilot, self._world)
         self.teach(piloted_skills(pilot))
+
+    def use_policies(self, policies: Policies) -> None:
+        """Let skills play these policies from the next configuration on."""
+        self._policies = policies
+
+    def site_time(self) -> float:
+        """[s] on a clock that does not jump, and passes as fast as the site's time."""
+        return self._body.time()
 
     def _declare_text(self, name: str, default: Any, description: str) -> Any:
         """Declare a parameter that is fixed at the start, and return its value."""
@@ -265,6 +274,7 @@ class SkillsNode(BaseLifecycleNode):
             self._floor,
             self._max_speed,
             self._sensors,
+            self._policies,
         )
         if self._brake.is_pulled:
             self._host.freeze(STOPPED)

@@ -23,7 +23,7 @@ OF_A_STOP = ('$pose', '$place', '$x', '$y', '$yaw', '$level', '$stop')
 OF_THE_TASK = ('$poses', '$places', '$duration_s', '$robot')
 SERVICE_TIMEOUT_S = 60.0
 
-_NAME = re.compile(r'/?[A-Za-z_]\w*(/[A-Za-z_]\w*)*', re.ASCII)
+ROS_NAME = re.compile(r'/?[A-Za-z_]\w*(/[A-Za-z_]\w*)*', re.ASCII)
 _TYPE = re.compile(r'([a-z]\w*)/(?:(\w+)/)?([A-Z]\w*)', re.ASCII)
 
 
@@ -83,7 +83,7 @@ class CallEntry(Strict):
             yield 'give either action or service, with the name that the server offers'
             return
         for field in ('action', 'service', 'cmd_vel'):
-            if (name := getattr(self, field)) and not _NAME.fullmatch(name):
+            if (name := getattr(self, field)) and not ROS_NAME.fullmatch(name):
                 yield f'{field} is {name!r}, but must be a ROS name, such as arm/grasp'
         if self.cmd_vel == 'cmd_vel':
             yield 'cmd_vel names the topic on which muster commands the body; choose another'

@@ -26,6 +26,7 @@ from muster.core.types import ConfigurationError, Pose2D, RobotProfile
 from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
+from muster.runtime.files.policy_entry import PolicyEntry
 from muster.runtime.files.share import find_config
 from muster.runtime.files.text_file import warn
 from muster.runtime.files.world_file import World, read_world
@@ -155,6 +156,13 @@ class SkillEntry(Strict):
     """A running task of this kind stops for one of higher priority, and is done again later."""
     ros: CallEntry | None = None
     """The ROS action or service that performs it; left out, an installed skill does."""
+    policy: PolicyEntry | None = None
+    """The policy that performs it, by playing action chunks to joints."""
+
+    @property
+    def is_declared(self) -> bool:
+        """The team file says how it is performed, so it needs no installed skill."""
+        return self.ros is not None or self.policy is not None
 
     @model_validator(mode='after')
     def _some_number_of_stops_fits(self) -> SkillEntry:
@@ -166,6 +174,21 @@ class SkillEntry(Strict):
         if self.ros is not None and self.ros.needs_stop and not fewest:
             raise ValueError(
                 f'ros.goal uses a stop of the task, but stops is [0, {most}]; require at least one'
+            )
+        return self
+
+    @model_validator(mode='after')
+    def _policy_can_be_played(self) -> SkillEntry:
+        if self.policy is None:
+            return self
+        if self.ros is not None:
+            raise ValueError('give either ros or policy')
+        if not self.duration_s:
+            raise ValueError('a policy needs duration_s: how long it plays, or plays at most')
+        if self.stops[1] > 1:
+            raise ValueError(
+                f'stops allows {self.stops[1]}, but a policy plays at one stop at most; use a '
+                'mission for several'
             )
         return self
 

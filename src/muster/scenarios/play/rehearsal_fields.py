@@ -91,8 +91,8 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
 
 
 def runnable_skills(team: Team) -> dict[str, SkillFactory]:
-    """The installed skills, without those that the team file replaces by a ROS server."""
-    remote = {kind for kind, entry in team.skills.items() if entry.ros is not None}
+    """The installed skills, without those that the team file replaces by a server or policy."""
+    remote = {kind for kind, entry in team.skills.items() if entry.is_declared}
     return {kind: skill for kind, skill in installed_skills().items() if kind not in remote}
 
 
@@ -102,7 +102,7 @@ def ignored_in(stage: Stage) -> list[str]:
     lines = [line for name, model in files.items() for line in _ignored(model, f'{name}: ')]
     kinds = set(stage.scenario.kinds())
     for kind in sorted(kinds & stage.team.skills.keys() - installed_skills().keys()):
-        if stage.team.skills[kind].ros is None:
+        if not stage.team.skills[kind].is_declared:
             lines.append(f'team: skills.{kind} (not installed: {_STOPS_ONLY})')
     if kinds.intersection(FETCHING) and not stage.world.parcels:
         lines.append('world: parcels (there are none: each delivery finds one at its first stop)')

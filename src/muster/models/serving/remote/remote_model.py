@@ -44,6 +44,12 @@ class RemoteModel:
                     f'server.{field} names {min(unknown)!r}, but the {field} of the rungs on the '
                     f'robot are {", ".join(names)}'
                 )
+        bytewise = {one.name for one in signature.inputs if one.dtype == 'uint8'}
+        if unknown := set(server.texts) - bytewise:
+            raise ConfigurationError(
+                f'server.texts names {min(unknown)!r}, but the rungs on the robot have no uint8 '
+                'input of that name'
+            )
         if server.api_key_variable and not os.environ.get(server.api_key_variable):
             raise ConfigurationError(
                 f'the variable {server.api_key_variable} is not set: give it the key of {url}'
@@ -77,10 +83,11 @@ class RemoteModel:
         arrays = question or [np.zeros([n or 1 for n in one.shape], one.dtype) for one in specs]
         observation: dict[str, object] = dict(self._server.constants)
         for spec, array in zip(specs, arrays, strict=True):
-            has_batch = array.ndim > 1 and len(array) == 1
-            observation[self._server.inputs.get(spec.name, spec.name)] = array[
-                0 if has_batch else ...
-            ]
+            key = self._server.inputs.get(spec.name, spec.name)
+            if spec.name in self._server.texts:
+                observation[key] = array.tobytes().rstrip(b'\0').decode(errors='replace')
+            else:
+                observation[key] = array[0] if array.ndim > 1 and len(array) == 1 else array
         call = self._infer(encode(observation))
         self._pending = asyncio.run_coroutine_threadsafe(call, self._loop)
 

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import importlib
-import json
 import math
 from collections.abc import Mapping
 from operator import attrgetter
@@ -15,17 +14,13 @@ from typing import Any
 
 from rosidl_parser import definition as idl
 
-from muster.core.ledger.cargo import NOT_PARCELS
 from muster.core.types import ConfigurationError, Pose2D, Stop, TaskSpec
-from muster.open_rmf.requests import KEPT
-from muster.open_rmf.work import ZONE
+from muster.execution.skill_parameters import given_parameters
 from muster.ros.skills.calls import messages
 from muster.ros.skills.calls.messages import UNKNOWN, MappingError
 from muster.runtime.files.call_entry import PARAMETER, CallEntry, is_reference
 from muster.runtime.files.world_file import World
 
-RESERVED_PARAMETERS = frozenset(('tools', KEPT, ZONE, NOT_PARCELS))
-"""Parameters that muster itself reads or adds."""
 DETAIL_FIELDS = ('message', 'error_msg', 'detail')
 MAX_TEXT = 300
 """Characters of a server's text that are passed on to the team."""
@@ -116,18 +111,8 @@ class CallMapping:
         return path
 
     def _parameters(self, spec: TaskSpec) -> dict[str, Any]:
-        try:
-            given = json.loads(spec.parameters or '{}')
-        except (ValueError, RecursionError) as error:
-            raise ConfigurationError(f'parameters are not JSON: {error}') from error
-        if not isinstance(given, dict):
-            raise ConfigurationError('parameters must be a JSON object of names and values')
         used = self.entry.parameters
-        if unknown := sorted(given.keys() - used - RESERVED_PARAMETERS):
-            known = ', '.join(sorted(used)) or 'none'
-            raise ConfigurationError(
-                f'parameters: {self._kind} has no {", ".join(unknown)}; it has: {known}'
-            )
+        given = given_parameters(spec, used)
         if missing := sorted(used - given.keys() - self.entry.defaults.keys()):
             raise ConfigurationError(
                 f'parameters: {self._kind} needs {", ".join(missing)}; give it with --parameters'

@@ -1,0 +1,66 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks a ladder's outputs, and takes from them the steps to play."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+import numpy as np
+from numpy.typing import NDArray
+
+from muster.core.types import ConfigurationError
+from muster.execution.policy_link import Tensors
+from muster.runtime.files.policy_entry import PolicyEntry
+
+DONE_ABOVE = 0.5
+
+
+@dataclass(frozen=True)
+class Chunk:
+    """The part of an action chunk that is played."""
+
+    steps: tuple[tuple[float, ...], ...] = ()
+    is_last: bool = False
+    """The policy says that its task is done after these steps."""
+
+
+def read_chunk(entry: PolicyEntry, outputs: Tensors) -> Chunk:
+    """Raises ConfigurationError if any part of the outputs could not be played."""
+    given = _output(entry, outputs, 'actions_output')
+    actions = given[0] if given.ndim == 3 and len(given) == 1 else given
+    if actions.ndim != 2 or actions.shape[1] != len(entry.joints) or not len(actions):
+        raise ConfigurationError(
+            f'{entry.actions_output} of the ladder {entry.ladder} has the shape {given.shape}, '
+            f'but must have (steps, {len(entry.joints)}), with a column for each of joints; '
+            'correct joints or the model'
+        )
+    count, is_last = min(entry.steps or len(actions), len(actions)), False
+    if entry.done_output:
+        done = _output(entry, outputs, 'done_output').ravel() > DONE_ABOVE
+        if len(done) not in (1, len(actions)):
+            raise ConfigurationError(
+                f'{entry.done_output} of the ladder {entry.ladder} has {len(done)} values, but '
+                f'must have 1, or 1 for each of the {len(actions)} steps; correct done_output'
+            )
+        is_last = bool(done[:count].any())
+        if is_last and len(done) > 1:
+            count = int(done.argmax()) + 1
+    return Chunk(tuple(map(tuple, actions[:count].astype(float).tolist())), is_last)
+
+
+def _output(entry: PolicyEntry, outputs: Tensors, field: str) -> NDArray[Any]:
+    name = getattr(entry, field)
+    if name not in outputs:
+        raise ConfigurationError(
+            f'the ladder {entry.ladder} has no output {name}; set {field} to one of '
+            f'{", ".join(outputs)}'
+        )
+    if not np.isfinite(outputs[name]).all():
+        raise ConfigurationError(
+            f'{name} of the ladder {entry.ladder} has NaN or infinite values; check the model '
+            'and the scaling of its inputs'
+        )
+    return outputs[name]

@@ -1,0 +1,164 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Asks a policy for action chunks, and gives out their steps one at a time.
+
+The executor steps a skill only while it has authority, and a player belongs to one attempt. So the
+rest of a chunk, and the reply to an open request, end with the attempt. Both are also dropped when
+the player was not stepped for a while: authority may have ended and returned meanwhile.
+"""
+
+from __future__ import annotations
+
+import math
+from collections import deque
+from dataclasses import replace
+
+from muster.core.types import ConfigurationError, Outcome
+from muster.execution.policy_link import JointCommand, PolicyLink, Readings, Request
+from muster.execution.skills import BodyView, SkillStep, Trouble
+from muster.skills.policy.chunk import read_chunk
+from muster.skills.policy.observation import observe, why_unusable
+
+MAX_GAP_S = 0.2
+"""[s] between two calls of `step`, after which a chunk is dropped. It is the shortest
+`coordinator_timeout_s`."""
+MAX_WAKE_S, POLL_S = 0.05, 0.01
+"""[s] until the next call of `step`: at most, and while a reply is awaited."""
+RETRY_S = 0.1
+"""[s] before a ladder that gave no chunk is asked again."""
+PATIENCE_S = 5.0
+"""[s] without a step to play, besides `timeout_s`, after which the attempt fails."""
+
+
+class PolicyPlayer:
+    """Plays one episode of a policy. Make a new one for each attempt.
+
+    Parameters
+    ----------
+    policy : the task kind whose `policy` in the team file is played.
+    duration_s : [s] of steps to play, without waits. With a done signal, it is the limit.
+    prompt : in place of the team file's.
+    """
+
+    def __init__(self, policy: str, duration_s: float, prompt: str = '') -> None:
+        if not 0.0 < duration_s < math.inf:
+            raise ConfigurationError(f'{policy} needs a duration above 0 s, not {duration_s}')
+        self._policy, self._duration_s, self._prompt = policy, duration_s, prompt
+        self._steps: deque[tuple[float, ...]] = deque()
+        self._is_last_chunk = False
+        self._request: Request | None = None
+        self._has_asked = False
+        self._played = 0
+        self._problem = ''
+        self._began_at = self._waiting_since = math.inf
+        self._stepped_at = self._asked_at = self._due_at = -math.inf
+
+    def step(self, body: BodyView) -> SkillStep:
+        """Advance by one period. Return the result from your skill, until it has an outcome."""
+        link = body.policies.get(self._policy)
+        if link is None:
+            detail = (
+                f'this robot has no policy {self._policy}; declare skills.{self._policy}.policy '
+                'in the team file, and give the robot the capabilities that it requires'
+            )
+            return _failed(Outcome.ROBOT_FAILED, Trouble.NO_POLICY, detail)
+        total = max(1, round(self._duration_s * link.entry.rate_hz))
+        try:
+            step = self._advance(link, link.read(), total)
+        except ConfigurationError as error:
+            step = _failed(Outcome.TASK_FAILED, Trouble.POLICY_MISMATCH, str(error))
+        is_done = step.outcome is Outcome.SUCCEEDED
+        return replace(step, progress=1.0 if is_done else self._played / total)
+
+    def _advance(self, link: PolicyLink, readings: Readings, total: int) -> SkillStep:
+        entry, now = link.entry, readings.now
+        gap_s = now - self._stepped_at
+        if not 0.0 <= gap_s <= MAX_GAP_S:
+            self._drop('the skill is stepped too rarely; reduce the load on this computer')
+            self._due_at = now
+            self._waiting_since += gap_s - MAX_GAP_S  # a pause is not the policy's fault
+        self._stepped_at = now
+        self._began_at = min(self._began_at, now)
+        self._waiting_since = min(self._waiting_since, now)
+        if end := self._end(link, readings, total):
+            return end
+        if problem := link.why_not_ready() or why_unusable(entry, readings):
+            self._drop(problem)
+        elif self._request is not None:
+            self._receive(link, self._request, now)
+        elif not self._steps and now >= self._due_at:
+            inputs = observe(link, readings, self._prompt or entry.prompt)
+            self._request = link.ask(inputs, not self._has_asked)
+            self._has_asked, self._asked_at = True, now
+        if self._steps and now >= self._due_at:
+            return self._play(entry.ladder, 1.0 / entry.rate_hz, now)
+        if not self._steps and now - self._waiting_since > PATIENCE_S + entry.timeout_s:
+            return _failed(Outcome.ROBOT_FAILED, Trouble.NO_POLICY, self._problem)
+        if problem:
+            return SkillStep(activity=f'waiting: {problem}', wake_s=MAX_WAKE_S)
+        wake_s = POLL_S if self._request is not None else self._due_at - now
+        return SkillStep(activity=f'playing {entry.ladder}', wake_s=_bounded(wake_s))
+
+    def _end(self, link: PolicyLink, readings: Readings, total: int) -> SkillStep | None:
+        entry = link.entry
+        played = f'{self._played} steps of {entry.ladder}'
+        is_due = readings.now >= self._due_at
+        if readings.done_at >= self._began_at or (
+            is_due and self._is_last_chunk and not self._steps
+        ):
+            return SkillStep(outcome=Outcome.SUCCEEDED, detail=f'done after {played}')
+        if self._played < total or not is_due:
+            return None
+        if signal := entry.done_topic or entry.done_output:
+            detail = f'{signal} did not say done within {played}; give the task a longer duration'
+            return _failed(Outcome.TASK_FAILED, Trouble.NOT_DONE, detail)
+        return SkillStep(outcome=Outcome.SUCCEEDED, detail=f'played {played}')
+
+    def _receive(self, link: PolicyLink, request: Request, now: float) -> None:
+        entry = link.entry
+        if now - self._asked_at > entry.timeout_s:
+            self._drop(
+                f'the ladder {entry.ladder} does not answer within {entry.timeout_s:g} s; check '
+                "the inference node, or raise timeout_s above the ladder's deadline_s"
+            )
+        elif (reply := request.reply()) is None:
+            return
+        elif reply.is_input_refused:
+            raise ConfigurationError(
+                f'the ladder {entry.ladder} refuses its {reply.reason}; correct state_input, '
+                'state_joints, cameras or prompt_input'
+            )
+        elif not reply.outputs:
+            self._drop(
+                f'the ladder {entry.ladder} gives no actions: {reply.reason}; see its status on '
+                '/diagnostics'
+            )
+            self._due_at = now + RETRY_S
+        else:
+            chunk = read_chunk(entry, reply.outputs)
+            self._steps, self._is_last_chunk = deque(chunk.steps), chunk.is_last
+            self._request, self._due_at = None, now
+
+    def _play(self, ladder: str, period_s: float, now: float) -> SkillStep:
+        # Small delays are made up for. After a long one the steps shift, and never bunch.
+        self._due_at = max(self._due_at + period_s, now + period_s / 2)
+        self._played, self._waiting_since = self._played + 1, math.inf
+        return SkillStep(
+            activity=f'playing {ladder}',
+            joints=JointCommand(self._policy, self._steps.popleft()),
+            wake_s=_bounded(self._due_at - now),
+        )
+
+    def _drop(self, problem: str) -> None:
+        self._is_last_chunk = self._is_last_chunk and not self._steps
+        self._steps.clear()
+        self._request, self._problem = None, problem
+
+
+def _bounded(wake_s: float) -> float:
+    return min(wake_s, MAX_WAKE_S) if wake_s > 0.0 else POLL_S
+
+
+def _failed(outcome: Outcome, trouble: Trouble, detail: str) -> SkillStep:
+    return SkillStep(outcome=outcome, trouble=trouble, detail=detail)

@@ -1,0 +1,60 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""One attempt at a task that a policy performs: walk to its stop, if it has one, and play."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+
+from muster.core.types import ConfigurationError, Outcome, TaskSpec
+from muster.execution.skill_parameters import PROMPT, YAW, given_parameters, of_policy
+from muster.execution.skills import BodyView, Skill, SkillFactory, SkillStep
+from muster.runtime.files.team_file import SkillEntry
+from muster.runtime.files.world_file import World
+from muster.skills.policy.player import PolicyPlayer
+
+WALK_SHARE = 0.5
+"""Of the progress."""
+
+
+class PolicySkill:
+    """Raises ConfigurationError if the task does not give what the policy needs.
+
+    Parameters
+    ----------
+    skill : the team file's entry, which has a `policy`.
+    """
+
+    def __init__(
+        self, skill: SkillEntry, go_to: SkillFactory, spec: TaskSpec, world: World
+    ) -> None:
+        entry = skill.policy
+        assert entry is not None
+        given = given_parameters(spec, {one.name for one in of_policy(entry)})
+        prompt = given.get(PROMPT, entry.prompt)
+        if entry.prompt_input and not (prompt and isinstance(prompt, str)):
+            raise ConfigurationError(
+                f'parameters: {spec.kind} needs a text as {PROMPT}; give it with --parameters'
+            )
+        self._player = PolicyPlayer(spec.kind, spec.duration_s or skill.duration_s, prompt)
+        self._walk: Skill | None = None
+        self._walk_share = WALK_SHARE if spec.stops else 0.0
+        if spec.stops:
+            yaw = json.dumps({YAW.name: given[YAW.name]}) if YAW.name in given else ''
+            walk = TaskSpec(
+                kind='go_to', stops=spec.stops, parameters=yaw, first_step=spec.first_step
+            )
+            self._walk = go_to(walk, world)
+
+    def step(self, body: BodyView) -> SkillStep:
+        """Advance by one period."""
+        share = self._walk_share
+        if self._walk is not None:
+            step = self._walk.step(body)
+            if step.outcome is not Outcome.SUCCEEDED:
+                return replace(step, progress=share * step.progress)
+            self._walk = None
+        step = self._player.step(body)
+        return replace(step, progress=share + (1.0 - share) * step.progress)
