@@ -68,6 +68,7 @@ nav:
       - simulation.md
       - campaigns.md
       - inference.md
+      - policies.md
       - ladders.md
       - rollouts.md
       - learning.md

@@ -12,7 +12,14 @@ from pydantic import BaseModel
 
 from muster.models.serving import ladder_file
 from muster.runtime.configure import coordinator_config
-from muster.runtime.files import health_file, scenario_file, site_entries, team_file, world_file
+from muster.runtime.files import (
+    health_file,
+    policy_entry,
+    scenario_file,
+    site_entries,
+    team_file,
+    world_file,
+)
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.scenarios.campaigns import campaign_file
@@ -25,6 +32,8 @@ MODELS: dict[str, type[BaseModel]] = {
     'robots': team_file.RobotEntry,
     'skills': team_file.SkillEntry,
     'ros': team_file.CallEntry,
+    'policy': policy_entry.PolicyEntry,
+    'cameras': policy_entry.CameraEntry,
     'motion': team_file.Motion,
     'body': team_file.BodyBounds,
     'witnesses': team_file.MemberEntry,

@@ -59,6 +59,7 @@ SKILL_INTERFACE = {
         'execution.piloted.Leg',
         'execution.piloted.Getting',
     ),
+    'Policies': ('skills.policy.player.PolicyPlayer', 'execution.policy_link.JointCommand'),
 }
 FIELDS_ONLY = {'WorkOptions', 'StepModel', 'Task', 'TaskSpec', 'Stop', 'Parameter'}
 """Their methods are for muster's own use."""

@@ -47,6 +47,18 @@ def test_the_robot_serves_the_request_on_which_the_server_fails(tmp_path, port, 
         assert ladder.ask_rung('server', ladder.read([5, 1]))[0][0].tolist() == [[10, 2]]
 
 
+def test_an_input_of_bytes_reaches_the_server_as_a_text(tmp_path, port):
+    path = write_remote(tmp_path, port, constants={}, texts=['prompt'])
+    with pytest.raises(ConfigurationError, match='no uint8 input of that name'):
+        Respondent(path)
+    inputs = 'float[1, 2] state, uint8[1, n] prompt'
+    graph = f'g ({inputs}) => (float[1, 2] actions) {{ actions = Identity(state) }}'
+    write_onnx(tmp_path / 'local.onnx', graph)
+    with Respondent(path) as ladder:
+        answer = ladder.ask([3, 1], [list(b'wave')])
+        assert (answer.rung, answer.values[0].tolist()) == ('server', [[6, 2]])
+
+
 @pytest.mark.slow
 def test_a_frozen_server_is_replaced_in_time_and_returns_by_itself(tmp_path):
     with running() as (server, port), Respondent(write_remote(tmp_path, port, False)) as ladder:

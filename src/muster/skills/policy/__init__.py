@@ -5,4 +5,6 @@
 
 `observation` builds a ladder's inputs, `chunk` checks its outputs, `player` decides when to ask
 and which step is due, and `skill` is the skill that a team file declares.
+
+May import `execution`, and what it may import.
 """
