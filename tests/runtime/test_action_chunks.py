@@ -250,6 +250,7 @@ def test_a_python_skill_may_pause_its_player_and_then_gets_a_new_chunk():
     robot = Robot(skill=Fold, rate_hz=10).begin()
     assert robot.run().outcome is Outcome.SUCCEEDED
     assert robot.steps == [(0, 0), (1, 0)]
+    assert robot.asked[1].at >= 120.1
 
 
 @pytest.mark.parametrize(

@@ -26,7 +26,7 @@ MAX_GAP_S = 0.2
 MAX_WAKE_S, POLL_S = 0.05, 0.01
 """[s] until the next call of `step`: at most, and while a reply is awaited."""
 RETRY_S = 0.1
-"""[s] before a ladder that gave no chunk is asked again."""
+"""[s] before the ladder is asked again after a gap, or after it gave no chunk."""
 PATIENCE_S = 5.0
 """[s] without a step to play, besides `timeout_s`, after which the attempt fails."""
 
@@ -76,7 +76,8 @@ class PolicyPlayer:
         gap_s = now - self._stepped_at
         if not 0.0 <= gap_s <= MAX_GAP_S:
             self._drop('the skill is stepped too rarely; reduce the load on this computer')
-            self._due_at = now
+            # Readings that were queued during the gap look fresh: let newer ones replace them.
+            self._due_at = now + RETRY_S if self._has_asked else now
             self._waiting_since += gap_s - MAX_GAP_S  # a pause is not the policy's fault
         self._stepped_at = now
         self._began_at = min(self._began_at, now)
