@@ -14,6 +14,7 @@ import numpy as np
 import pytest
 from cli.test_split import SIZE, write_model
 from core.coordinator.team import Team
+from runtime.test_action_chunks import Robot
 from runtime.test_piloted import WORLD, Pilot
 
 from muster.core.coordinator.base.events import BodySensed
@@ -30,6 +31,7 @@ SAMPLES = {
     'docs/deploying.md': 1,  # test_own_robot.py
     'docs/extending.md': 4,  # the last two: test_own_cost.py
     'docs/inference.md': 2,
+    'docs/policies.md': 1,
     'docs/rollouts.md': 1,
     'docs/simulation.md': 2,
     'docs/tutorial.md': 2,  # test_tutorial.py
@@ -61,6 +63,13 @@ def test_a_coordinator_takes_events_and_time() -> None:
     given = {'coordinator': team['r1'].machine, 'now': team.instant}
     ran = run(DOCS / 'architecture.md', 0, event=BodySensed(RobotReport()), **given)
     assert isinstance(ran['effects'], tuple)
+
+
+def test_a_python_skill_plays_a_policy_of_the_team_file() -> None:
+    robot = Robot(skill=run(DOCS / 'policies.md', 0)['FoldSocks'], prompt_input='prompt')
+    assert robot.begin().run().outcome is Outcome.SUCCEEDED
+    assert len(robot.sent) == 20 * robot.entry.rate_hz
+    assert robot.asked[0].inputs['prompt'].tobytes() == b'fold the socks'
 
 
 def test_a_skill_can_have_its_way_found_by_a_pilot() -> None:
