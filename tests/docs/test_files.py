@@ -15,6 +15,7 @@ from muster.runtime.configure import coordinator_config
 from muster.runtime.files import (
     gait_file,
     health_file,
+    policy_entry,
     scenario_file,
     site_entries,
     team_file,
@@ -32,6 +33,8 @@ MODELS: dict[str, type[BaseModel]] = {
     'robots': team_file.RobotEntry,
     'skills': team_file.SkillEntry,
     'ros': team_file.CallEntry,
+    'policy': policy_entry.PolicyEntry,
+    'cameras': policy_entry.CameraEntry,
     'motion': team_file.Motion,
     'body': team_file.BodyBounds,
     'witnesses': team_file.MemberEntry,
