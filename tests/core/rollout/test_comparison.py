@@ -154,3 +154,15 @@ def test_an_ignored_output_does_not_count():
 def test_an_output_that_holds_no_detections_is_refused():
     with pytest.raises(ValueError, match='no detections'):
         worst(mixed_units, rounded, 'detections')
+
+
+@pytest.mark.parametrize('seed', range(3))
+def test_a_dead_class_is_noticed_among_many_with_larger_logits(seed):
+    def many_classes(rng):
+        """As in DETR, classes that are never seen have large negative logits."""
+        values = rng.normal(-15, 2, (1, 20, 92))
+        values[..., 1] = rng.normal(0, 4, 20)
+        return values.astype('f4')
+
+    assert worst(many_classes, setting(np.s_[..., 1], 0.0), seed=seed).size > 0.9
+    assert worst(many_classes, rounded, seed=seed).size < GATE

@@ -262,7 +262,9 @@ def _relative(sums: ChannelSums, squares: Array) -> Array:
     While its error is like that of most channels, it counts only if it is lost.
     """
     share = 1.0 if len(squares) > WIDE else LEAST_SCALE**2
-    scales = np.maximum(squares, max(share * float(np.median(squares)), 1e-30))
+    median = float(np.median(squares))
+    is_gone = sums.is_lost & (squares > SMALL**2 * median)
+    scales = np.maximum(squares, np.where(is_gone, 1e-30, max(share * median, 1e-30)))
     powers = np.interp(np.log10(scales.max() / scales) / 2, np.log10([2, 50]), [1.0, MOST_POWER])
     is_small = scales < SMALL**2 * scales.max()
     is_noise = is_small & (sums.errors < NOISE**2 * np.median(sums.errors))
