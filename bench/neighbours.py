@@ -42,21 +42,27 @@ START_S = 120.0
 
 
 def neighbour_slowdown_p99(quick: bool) -> float:
-    """The 99th percentile of the small ladder's round trips beside the busy one, over alone."""
-    alone, beside = round_trips(2 if quick else 10)
-    return percentile(beside, 99) / percentile(alone, 99)
+    """The 99th percentile of the small ladder's round trips beside the busy one, over alone.
+
+    Each is the lower quartile over its phases. A virtual machine stalls now and then, most of all
+    when it wakes from idling, and those stalls would otherwise decide the ratio.
+    """
+    alone, beside = (
+        percentile([percentile(trips, 99) for trips in phases], 25)
+        for phases in round_trips(2 if quick else 16)
+    )
+    return beside / alone
 
 
-def round_trips(phases: int) -> tuple[list[float], list[float]]:
-    """[s] of the small ladder's requests, alone and beside the busy ladder."""
+def round_trips(phases: int) -> tuple[list[list[float]], list[list[float]]]:
+    """[s] of the small ladder's requests in each phase, alone and beside the busy ladder."""
     with TemporaryDirectory() as folder, _node(Path(folder)) as session:
         client = Client(session)
         client.phase(is_busy=True)  # The large ladder's pool grows meanwhile.
-        alone: list[float] = []
-        beside: list[float] = []
+        alone, beside = [], []
         for _ in range(phases):
-            alone += client.phase(is_busy=False)
-            beside += client.phase(is_busy=True)
+            alone.append(client.phase(is_busy=False))
+            beside.append(client.phase(is_busy=True))
     return alone, beside
 
 

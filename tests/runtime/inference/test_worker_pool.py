@@ -16,9 +16,18 @@ from pathlib import Path
 import numpy as np
 import psutil
 import pytest
-from tiny_models import PATIENCE_S, SLEEPER, VOCABULARY, wait_until, write_encoder, write_ladder
+from tiny_models import (
+    PATIENCE_S,
+    SLEEPER,
+    VOCABULARY,
+    wait_until,
+    write_encoder,
+    write_ladder,
+    write_onnx,
+)
 
 from muster.models.serving import worker_pool
+from muster.models.serving.priority import BACKGROUND_NICE
 from muster.models.serving.respondent import Respondent
 from muster.models.serving.worker_pool import Request, Result, WorkerPool
 
@@ -92,3 +101,22 @@ def test_inputs_of_equal_length_are_batched_and_a_bad_one_costs_no_other(tmp_pat
     assert results.pop(3).reason.startswith('inputs: ')
     hidden = [one.answer.values[0].tolist() for one in results]
     assert hidden == [[[10, 21]], [[10, 21, 32]], [[30, 41]], [[50, 61]]]
+
+
+@pytest.mark.parametrize('is_background', [False, True])
+def test_only_a_background_model_leaves_its_core_during_a_call(
+    tmp_path: Path, is_background: bool
+) -> None:
+    if os.getpriority(os.PRIO_PROCESS, 0) >= BACKGROUND_NICE:
+        pytest.skip('the tests themselves run in the background')
+    steps = ' '.join(f'h{n + 1} = MatMul(h{n}, w)' for n in range(12))
+    graph = f'large (float[1, 512] x) => (float[512, 512] h12) {{ h0 = Tile(x, rows) {steps} }}'
+    write_onnx(tmp_path / 'large.onnx', graph, w=np.eye(512, dtype='f4'), rows=np.array([512, 1]))
+    ladder = write_ladder(tmp_path, 'large', 'large.onnx')
+    with closing(WorkerPool(lambda: Respondent(ladder), is_background)) as pool:
+        process = psutil.Process(pool.server.processes['large'])
+        before = process.num_ctx_switches().voluntary
+        for number in range(3):
+            answer = submit(pool, np.full((1, 512), number)).result(PATIENCE_S).answer
+            assert (answer.values[0] == number).all()
+        assert (process.num_ctx_switches().voluntary - before > 15) == is_background

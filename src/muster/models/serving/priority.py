@@ -10,6 +10,7 @@ import contextlib
 import ctypes
 import os
 import platform
+import signal
 import struct
 
 import psutil
@@ -21,6 +22,7 @@ SCHED_SETATTR = {'x86_64': 314, 'aarch64': 274}
 """Numbers of a system call that Python does not wrap."""
 SCHED_ATTR = struct.Struct('IIQiIQQQ')
 """Size, policy, flags, nice, priority, runtime, deadline and period; see sched_setattr(2)."""
+PAUSE_EVERY_S = 0.001
 
 
 def is_ordinary() -> bool:
@@ -39,6 +41,37 @@ def move_to_background(pid: int) -> None:
             if number is not None:
                 fields = SCHED_ATTR.size, os.SCHED_OTHER, 0, nice, 0, LONG_SLICE_NS, 0, 0
                 ctypes.CDLL(None).syscall(number, thread.id, SCHED_ATTR.pack(*fields), 0)
+
+
+class BackgroundPauses:
+    """A context for a model's calls, in the main thread of its own process. Once that process has
+    been moved to the background, a call pauses for some microseconds every `PAUSE_EVERY_S`.
+
+    Linux sometimes gives a background process the core although another thread waits, and takes it
+    back only at the next scheduler tick, up to 4 ms later. A request passes several threads, so it
+    would often meet that. Only a signal interrupts native code. Its handler is `usleep`, which
+    sleeps for the signal's number of microseconds; `sched_yield` could starve the process.
+
+    Parameters
+    ----------
+    is_allowed : False for code that may use SIGALRM itself, or may not expect a signal.
+    """
+
+    def __init__(self, is_allowed: bool) -> None:
+        self._is_allowed = is_allowed and os.getpriority(os.PRIO_PROCESS, 0) < BACKGROUND_NICE
+        self._is_pausing = False
+
+    def __enter__(self) -> None:
+        if self._is_allowed and os.getpriority(os.PRIO_PROCESS, 0) >= BACKGROUND_NICE:
+            if not self._is_pausing:
+                libc = ctypes.CDLL(None)
+                libc.signal(signal.SIGALRM, libc.usleep)
+                self._is_pausing = True
+            signal.setitimer(signal.ITIMER_REAL, PAUSE_EVERY_S, PAUSE_EVERY_S)
+
+    def __exit__(self, *_: object) -> None:
+        if self._is_pausing:
+            signal.setitimer(signal.ITIMER_REAL, 0.0)
 
 
 def take_priority(priority: int) -> bool:

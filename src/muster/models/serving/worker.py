@@ -17,7 +17,7 @@ from muster.core.types import ConfigurationError
 from muster.models.selection.verdict import Values
 from muster.models.serving.messages import ENDED_AT, PACKET_BYTES, SAME, Answered, Load, Loaded
 from muster.models.serving.model import Model
-from muster.models.serving.priority import take_priority
+from muster.models.serving.priority import BackgroundPauses, take_priority
 from muster.models.serving.shared_arrays import Layout, SharedArrays
 from muster.runtime.processes.child_process import run_child
 
@@ -46,13 +46,15 @@ def _answer(
     question: tuple[Values, ...] = ()
     layout: Layout | None = None
     is_bound = False
+    pauses = BackgroundPauses(load.model.suffix != '.py' and not load.providers)
     while packet := packets.recv(PACKET_BYTES):
         if packet != SAME:
             question, is_bound = questions.read(pickle.loads(packet)), False
-        if is_bound and model.answer_in_place():
+        with pauses:
+            reply = None if is_bound and model.answer_in_place() else model.answer(question)
+        if reply is None:
             packets.send(SAME + ENDED_AT.pack(time.monotonic()))
         else:
-            reply = model.answer(question)
             before, layout = layout, answers.write(reply.values)
             is_same = layout is before and not reply.trouble
             if is_same:
