@@ -29,16 +29,21 @@ from muster.core.coordinator.base.views import (
 from muster.core.coordinator.status.explanation import Explanation, PricedOffer
 from muster.core.ledger.task import Task
 from muster.core.types import (
+    AcknowledgeAlert,
     Amend,
     Cancel,
     ClearFloor,
+    Delivery,
     Leave,
+    NoteDelivery,
     Patch,
     Pause,
+    PauseRobot,
     Pin,
     Pose2D,
     Request,
     Response,
+    SetEvacuation,
     SetHome,
     SetLane,
     SetPause,
@@ -132,6 +137,10 @@ REQUESTS = st.one_of(
     st.builds(SetPause, TEXT, st.sampled_from(Pause)),
     st.builds(ClearFloor, TEXT, TEXT),
     st.builds(SetTime, TEXT, st.floats(allow_nan=False)),
+    st.builds(PauseRobot, TEXT, TEXT, st.booleans()),
+    st.builds(SetEvacuation, TEXT, st.booleans()),
+    st.builds(AcknowledgeAlert, TEXT, TEXT, TEXT),
+    st.builds(NoteDelivery, TEXT, st.builds(Delivery, TEXT, U8, TEXT, TEXT, TEXT)),
     st.builds(SetHome, TEXT, TEXT, st.booleans()),
     st.builds(Pin, TEXT, TEXT, TEXT, st.booleans()),
 )

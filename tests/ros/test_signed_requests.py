@@ -20,7 +20,15 @@ from muster.client.ros.archive_reader import read_actions
 from muster.client.ros.brakes import Brakes, Pull
 from muster.client.ros.team_link import TeamLink
 from muster.core.model_versions import RolloutPlan, Version
-from muster.core.types import Leave, Pause, Pose2D, SetPause, StartRollout, SteerRollout
+from muster.core.types import (
+    Leave,
+    Pause,
+    Pose2D,
+    SetEvacuation,
+    SetPause,
+    StartRollout,
+    SteerRollout,
+)
 from muster.ros.base import names, qos
 from muster.runtime.access.signers import UNSIGNED, Role, Signer, write_signers
 from muster.runtime.access.signing_key import create_key
@@ -73,6 +81,27 @@ def test_a_team_with_keys_takes_no_rollout_without_operators(robots: RobotProces
         for request in (StartRollout('a', PLAN), SteerRollout('b', 'walk', 'promote')):
             with pytest.raises(RefusedError, match='signature'):
                 link.ask(request, PATIENCE_S, '')
+
+
+def test_an_evacuation_starts_without_a_key_and_ends_only_with_one(key_file: Path) -> None:
+    hidden = key_file.rename(key_file.with_suffix('.hidden'))
+    with TeamLink({}) as link:
+        link.find_team(PATIENCE_S)
+        link.ask(SetEvacuation('start', True), PATIENCE_S, '')
+        assert link.session.spin_until(lambda: link.observer.controls.is_evacuating, PATIENCE_S)
+        plain = link.session.node.create_publisher(TaskRequest, names.TASK_REQUESTS, qos.REQUESTS)
+        end = TaskRequest(request_id='alice/end', operation=TaskRequest.END_EVACUATION)
+        reasons: list[str] = []
+        link.observer.hear_responses(lambda response, robot: reasons.append(response.reason))
+        assert link.session.spin_until(
+            lambda: plain.publish(end) or link.session.spin(0.1) or UNSIGNED in reasons, PATIENCE_S
+        )
+        assert link.observer.controls.is_evacuating
+        hidden.rename(key_file)
+        link.ask(SetEvacuation('end', False), PATIENCE_S, '')
+        assert link.session.spin_until(
+            lambda: not link.observer.controls.is_evacuating, PATIENCE_S
+        )
 
 
 def test_only_signed_requests_count_and_only_once(key_file: Path, wire: Wire) -> None:

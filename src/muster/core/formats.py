@@ -43,6 +43,7 @@ SNAPSHOT = Format('ledger snapshot', 2)
 """Snapshots also travel between robots. Write a new version only once every member can read it."""
 KEYS = Format('key file', 1)
 OPERATORS = Format('operators file', 2)
+WEBHOOKS = Format('webhooks file', 1)
 SIGNING = Format('signing key and signer list', 1)
 RECORDING = Format('recording', 1)
 EVENT_LOG = Format('event log', 1)

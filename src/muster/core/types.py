@@ -281,6 +281,8 @@ class Schedule(_Sparse, frozen=True, kw_only=True):
     """Of `cron`: an IANA name."""
     skips_missed: bool = False
     """Occurrences that were missed make no task; otherwise they make one together."""
+    skips_if_open: bool = False
+    """An occurrence makes no task while that of the last one has not ended."""
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -418,6 +420,60 @@ class SetHome(msgspec.Struct, frozen=True, tag='set_home'):
     is_home: bool
 
 
+class PauseRobot(msgspec.Struct, frozen=True, tag='pause_robot'):
+    """A robot is to stand where it is and keep its tasks, or to go on."""
+
+    request_id: RequestId
+    robot: RobotId
+    is_paused: bool
+
+
+class SetEvacuation(msgspec.Struct, frozen=True, tag='set_evacuation'):
+    """Robots are to leave their work and go to the marked places, or to work again."""
+
+    request_id: RequestId
+    is_evacuating: bool
+
+
+class AcknowledgeAlert(msgspec.Struct, frozen=True, tag='acknowledge_alert'):
+    """An operator has seen a robot's alert."""
+
+    request_id: RequestId
+    robot: RobotId
+    code: str
+
+
+class Acknowledgement(msgspec.Struct, frozen=True):
+    """It covers the alerts of this robot and code that were raised up to its time."""
+
+    robot: RobotId
+    code: str
+    by: str
+    at: float
+    """[s] team time."""
+
+
+class Delivery(msgspec.Struct, frozen=True):
+    """How far a webhook has been served."""
+
+    name: str
+    number: int
+    """The version of this record, from 1."""
+    cursor: str
+    """All events up to this one have been delivered."""
+    sender: str
+    """The server that delivers the next ones."""
+    error: str = ''
+    """Why the last attempt failed; empty if it did not."""
+
+
+class NoteDelivery(msgspec.Struct, frozen=True, tag='note_delivery'):
+    """A server records the next version of a webhook's progress."""
+
+    request_id: RequestId
+    delivery: Delivery
+
+
 class Check(msgspec.Struct, frozen=True, tag='check', omit_defaults=True):
     """Asks how a `Submit` would be answered. Nothing is changed or recorded.
 
@@ -507,6 +563,10 @@ Request: TypeAlias = (
     | SteerLearning
     | ClearFloor
     | SetTime
+    | PauseRobot
+    | SetEvacuation
+    | AcknowledgeAlert
+    | NoteDelivery
 )
 
 
@@ -581,6 +641,20 @@ class Duty(_Sparse, frozen=True):
     """Robots that are to be at home and take no work, in the order of their names."""
     number: int = 0
     """Grows whenever they change their minds: of two, the later one counts."""
+    paused: tuple[RobotId, ...] = ()
+    """Robots that stand and keep their tasks, in the order of their names."""
+    is_evacuating: bool = False
+
+    @property
+    def team_pause(self) -> Pause:
+        """The pause that is in effect: an evacuation stops all tasks too."""
+        return Pause.HOLDING if self.is_evacuating else self.pause
+
+    def reason_to_pass_over(self, robot: RobotId) -> str:
+        """Why a robot gets no further task; empty if it may."""
+        if robot in self.at_home:
+            return 'is sent home'
+        return 'is paused' if robot in self.paused else ''
 
 
 class Terms(msgspec.Struct, frozen=True, kw_only=True, array_like=True):

@@ -56,6 +56,11 @@ class Authority:
         """The coordinator says which lanes are closed or blocked."""
         self.conditions = effect.conditions
 
+    @property
+    def is_paused(self) -> bool:
+        """An operator has paused the robot."""
+        return self._cleared.is_paused
+
     def cleared(self, now: float) -> ClearZone:
         """Its newest word on that; in none once the lease has run out."""
         word = self._cleared

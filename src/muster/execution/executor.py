@@ -58,6 +58,7 @@ from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import traffic_of
 
 IDLE = SkillStep()
+PAUSED = 'paused by an operator'
 AT_STOP_M = 0.5
 FRESH_S = 0.4
 """[s] age of the odometry up to which a body keeps its place by it."""
@@ -253,12 +254,13 @@ class SkillExecutor:
                 zones = (cleared.zone, self._gate.whereabouts.zone)
                 guard.limit(guard.steer(IDLE, view, zones, now), view, None, '', zones, now)
             return Output(self._keep_lift_clear(IDLE, view), None, self._access.needs, level)
+        is_paused = self._authority.is_paused
         view = replace(
             view,
             pose=here,
             wait_at=self._gate.wait_at,
             conditions=self._gate.conditions(self._authority.conditions, here),
-            is_held=self._access.is_held or (guard is not None and guard.holds_skill),
+            is_held=is_paused or self._access.is_held or (guard is not None and guard.holds_skill),
             is_led=guard is not None and guard.is_led,
             is_goal_taken=guard is not None and guard.is_beside,
             piloting=self._piloting,
@@ -266,6 +268,8 @@ class SkillExecutor:
             top_speed=min(view.top_speed, self._max_speed),
         )
         step = self._access.lead_out(execution.step(view, now, self.pose_check.problem), view)
+        if is_paused and (step.path or step.command != STANDING):
+            step = replace(step, command=STANDING, path=(), stops=(), activity=PAUSED)
         if guard is not None:
             step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
         step = self._obey_site(step, view, cleared, site_now)

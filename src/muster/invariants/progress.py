@@ -69,6 +69,7 @@ class _Team:
     unfit: set[RobotId] = field(default_factory=set)
     at_home: set[RobotId] = field(default_factory=set)
     """Robots that an operator has sent there."""
+    paused: set[RobotId] = field(default_factory=set)
     closed_lanes: set[str] = field(default_factory=set)
     holds: dict[TaskId, tuple[RobotId, ...]] = field(default_factory=dict)
     attempts: dict[TaskId, int] = field(default_factory=dict)
@@ -76,7 +77,7 @@ class _Team:
 
     def room(self, robot: RobotId, capacity: int) -> bool:
         held = sum(robot in crew for crew in self.holds.values())
-        return robot in self.alive - self.unfit - self.at_home and held < capacity
+        return robot in self.alive - self.unfit - self.at_home - self.paused and held < capacity
 
 
 def check_progress(history: History, bounds: ProgressBounds) -> Verdict:
@@ -114,6 +115,8 @@ class _Replay:
             'robot_unfit': self._unfit,
             'robot_sent_home': lambda record: self._team.at_home.add(record.subject),
             'robot_called_back': lambda record: self._team.at_home.discard(record.subject),
+            'robot_paused': lambda record: self._team.paused.add(record.subject),
+            'robot_resumed': lambda record: self._team.paused.discard(record.subject),
             'lane_closed': lambda record: self._team.closed_lanes.add(record.detail),
             'lane_opened': lambda record: self._team.closed_lanes.discard(record.detail),
             PROCESS_EXITED: self._died,

@@ -13,10 +13,12 @@ import threading
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
+import msgspec
 import rclpy
 from rclpy.executors import Executor
 from rclpy.logging import get_logger
 from rclpy.signals import SignalHandlerOptions
+from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import BodySensed
@@ -25,7 +27,7 @@ from muster.execution.authority import Authority
 from muster.execution.skills import installed_skills
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.trainer import require_installed
-from muster.ros.base import names
+from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
@@ -43,6 +45,7 @@ from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.dds_profile import obstacle, robot_environment
+from muster.runtime.site_listing import site_listing
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -142,6 +145,9 @@ class Robot:
             verifier=verifier,
         )
         names.require_own_namespace(self._coordinator, robot)
+        listing = msgspec.json.encode(site_listing(team_model, world)).decode()
+        self._site = self._coordinator.create_publisher(String, names.SITE, qos.STATE)
+        self._site.publish(String(data=listing))
         self._models = ModelService(
             self._coordinator,
             team_model.team,

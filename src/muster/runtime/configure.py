@@ -30,7 +30,7 @@ from muster.runtime.files.team_file import (
     SkillEntry,
     Team,
 )
-from muster.runtime.files.world_file import World
+from muster.runtime.files.world_file import EVACUATION, PARKING, World
 from muster.runtime.site_traffic import floor_graph_of, traffic_of
 
 
@@ -76,6 +76,10 @@ def coordinator_config(
         motion=_motion(team.motion),
         auction=_auction(times, team.allocation),
         docks=world.docks(),
+        evacuation_places=tuple(
+            tuple(world.pose_of(name) for name, one in world.places.items() if one.kind == kind)
+            for kind in (EVACUATION, PARKING)
+        ),
         tools=team.tools,
         next_cron=next_cron,
         zones=world.one_at_a_time(),

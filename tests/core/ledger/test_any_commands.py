@@ -20,6 +20,7 @@ from hypothesis import strategies as st
 from muster.core.floor.messages import Hold, Strip
 from muster.core.learning.model import TeamModel
 from muster.core.ledger.commands import (
+    AcknowledgeAlert,
     AdmitRobot,
     AdvanceRollout,
     AmendTask,
@@ -56,8 +57,10 @@ from muster.core.ledger.commands import (
     LoseRobot,
     MergeUnit,
     NoteCargo,
+    NoteDelivery,
     NoteStep,
     Order,
+    PauseRobot,
     PinMembership,
     ReadyForTask,
     RecallTask,
@@ -68,6 +71,7 @@ from muster.core.ledger.commands import (
     ReserveResources,
     ReturnTask,
     SetBlockers,
+    SetEvacuation,
     SetFloor,
     SetHome,
     SetLane,
@@ -94,6 +98,7 @@ from muster.core.time_steps import Cause, TimeStep
 from muster.core.types import (
     Blocker,
     Cargo,
+    Delivery,
     Duty,
     Outcome,
     Pause,
@@ -160,6 +165,12 @@ class Dice:
                 TimeStep(number(1, 3), at, at + number(-9, 9), Cause.CLOCKS)
             ),
             ClearFloor: lambda: ClearFloor(request, robot, at),
+            PauseRobot: lambda: PauseRobot(request, robot, one((True, False)), at),
+            SetEvacuation: lambda: SetEvacuation(request, one((True, False)), at),
+            AcknowledgeAlert: lambda: AcknowledgeAlert(request, robot, why, at),
+            NoteDelivery: lambda: NoteDelivery(
+                f'note {request}', Delivery(one(DOCKS), number(1, 2), '7', robot)
+            ),
             SetHome: lambda: SetHome(request, robot, one((True, False)), at),
             FollowDuty: lambda: FollowDuty(Duty(one(tuple(Pause)), (robot,), number(0, 9)), at),
             ConfirmTask: lambda: ConfirmTask(request, task, at),

@@ -25,6 +25,12 @@ uint8 ROLLOUT=20              # start or steer the roll-out of the ladder task_i
 uint8 LEARNING=21             # freeze, thaw or reset what the team has learned, as task_id says
 uint8 CLEAR_FLOOR=22          # robot has been taken off the floor: others may walk where it was
 uint8 SET_TIME=23             # correct team time to task_id, in seconds since 1970
+uint8 PAUSE_ROBOT=24          # robot stands where it is, keeps its tasks and gets no more
+uint8 RESUME_ROBOT=25         # after PAUSE_ROBOT: robot goes on
+uint8 EVACUATE=26             # robots leave their work and go to the marked places; needs no signature
+uint8 END_EVACUATION=27       # robots work again
+uint8 ACKNOWLEDGE=28          # an operator has seen the alert of robot whose code is task_id
+uint8 NOTE_DELIVERY=29        # for the API's servers: task_id is a webhook's progress, as JSON
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
 uint8 operation               # one of the constants
@@ -32,5 +38,5 @@ TaskSpec spec                 # with SUBMIT and AMEND
 string task_id                # with CANCEL, AMEND and TAKE_BACK
 string lane_from              # with CLOSE_LANE and OPEN_LANE: a place of the roadmap
 string lane_to                # with CLOSE_LANE and OPEN_LANE: its neighbour
-string robot                  # with LEAVE, SEND_HOME, CALL_BACK, PIN, UNPIN and CLEAR_FLOOR
+string robot                  # with the operations that name it
 string squad                  # with PIN: the squad that robot moves to; empty: its present squad

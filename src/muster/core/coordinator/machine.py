@@ -108,8 +108,10 @@ from muster.core.types import (
     Outcome,
     Pose2D,
     ProtocolError,
+    Request,
     RobotId,
     RobotReport,
+    SetEvacuation,
     StrangerError,
     TaskId,
 )
@@ -266,6 +268,12 @@ class Coordinator:
         running = self._performer.state.running
         return running is not None and running.errand is Errand.MAKE_ROOM
 
+    def overhear(self, request: Request, now: Instant) -> None:
+        """A request to evacuate stops leaderless work, even if nobody can record it."""
+        if isinstance(request, SetEvacuation) and request.is_evacuating:
+            self._performer.state.evacuation.hear_alarm(now.steady)
+            self._work_due = -math.inf
+
     def heed_traffic(self, grant: FloorGrant) -> None:
         """Take note of where an idle body is to go, and whether a busy one is held up for good."""
         room, state = self._performer.room, self._performer.state
@@ -347,6 +355,7 @@ class Coordinator:
         elif isinstance(event, Persisted):
             self.replica.persisted(event.sequence, now.steady)
         elif isinstance(event, RequestReceived):
+            self.overhear(event.request, now)
             self._role.requested(event.request, self.replica, now)
         elif isinstance(event, BodySensed):
             self._on_body_sensed(event, now)

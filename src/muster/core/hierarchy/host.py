@@ -38,6 +38,7 @@ from muster.core.coordinator.base.replica import Replica, begin_as_admitted
 from muster.core.coordinator.base.team_time import SQUAD, TeamTime
 from muster.core.coordinator.base.views import (
     Board,
+    Controls,
     DiskView,
     GroupView,
     ResourceView,
@@ -411,6 +412,7 @@ class Host:
                 if (directorate := self.stations[training.group].directorate) is not None:
                     directorate.averaged(training, result)
             case RequestReceived(request=request):
+                self.coordinator.overhear(request, now)
                 station = self._floors[-1].station
                 if station is not None:
                     station.requested(request, now)
@@ -622,4 +624,11 @@ def _board(group: GroupId, view: TeamView, replica: Replica, config: Coordinator
         tasks=tasks,
         log_index=replica.applied_index,
         schedules=schedule_statuses(replica.ledger, config),
+        controls=Controls(
+            is_evacuating=replica.ledger.duty.is_evacuating,
+            paused=replica.ledger.duty.paused,
+            closed_lanes=tuple(sorted(replica.ledger.closed_lanes)),
+            acknowledgements=replica.ledger.acknowledgements,
+            deliveries=replica.ledger.deliveries,
+        ),
     )

@@ -18,6 +18,7 @@ from muster.core.types import (
     UNREADABLE,
     Blocker,
     Cargo,
+    Delivery,
     Duty,
     GroupId,
     LearningAction,
@@ -119,6 +120,39 @@ class SetHome(msgspec.Struct, frozen=True, tag='home'):
     robot: RobotId
     is_home: bool
     at: float
+
+
+class PauseRobot(msgspec.Struct, frozen=True, tag='pause_robot'):
+    """An operator's request of that name."""
+
+    request_id: RequestId
+    robot: RobotId
+    is_paused: bool
+    at: float
+
+
+class SetEvacuation(msgspec.Struct, frozen=True, tag='evacuation'):
+    """An operator's request of that name, or a fire alarm."""
+
+    request_id: RequestId
+    is_evacuating: bool
+    at: float
+
+
+class AcknowledgeAlert(msgspec.Struct, frozen=True, tag='acknowledge'):
+    """An operator's request of that name."""
+
+    request_id: RequestId
+    robot: RobotId
+    code: str
+    at: float
+
+
+class NoteDelivery(msgspec.Struct, frozen=True, tag='delivery'):
+    """A server's request of that name."""
+
+    request_id: RequestId
+    delivery: Delivery
 
 
 class ConfirmTask(msgspec.Struct, frozen=True, tag='confirm'):
@@ -679,6 +713,10 @@ Command: TypeAlias = (
     | PinMembership
     | SetPause
     | SetHome
+    | PauseRobot
+    | SetEvacuation
+    | AcknowledgeAlert
+    | NoteDelivery
     | ConfirmTask
     | InterruptTask
     | SetSchedule

@@ -44,6 +44,8 @@ class Feature(enum.IntFlag):
     of `muster.core.cron_forms`."""
     OLDER_VERSIONS = enum.auto()
     """`Rollout.can_go_further`: the running version is rolled back after a rejected one."""
+    CONTROLS = enum.auto()
+    """The commands of `muster.core.ledger.controls`, and `Schedule.skips_if_open`."""
 
 
 _ALL = sum(Feature)

@@ -70,6 +70,10 @@ def in_words(duty: Duty) -> str:
     words = []
     if duty.pause:
         words.append('the team is paused')
+    if duty.is_evacuating:
+        words.append('the site is being evacuated')
+    if duty.paused:
+        words.append(f'paused: {", ".join(duty.paused)}')
     if duty.at_home:
         words.append(f'at home: {", ".join(duty.at_home)}')
     return '; '.join(words) or 'all may work'

@@ -64,7 +64,12 @@ def fire(state: LedgerState, command: FireSchedule) -> Applied:
         result = 'no task is made' if schedule.skips_missed else 'one task is made for them'
         detail = f'{name} missed its occurrences of the last {command.at - due:.0f} s: {result}'
         changes.append(Change('schedule_missed', detail=detail, data={SCHEDULE: name}))
-    if not (is_missed and schedule.skips_missed):
+    makes_task = not (is_missed and schedule.skips_missed)
+    last = state.tasks.get(entry.last_task) if schedule.skips_if_open else None
+    if makes_task and last is not None and not last.state.is_final:
+        detail = f'{name} makes no task, because {last.id} has not ended'
+        changes.append(Change('schedule_skipped', detail=detail, data={SCHEDULE: name}))
+    elif makes_task:
         spec, begins = schedule.spec, command.at if is_missed else due
         spec = msgspec.structs.replace(
             spec,

@@ -30,7 +30,9 @@ from muster.core.model_versions import Rollouts
 from muster.core.time_steps import TimeStep
 from muster.core.types import (
     TEAM,
+    Acknowledgement,
     Blocker,
+    Delivery,
     Duty,
     GroupId,
     RequestId,
@@ -228,6 +230,8 @@ class LedgerContents(msgspec.Struct, frozen=True):
     floor: dict[RobotId, Hold] | msgspec.UnsetType = msgspec.UNSET
     time_steps: tuple[TimeStep, ...] | msgspec.UnsetType = msgspec.UNSET
     last_stamp: float | msgspec.UnsetType = msgspec.UNSET
+    acknowledgements: tuple[Acknowledgement, ...] | msgspec.UnsetType = msgspec.UNSET
+    deliveries: tuple[Delivery, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -295,6 +299,8 @@ class LedgerState:
         self.learned = TeamModel()
         self.duty = Duty()
         """Who is to work at present."""
+        self.acknowledgements: tuple[Acknowledgement, ...] = ()
+        self.deliveries: tuple[Delivery, ...] = ()
         self.awards_made = 0
         self.recoveries: tuple[RecoverTeam, ...] = ()
         """When people had the team go on without a majority; oldest first."""
@@ -348,6 +354,8 @@ class LedgerState:
             floor=dict(self.floor) or msgspec.UNSET,
             time_steps=self.time_steps or msgspec.UNSET,
             last_stamp=self.last_stamp or msgspec.UNSET,
+            acknowledgements=self.acknowledgements or msgspec.UNSET,
+            deliveries=self.deliveries or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -386,6 +394,8 @@ class LedgerState:
         self.homes = contents.homes or Homes()
         self.moving = dict(contents.moving or {})
         self.duty = contents.duty or Duty()
+        self.acknowledgements = contents.acknowledgements or ()
+        self.deliveries = contents.deliveries or ()
         self.overtaken = dict(contents.overtaken or {})
         self.forgotten = contents.forgotten or Forgotten()
         for tasks in (self._open, self._waiting, self._special):

@@ -32,16 +32,20 @@ from muster.core.model_versions import RolloutAction, RolloutPlan
 from muster.core.types import (
     LEVEL_MARK,
     UNREADABLE,
+    AcknowledgeAlert,
     Amend,
     Cancel,
     Check,
     ClearFloor,
     Confirm,
+    Delivery,
     Interrupt,
     LearningAction,
     Leave,
+    NoteDelivery,
     Patch,
     Pause,
+    PauseRobot,
     Pin,
     Pose2D,
     RemoveSchedule,
@@ -50,6 +54,7 @@ from muster.core.types import (
     RobotId,
     Role,
     Schedule,
+    SetEvacuation,
     SetHome,
     SetLane,
     SetPause,
@@ -151,6 +156,20 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
                 return SetTime(request_id, float(message.task_id))
             except ValueError:
                 return f'task_id: {message.task_id[:64]!r}, but must be seconds since 1970'
+        case ros.TaskRequest.PAUSE_ROBOT | ros.TaskRequest.RESUME_ROBOT:
+            is_paused = message.operation == ros.TaskRequest.PAUSE_ROBOT
+            return PauseRobot(request_id, message.robot, is_paused)
+        case ros.TaskRequest.EVACUATE | ros.TaskRequest.END_EVACUATION:
+            return SetEvacuation(request_id, message.operation == ros.TaskRequest.EVACUATE)
+        case ros.TaskRequest.ACKNOWLEDGE:
+            return AcknowledgeAlert(request_id, message.robot, message.task_id)
+        case ros.TaskRequest.NOTE_DELIVERY:
+            try:
+                return NoteDelivery(
+                    request_id, msgspec.json.decode(message.task_id, type=Delivery)
+                )
+            except UNREADABLE as error:
+                return f"task_id: must be a webhook's progress as JSON: {error}"
         case ros.TaskRequest.LEAVE:
             return Leave(request_id, message.robot)
         case ros.TaskRequest.SEND_HOME:
@@ -163,7 +182,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 23'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 29'
 
 
 def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
@@ -209,6 +228,21 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
             message.operation, message.robot = ros.TaskRequest.CLEAR_FLOOR, text_to_msg(robot)
         case SetTime(to=to):
             message.operation, message.task_id = ros.TaskRequest.SET_TIME, repr(to)
+        case PauseRobot(robot=robot, is_paused=is_paused):
+            message.operation = (
+                ros.TaskRequest.PAUSE_ROBOT if is_paused else ros.TaskRequest.RESUME_ROBOT
+            )
+            message.robot = text_to_msg(robot)
+        case SetEvacuation(is_evacuating=is_evacuating):
+            message.operation = (
+                ros.TaskRequest.EVACUATE if is_evacuating else ros.TaskRequest.END_EVACUATION
+            )
+        case AcknowledgeAlert(robot=robot, code=code):
+            message.operation = ros.TaskRequest.ACKNOWLEDGE
+            message.robot, message.task_id = text_to_msg(robot), text_to_msg(code)
+        case NoteDelivery(delivery=delivery):
+            message.operation = ros.TaskRequest.NOTE_DELIVERY
+            message.task_id = msgspec.json.encode(delivery).decode()
         case Leave(robot=robot):
             message.operation = ros.TaskRequest.LEAVE
             message.robot = text_to_msg(robot)
@@ -232,7 +266,9 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
             message.task_id = text_to_msg(task_id)
         case SetSchedule(schedule=one):
             message.operation = ros.TaskRequest.SET_SCHEDULE
-            when = Recurrence(one.every_s, one.cron, one.time_zone, one.skips_missed)
+            when = Recurrence(
+                one.every_s, one.cron, one.time_zone, one.skips_missed, one.skips_if_open
+            )
             message.task_id = text_to_msg(one.name)
             message.spec = spec_to_msg(one.spec, Extras(schedule=when))
         case RemoveSchedule(name=name):

@@ -21,13 +21,15 @@ TIMES_MARK = 'times:'
 requests about tasks. They would refuse a new member of `Extras`."""
 
 
-class Recurrence(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+class Recurrence(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):
     """The fields of a `Schedule` that say when."""
 
     every_s: float = 0.0
     cron: str = ''
     time_zone: str = 'UTC'
     skips_missed: bool = False
+    skips_if_open: bool = False
+    """Release 0.2.0 refuses a request with it."""
 
 
 class Selection(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=True):

@@ -22,7 +22,7 @@ from rclpy.lifecycle import LifecycleNode
 from rclpy.publisher import Publisher
 from std_msgs.msg import Header, String
 
-from muster.core.coordinator.base.views import Board, DiskView
+from muster.core.coordinator.base.views import Board, Controls, DiskView
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, Instant, ScheduleStatus
@@ -98,6 +98,7 @@ class Bulletin:
         )
         self._level = ''
         self._schedules: tuple[int, tuple[ScheduleStatus, ...]] | None = None
+        self._controls: tuple[int, Controls] | None = None
         self._status_due = -math.inf
         self._diagnostics_due = -math.inf
         self._team_due = -math.inf
@@ -175,12 +176,13 @@ class Bulletin:
     def _show(self, board: Board, now: Instant) -> None:
         status, whole_list, changes = names.board_topics(board.group)
         stamp = time_to_msg(now.node)
+        if not board.group and (board.view.term, board.controls) != self._controls:
+            self._controls = board.view.term, board.controls
+            self._tell_json(names.TEAM_CONTROLS, board, controls=board.controls)
         self._tell(status, team_view_to_msg(board.view, stamp))
         if not board.group and (board.view.term, board.schedules) != self._schedules:
             self._schedules = board.view.term, board.schedules
-            told = {'term': board.view.term, 'log_index': board.log_index}
-            text = msgspec.json.encode(told | {'schedules': board.schedules}).decode()
-            self._tell(names.TEAM_SCHEDULES, String(data=text))
+            self._tell_json(names.TEAM_SCHEDULES, board, schedules=board.schedules)
         if whole_list in self._drafts:
             return
         news = self._news[board.group].take(board.tasks, board.view.term, now.steady)
@@ -205,6 +207,10 @@ class Bulletin:
                 left.popleft() if is_long else None,
             )
             self._write_on()
+
+    def _tell_json(self, topic: str, board: Board, **content: object) -> None:
+        told = {'term': board.view.term, 'log_index': board.log_index, **content}
+        self._tell(topic, String(data=msgspec.json.encode(told).decode()))
 
     def _write_on(self) -> None:
         for key, draft in list(self._drafts.items()):

@@ -43,6 +43,7 @@ from muster.ros.base.steady import steady_now
 from muster.ros.coordinator.archive_service import ArchiveService
 from muster.ros.coordinator.bulletin import Bulletin
 from muster.ros.coordinator.explainer import Explainer
+from muster.ros.coordinator.fire_alarm import FireAlarm
 from muster.ros.coordinator.keep_alive import KeepAlive
 from muster.ros.coordinator.key_watch import KeyWatch
 from muster.ros.coordinator.mail import Mail
@@ -158,6 +159,14 @@ class Driver:
             warn=event_log.warn,
             has_keys=key_file is not None,
         )
+        self._fire_alarm = FireAlarm(
+            node,
+            fuse,
+            on_request=lambda request: self._hear(RequestReceived(request)),
+            is_evacuating=lambda: (
+                self.machine is not None and self.machine.coordinator.ledger.duty.is_evacuating
+            ),
+        )
         archive_file = log_folder.parent / FILE_NAME
         self._archive = ArchiveService(node, archive_file, config.archive_s, event_log)
         self._explainer = Explainer(node, config.me, fuse, lambda: self.machine, self._archive)
@@ -189,6 +198,7 @@ class Driver:
         self._computer.destroy()
         self._archive.destroy()
         self._surveyor.destroy()
+        self._fire_alarm.destroy()
         for part in (self._desk, self._explainer, self._mail, self._skills, self._bulletin):
             part.destroy()
         if self._keys is not None:

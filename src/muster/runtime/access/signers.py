@@ -19,6 +19,7 @@ import msgspec
 
 from muster.core.formats import SIGNING
 from muster.core.types import (
+    AcknowledgeAlert,
     Amend,
     Cancel,
     Check,
@@ -26,10 +27,13 @@ from muster.core.types import (
     ConfigurationError,
     Confirm,
     Interrupt,
+    NoteDelivery,
     Patch,
+    PauseRobot,
     RemoveSchedule,
     Request,
     RequestId,
+    SetEvacuation,
     SetHome,
     SetLane,
     SetPause,
@@ -54,7 +58,7 @@ class Role(str, enum.Enum):
     """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
     OPERATOR = 'operator'
     """Pauses, resumes, closes lanes, clears floor, sends robots home, steers roll-outs, releases
-    stops."""
+    stops, ends evacuations and acknowledges alerts."""
     ADMIN = 'admin'
     """Retires robots, pins them to squads, starts roll-outs and sets team time."""
 
@@ -64,7 +68,8 @@ _ROLES: dict[type, Role] = {
     **dict.fromkeys((Submit, Check, Amend, Patch, TakeBack, Cancel), Role.DISPATCHER),
     **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
     **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout, SteerLearning), Role.OPERATOR),
-    ClearFloor: Role.OPERATOR,
+    **dict.fromkeys((ClearFloor, PauseRobot, SetEvacuation, AcknowledgeAlert), Role.OPERATOR),
+    NoteDelivery: Role.DISPATCHER,
 }
 """Any other request needs an admin."""
 

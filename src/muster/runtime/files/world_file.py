@@ -48,6 +48,8 @@ WAYPOINT = 'waypoint'
 """The kind of places that are there to be passed."""
 PARKING = 'parking'
 """The kind of places where an idle robot is in nobody's way."""
+EVACUATION = 'evacuation'
+"""The kind of places to which robots go in an evacuation."""
 
 
 class Parcel(Strict):
@@ -96,7 +98,7 @@ class Place(Strict):
     @classmethod
     def _known_kinds_ignore_case(cls, kind: str) -> str:
         plain = kind.strip().lower()
-        return plain if plain in (DOCK, SEAT, WAYPOINT, PARKING) else kind
+        return plain if plain in (DOCK, SEAT, WAYPOINT, PARKING, EVACUATION) else kind
 
 
 class ZoneEntry(Strict):

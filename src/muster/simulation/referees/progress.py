@@ -169,7 +169,9 @@ class ProgressReferee:
         """
         parts = [(mate, role) for mate in mates for role in slots(mate.spec)]
         config = self._shared.robots[next(iter(group))].config
-        at_work = ledger.members.keys() - ledger.leaving - {*ledger.duty.at_home}
+        at_work = (
+            ledger.members.keys() - ledger.leaving - {*ledger.duty.at_home, *ledger.duty.paused}
+        )
         free = [
             robot
             for robot in sorted(fit & at_work)

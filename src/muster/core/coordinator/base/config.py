@@ -106,6 +106,8 @@ class CoordinatorConfig:
     """Where robots are taken to stand until they have reported for the first time."""
     max_speed: float | None = None
     """[m/s] to which this robot's skill executor limits every command."""
+    evacuation_places: tuple[tuple[Pose2D, ...], ...] = ()
+    """Where robots go in an evacuation: to the first of these groups that they can reach."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -73,6 +73,8 @@ class ClearZone(msgspec.Struct, frozen=True):
     """Grows with every such word; the body tells the newest that it goes by."""
     aisles: Permit | None = None
     """None while the team does not reserve aisles, as with robots of release 0.1."""
+    is_paused: bool = False
+    """An operator has paused the robot: it may not walk anywhere."""
 
 
 class GrantFloor(msgspec.Struct, frozen=True):

@@ -20,6 +20,7 @@ class Errand(enum.Enum):
     WAY_HOME = 'where an operator has sent it'
     WAY_AHEAD = 'where it is to begin later'
     MAKE_ROOM = 'to where it blocks nobody'
+    EVACUATE = 'to a place that is marked for evacuations'
     LET_GO = 'of the parcel of a mission that has ended early'
 
 

@@ -11,7 +11,17 @@ import math
 import msgspec
 
 from muster.core.ledger.task import Task
-from muster.core.types import WITNESS, GroupId, Pause, Pose2D, RobotId, ScheduleStatus, TaskId
+from muster.core.types import (
+    WITNESS,
+    Acknowledgement,
+    Delivery,
+    GroupId,
+    Pause,
+    Pose2D,
+    RobotId,
+    ScheduleStatus,
+    TaskId,
+)
 
 
 class Role(enum.IntEnum):
@@ -200,6 +210,21 @@ class ResourceView(msgspec.Struct, frozen=True, kw_only=True):
     """In the order of their turns."""
 
 
+class Controls(msgspec.Struct, frozen=True, kw_only=True):
+    """What operators have set in the ledger, beyond what `TeamView` shows."""
+
+    is_evacuating: bool = False
+    paused: tuple[RobotId, ...] = ()
+    closed_lanes: tuple[tuple[str, str], ...] = ()
+    acknowledgements: tuple[Acknowledgement, ...] = ()
+    deliveries: tuple[Delivery, ...] = ()
+
+    def acknowledgement(self, robot: RobotId, code: str, at: float) -> Acknowledgement | None:
+        """That of an alert which was raised at team time `at`, if it has one."""
+        found = (one for one in self.acknowledgements if (one.robot, one.code) == (robot, code))
+        return next((one for one in found if one.at >= at), None)
+
+
 class Board(msgspec.Struct, frozen=True, kw_only=True):
     """What a robot has to show of a group that it leads."""
 
@@ -210,3 +235,4 @@ class Board(msgspec.Struct, frozen=True, kw_only=True):
     log_index: int
     """Of the ledger that `tasks` are from."""
     schedules: tuple[ScheduleStatus, ...] = ()
+    controls: Controls = Controls()

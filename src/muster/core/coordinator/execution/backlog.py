@@ -138,7 +138,7 @@ class Backlog:
 
     def willing_to_begin(self, now: Instant) -> list[Task]:
         """Tasks that the body may begin, as far as the team and the clock are concerned."""
-        is_paused = bool(self._replica.ledger.duty.pause)
+        is_paused = bool(self._replica.ledger.duty.team_pause)
         return [
             task
             for task in self._state.schedule

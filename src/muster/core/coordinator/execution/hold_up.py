@@ -60,6 +60,7 @@ class HoldUp:
         *,
         is_barred: bool,
         is_unconfirmed: bool,
+        is_paused: bool = False,
     ) -> None:
         """Update `reason`.
 
@@ -68,7 +69,11 @@ class HoldUp:
         estimate_s : [s] until the robot is free; asked once, when the work begins.
         is_barred : the body waits for floor that a silent robot holds.
         is_unconfirmed : a mission has waited for a confirmation for longer than was planned.
+        is_paused : an operator has paused the robot. It keeps all tasks, and the estimate is taken
+            again afterwards.
         """
+        if is_paused:
+            running, self.long_wait = None, None
         if running is not self._running:
             self._running, self._overruns_at = running, math.inf
             if running is not None and running.errand not in (Errand.WAY_AHEAD, Errand.MAKE_ROOM):

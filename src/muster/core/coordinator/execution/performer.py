@@ -27,6 +27,7 @@ from muster.core.coordinator.base.together import next_together
 from muster.core.coordinator.execution.backlog import Backlog
 from muster.core.coordinator.execution.bidding import Bidding
 from muster.core.coordinator.execution.charging import RAN_LOW, Prospect
+from muster.core.coordinator.execution.evacuation import EVACUATING
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun, let_go
@@ -55,7 +56,6 @@ from muster.core.types import (
     Cargo,
     Instant,
     Outcome,
-    Pause,
     RobotId,
     RobotReport,
     Severity,
@@ -65,6 +65,7 @@ from muster.core.types import (
 PAUSED = 'the team is paused'
 TOO_WEAK = 'its battery has sunk too far for what it and others were to do'
 NO_WORK = Prospect()
+EVACUATION_ERRANDS = (Errand.EVACUATE, Errand.WAY_OUT, Errand.MAKE_ROOM)
 IDLE_LOOK_S = 0.35
 """[s] between looks at the body of a robot that has nothing ahead of it, if nothing happens."""
 
@@ -186,6 +187,9 @@ class Performer:
             case Errand.WAY_HOME:
                 self.state.way_home.ended(now)
                 return
+            case Errand.EVACUATE:
+                self.state.evacuation.ended(outcome, now)
+                return
             case Errand.WAY_AHEAD:
                 self._way_ahead.ended(outcome, now)
                 return
@@ -237,6 +241,7 @@ class Performer:
         self.lease.applied(self._replica.applied_index)
         self.state.pledges.applied(self._replica.applied_index, self._replica.applied_term)
         self._note_lease(now)
+        self.state.evacuation.tick(self.state.has_lease, now.steady)
         self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
         self._note_hold_up(now.steady)
         self._see_to_the_body(now)
@@ -270,7 +275,7 @@ class Performer:
         )
 
     def _would_work_alone(self, now: Instant) -> bool:
-        is_paused = self._replica.ledger.duty.pause is not Pause.NONE
+        is_paused = self.state.evacuation.must_stand or bool(self._replica.ledger.duty.team_pause)
         return not (is_paused or self._way.is_stuck or self.state.unwilling(now))
 
     def next_tick(self) -> float:
@@ -299,6 +304,7 @@ class Performer:
             now,
             is_barred=state.is_barred,
             is_unconfirmed=self._mission is not None and self._mission.is_unconfirmed(now),
+            is_paused=state.is_paused(),
         )
         if state.hold_up.reason != before:
             self.heartbeats.hurry()
@@ -315,6 +321,8 @@ class Performer:
             self.state.schedule = tuple([task for task in mine if (task.id, task.attempt) != key])
         self.state.charging.consider(self.state.report, running, self.state.schedule, now)
         chosen, prospect = self._choose(running, now)
+        if self.state.evacuation.is_on:
+            chosen, prospect = None, NO_WORK
         if running is not None and not running.stopping_because:
             if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
                 prospect = Prospect(is_promised=prospect.is_promised)  # it can wait elsewhere
@@ -324,7 +332,11 @@ class Performer:
                 running.stopping_because = reason
                 running.activity = f'stopping: {reason}'
                 self._outbox.stop(StopTask(running.task_id, running.attempt, reason))
-        if self.state.is_holding():
+        if self.state.evacuation.is_on:
+            self._evacuate(now.steady)
+            return
+        self.state.evacuation.reset()
+        if self.state.is_holding() or self.state.is_paused() or self.state.evacuation.must_stand:
             return
         self._see_to_charging(prospect, now)
         if self.state.running is not None:
@@ -351,6 +363,20 @@ class Performer:
             self._set_out(self._way_ahead.set_out(self.state.report, later, now.node, now.steady))
         if self.state.running is None and self._may_go_ahead():
             self._set_out(self.room.set_out(now.steady))
+
+    def _evacuate(self, now: float) -> None:
+        """Leave a zone or a lift, walk to a marked place, and make room there for the next."""
+        state = self.state
+        if state.running is not None or not self._may_go_ahead():
+            return
+        here = state.report.pose
+        if self._way.should_step_out(None, can_begin=False):
+            self._set_out(self._way.step_out(here, now))
+            return
+        spot = self.room.spot
+        needs_lift = spot is not None and spot.level != self._config.roadmap.on_level(here).level
+        errand = state.evacuation.set_out(here, now)
+        self._set_out(errand or (None if needs_lift else self.room.set_out(now)))
 
     @property
     def can_make_room(self) -> bool:
@@ -392,7 +418,8 @@ class Performer:
 
     def _may_go_ahead(self) -> bool:
         """Nothing keeps the robot from going where it is to begin later."""
-        is_paused = bool(self._replica.ledger.duty.pause)
+        duty = self._replica.ledger.duty
+        is_paused = (bool(duty.pause) and not duty.is_evacuating) or self.state.is_paused()
         return self.state.report.is_fit and not is_paused and self.state.has_lease
 
     def _set_out(self, errand: Running | None) -> None:
@@ -426,9 +453,14 @@ class Performer:
         ledger = self._replica.ledger
         if running.errand is Errand.LET_GO:
             return ''
-        if self.state.is_holding() and not (
-            running.is_charging and self.state.charging.is_docked(self.state.report)
-        ):
+        is_docked = running.is_charging and self.state.charging.is_docked(self.state.report)
+        evacuation = self.state.evacuation
+        if evacuation.is_on or evacuation.must_stand:
+            if not is_docked and running.errand not in EVACUATION_ERRANDS:
+                return EVACUATING
+        elif running.errand is Errand.EVACUATE:
+            return 'the evacuation has ended'
+        elif self.state.is_holding() and not is_docked:
             return PAUSED
         if running.is_alone:
             reason = self.alone.reason_to_stop(running.task_id, running.spec)
@@ -436,7 +468,7 @@ class Performer:
         if running.errand is Errand.WAY_HOME:
             reason = '' if self.state.way_home.is_wanted else 'it is called back'
             return reason or self.state.reason_to_rest()
-        if running.errand is Errand.WAY_OUT:
+        if running.errand in (Errand.WAY_OUT, Errand.EVACUATE):
             return self._reason_without_authority() or self.state.reason_to_rest()
         if running.errand is Errand.MAKE_ROOM:
             reason = 'something can begin' if prospect.has_work else ''

@@ -57,6 +57,8 @@ class RightOfWay:
         self._cleared = ''
         self._order = 0
         """Of the newest word to the body."""
+        self._is_paused: bool | None = None if ledger.duty.number else False
+        """As the body was told; None if it may have been told otherwise in another squad."""
         self._asked_for = ''
         self._passed: tuple[TaskId, int] | None = None
         """The newest attempt during which the body was in a zone."""
@@ -98,6 +100,9 @@ class RightOfWay:
         is_present : the ledger knows this life of this robot.
         is_fit : the body could walk. One that cannot keeps no exit from an aisle.
         """
+        if (is_paused := self._me in self._ledger.duty.paused) != self._is_paused:
+            self._is_paused = is_paused
+            self._tell()
         if (
             self._has_aisles
             and not self._ledger.all_have(Feature.FLOOR)
@@ -185,7 +190,9 @@ class RightOfWay:
 
     def _tell(self) -> None:
         self._order += 1
-        self._outbox.clear(ClearZone(self._cleared, self._order, self._permit))
+        self._outbox.clear(
+            ClearZone(self._cleared, self._order, self._permit, bool(self._is_paused))
+        )
 
     # Making way
 

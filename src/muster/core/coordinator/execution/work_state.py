@@ -14,6 +14,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.execution.charging import Charging
+from muster.core.coordinator.execution.evacuation import Evacuation
 from muster.core.coordinator.execution.hold_up import LACKS_TOOL, HoldUp
 from muster.core.coordinator.execution.pledges import Pledges
 from muster.core.coordinator.execution.rest import Rest
@@ -56,6 +57,7 @@ class WorkState:
         self.planner = Planner(config, replica.ledger, OwnCosts(config, outbox))
         self.charging = Charging(config, replica.ledger, self.claims, self.planner, outbox)
         self.way_home = WayHome(config, replica.ledger, replica.incarnation)
+        self.evacuation = Evacuation(config, replica.ledger, replica.incarnation)
         self.hold_up = HoldUp()
         self.pledges = Pledges()
         self.rest = Rest()
@@ -73,6 +75,10 @@ class WorkState:
     def is_holding(self) -> bool:
         """The body must not move, but to come to a stop."""
         return self._replica.ledger.duty.pause is Pause.HOLDING
+
+    def is_paused(self) -> bool:
+        """An operator has paused this robot: its body stands, and it keeps its tasks."""
+        return self._config.me in self._replica.ledger.duty.paused
 
     def reason_to_retire(self) -> str:
         """Why others are to do all that this robot has not begun; empty when it works."""
@@ -146,6 +152,8 @@ class WorkState:
         """Why this robot takes nothing new; empty when it does."""
         if reason := self.reason_to_retire():
             return reason
+        if self.is_paused():
+            return 'an operator has paused it'
         if not self.report.is_fit:
             return self.report.unfit_reason
         return self.rest.reason(now.steady)

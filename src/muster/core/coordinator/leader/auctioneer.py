@@ -252,8 +252,8 @@ class Auctioneer:
                 passed_over[robot] = 'is not heard'
             elif robot in self._ledger.leaving:
                 passed_over[robot] = 'is about to leave'
-            elif robot in self._ledger.duty.at_home:
-                passed_over[robot] = 'is sent home'
+            elif reason := self._ledger.duty.reason_to_pass_over(robot):
+                passed_over[robot] = reason
             elif not seen.report.is_fit:
                 passed_over[robot] = seen.report.unfit_reason or 'is not fit'
             elif seen.report.is_limping:

@@ -55,6 +55,8 @@ SEVERITIES = {
     'floor_cleared': Severity.WARNING,
     'time_stepped': Severity.WARNING,
     'team_paused': Severity.WARNING,
+    'robot_paused': Severity.WARNING,
+    'evacuation_started': Severity.WARNING,
     'request_refused': Severity.WARNING,
     'robot_lost': Severity.WARNING,
     'squad_dissolved': Severity.WARNING,

@@ -219,7 +219,7 @@ class Trader:
                 seen is not None
                 and seen.report.is_fit
                 and not seen.report.is_limping
-                and robot not in self._ledger.duty.at_home
+                and not self._ledger.duty.reason_to_pass_over(robot)
                 and self._ledger.is_present(robot)
                 and self._watch.is_alive(robot, now.steady)
             ):

@@ -41,6 +41,8 @@ from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
 from muster.core.types import (
     CONFIRM,
     MISSION,
+    AcknowledgeAlert,
+    NoteDelivery,
     Pose2D,
     Request,
     SetSchedule,
@@ -52,6 +54,8 @@ from muster.core.types import (
 )
 
 MAX_REQUEST_BYTES = 16 * 1024
+MAX_NOTE_BYTES = 640
+"""Of the requests whose content every snapshot and every status repeats."""
 MAX_ID_LENGTH = 128
 SECONDS_AND_JOULES = (
     'duration_s',
@@ -87,6 +91,10 @@ def flaw_in_form(request: Request) -> str:
         )
     if isinstance(request, SetTime) and not EARLIEST_DATE <= request.to < LATEST_DATE:
         return f'to: {request.to}, but must be a moment from 2020 to 2199, in seconds since 1970'
+    if isinstance(request, AcknowledgeAlert | NoteDelivery) and size > MAX_NOTE_BYTES:
+        return (
+            f'the request is {size} bytes long, but one of its kind has {MAX_NOTE_BYTES} at most'
+        )
     return ''
 
 

@@ -13,14 +13,18 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.types import (
     CONFIRM,
     MISSION,
+    AcknowledgeAlert,
     Amend,
     Check,
     Confirm,
     Interrupt,
+    NoteDelivery,
     Patch,
+    PauseRobot,
     RemoveSchedule,
     Request,
     Schedule,
+    SetEvacuation,
     SetSchedule,
     Step,
     Submit,
@@ -114,3 +118,10 @@ def schedule_flaws(schedule: Schedule, config: CoordinatorConfig, now: float) ->
             f'every_s: {schedule.every_s:g}, but must be within {SHORTEST_INTERVAL_S:g} to '
             f'{LONGEST_INTERVAL_S:g}'
         )
+
+
+def needs_controls(request: Request) -> bool:
+    """Whether a team without `Feature.CONTROLS` would misread a request."""
+    if isinstance(request, SetSchedule):
+        return request.schedule.skips_if_open
+    return isinstance(request, PauseRobot | SetEvacuation | AcknowledgeAlert | NoteDelivery)

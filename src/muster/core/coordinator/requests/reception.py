@@ -17,9 +17,14 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.requests.amendment import as_amendment, needs_review, patch_flaws
 from muster.core.coordinator.requests.intake import flaw_in_form
-from muster.core.coordinator.requests.job_checks import NOT_UPGRADED, needs_missions
+from muster.core.coordinator.requests.job_checks import (
+    NOT_UPGRADED,
+    needs_controls,
+    needs_missions,
+)
 from muster.core.cron_forms import plain_cron
 from muster.core.ledger.commands import (
+    AcknowledgeAlert,
     AmendTask,
     CancelTask,
     ClearFloor,
@@ -27,9 +32,12 @@ from muster.core.ledger.commands import (
     ConfirmTask,
     DismissRobot,
     InterruptTask,
+    NoteDelivery,
+    PauseRobot,
     PinMembership,
     RefuseRequest,
     RemoveSchedule,
+    SetEvacuation,
     SetHome,
     SetLane,
     SetPause,
@@ -84,6 +92,10 @@ NO_FLOOR = (
 NO_TIME_STEPS = (
     'team time cannot be set until every robot has run release 0.3 or later: upgrade or start the '
     'others, or have them leave'
+)
+NO_CONTROLS = (
+    'this needs every robot of the team to have run release 0.3 or later: upgrade or start the '
+    'others, or have them leave; `muster estop` and `muster pause` work meanwhile'
 )
 NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
 STREAM_REQUESTS, STREAM_S = 4, 0.012
@@ -238,6 +250,8 @@ class Reception:
     def _lacks_feature(self, request: Request) -> str:
         """Why some robots would misread a request; empty if none would."""
         has = self._replica.ledger.all_have
+        if needs_controls(request):
+            return '' if has(Feature.CONTROLS) else NO_CONTROLS
         if isinstance(request, types.StartRollout | types.SteerRollout):
             return '' if has(Feature.ROLLOUTS) else NO_ROLLOUTS
         if isinstance(request, types.SteerLearning):
@@ -294,6 +308,14 @@ def _command_for(request: Request, now: Instant) -> Command:
             return SetPause(request_id, pause, now.node)
         case types.SetHome(request_id=request_id, robot=robot, is_home=is_home):
             return SetHome(request_id, robot, is_home, now.node)
+        case types.PauseRobot(request_id=request_id, robot=robot, is_paused=is_paused):
+            return PauseRobot(request_id, robot, is_paused, now.node)
+        case types.SetEvacuation(request_id=request_id, is_evacuating=is_evacuating):
+            return SetEvacuation(request_id, is_evacuating, now.node)
+        case types.AcknowledgeAlert(request_id=request_id, robot=robot, code=code):
+            return AcknowledgeAlert(request_id, robot, code, now.node)
+        case types.NoteDelivery(request_id=request_id, delivery=delivery):
+            return NoteDelivery(request_id, delivery)
         case Pin(request_id=request_id, name=name, squad=squad, is_pinned=is_pinned):
             return PinMembership(request_id, name, squad, is_pinned, now.node)
         case types.SetLane(request_id=request_id, a=a, b=b, is_closed=is_closed):

@@ -127,7 +127,7 @@ def draw_team(
         tasks_done=states[TaskState.DONE],
         tasks_failed=states[TaskState.FAILED],
         tasks_cancelled=states[TaskState.CANCELLED],
-        pause=ledger.duty.pause,
+        pause=ledger.duty.team_pause,
     )
 
 

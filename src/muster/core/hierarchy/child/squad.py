@@ -203,7 +203,7 @@ class Squad:
             and seen.report.is_fit
             and not seen.report.is_limping
             and robot not in ledger.leaving
-            and robot not in ledger.duty.at_home
+            and not ledger.duty.reason_to_pass_over(robot)
             and self._is_heard(robot, now)
         )
 

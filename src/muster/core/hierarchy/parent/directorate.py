@@ -96,11 +96,16 @@ TOLD_AT_THE_TOP = frozenset(
         *('step_started', 'confirmation_needed', 'task_confirmed', 'task_interrupted'),
         *('task_resumed', 'schedule_set', 'schedule_removed', 'schedule_missed'),
         *('rollout_started', 'rollout_steered', 'rollout_advanced', 'rollout_rolled_back'),
+        *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended'),
+        *('alert_acknowledged', 'schedule_skipped'),
         *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
     }
 )
 """What concerns operators. That a task is done, its squad has told."""
-OF_DUTY = ('team_paused', 'team_resumed', 'robot_sent_home', 'robot_called_back', 'duty_followed')
+OF_DUTY = (
+    *('team_paused', 'team_resumed', 'robot_sent_home', 'robot_called_back', 'duty_followed'),
+    *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended'),
+)
 """Changes that all units are to hear of."""
 
 

@@ -26,6 +26,7 @@ from muster.core.types import (
     GroupId,
     Instant,
     Leave,
+    PauseRobot,
     Pin,
     Request,
     RobotId,
@@ -90,7 +91,7 @@ def reason_to_refuse_team(
             return reason_to_refuse_lane(a, b, squads[0])
         case Pin(is_pinned=True):
             return _reason_not_to_pin(request, squads, ledger)
-        case SetHome(robot=robot, is_home=True):
+        case SetHome(robot=robot, is_home=True) | PauseRobot(robot=robot, is_paused=True):
             if not any(robot in squad.founders for squad in squads):
                 return no_such_robot(robot)
         case StartRollout(plan=plan) if plan.canary:

@@ -53,5 +53,5 @@ def draw_units(
         tasks_done=states[TaskState.DONE],
         tasks_failed=states[TaskState.FAILED],
         tasks_cancelled=states[TaskState.CANCELLED],
-        pause=ledger.duty.pause,
+        pause=ledger.duty.team_pause,
     )
