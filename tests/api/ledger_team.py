@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import asyncio
+import functools
 import threading
 from pathlib import Path
 
@@ -15,7 +16,7 @@ from aiohttp import web
 from muster.api.server import add_api
 from muster.api.tokens import Tokens
 from muster.client import EventsLostError, InvalidRequestError, NoTeamError, NotFoundError
-from muster.client.transport import EventPage, Status, StopReport
+from muster.client.transport import Closure, EventPage, Status, StopReport
 from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.requests.reception import _command_for
 from muster.core.coordinator.status.explanation import explain
@@ -26,6 +27,9 @@ from muster.core.rollout.status import Models, summaries_of
 from muster.core.types import Check, Instant, Response, ScheduleStatus, SetSchedule
 from muster.runtime.access.house_key import house_key
 from muster.runtime.access.operators import OperatorsFile, Right
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.site_listing import site_listing
 
 NOW = 1000.0
 
@@ -36,6 +40,7 @@ class LedgerTeam:
     def __init__(self) -> None:
         self.ledger = Ledger()
         self.fault = ''
+        self.time = NOW
         self.lost_before = 0
         self.stops = []
         self._history = HistoryRecorder()
@@ -54,7 +59,7 @@ class LedgerTeam:
             return Response(request.request_id, True)
         if isinstance(request, Check):
             return Response(request.request_id, True)
-        command = _command_for(request, Instant(0.0, NOW))
+        command = _command_for(request, Instant(0.0, self.time))
         if known := self.ledger.recall_request(request.request_id):
             return known[0] if known[1] == work_digest(command) else refusal_of_reuse(known[0])
         if _is_malformed(request):
@@ -103,6 +108,8 @@ class LedgerTeam:
         return list(self._schedules.values())
 
     async def now(self):
+        if self.fault == 'no team':
+            raise NoTeamError('no robot was heard')
         return NOW
 
     async def status(self):
@@ -110,11 +117,37 @@ class LedgerTeam:
         team = TeamView(
             team='paper', leader='r1', term=1, commit_index=0, has_quorum=True, robots=(), **counts
         )
-        return Status(now=NOW, team=team, robots={}, alerts=())
+        duty, closed = self.ledger.duty, sorted(self.ledger.closed_lanes)
+        return Status(
+            now=NOW,
+            team=team,
+            robots={},
+            alerts=(),
+            is_evacuating=duty.is_evacuating,
+            paused=duty.paused,
+            closed_lanes=tuple(Closure(*lane) for lane in closed),
+        )
+
+    async def places(self):
+        return list(_site().places)
+
+    async def skills(self):
+        return list(_site().skills)
+
+    async def site_map(self):
+        return _site().map
+
+    async def deliveries(self):
+        return list(self.ledger.deliveries)
 
     async def estop(self, robots, is_stopped, by):
         self.stops.append((is_stopped, by))
         return StopReport(done=tuple(robots), refused={}, silent=(), troubles=())
+
+
+@functools.cache
+def _site():
+    return site_listing(*read_team(find_config('trio', 'teams')))
 
 
 def _is_malformed(request) -> bool:

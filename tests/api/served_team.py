@@ -132,6 +132,11 @@ class ServedTeam:
             process.kill()
             assert process.wait() == -9, (self.folder / f'{name}.log').read_text()
 
+    def sender_of(self, delivery: Any) -> str:
+        """The robot whose server a webhook's record names."""
+        pids = {str(self._processes[f'{name}_server'].pid): name for name in self.ports}
+        return pids[delivery.sender.rpartition(':')[2]]
+
     def leader(self) -> str:
         with Client(self.urls, token=self.token) as team:
             return str(wait_for(team.status, 'a leader').team.leader)

@@ -5,18 +5,20 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Literal
+import re
+from typing import Annotated, Any, Literal
 
 import msgspec
-from pydantic import BeforeValidator, ConfigDict, Field
+from pydantic import BeforeValidator, ConfigDict, Field, field_validator
 
 from muster.client import wire
-from muster.client.models import Model, Moment, Name, Text
+from muster.client.models import Model, Moment, Name, PeriodModel, Text
 from muster.client.transport import ANSWER_S
 from muster.core.types import Request
 from muster.runtime.storage.archive import MOST_ROWS
 
 MOST_ACTIONS = 10_000
+_NUMBER = r'[0-9]{1,13}(\.[0-9]{1,20})?(e-[0-9]{1,3})?'
 Cursor = Annotated[str, Field(pattern=r'^[0-9]{1,18}(\.[0-9]{1,9})?$')]
 Ids = Annotated[list[Name], Field(max_length=wire.MOST_IDS)]
 State = Annotated[
@@ -45,8 +47,16 @@ class TaskQuery(Query):
     """Wait up to this long for the task to end."""
 
 
-class TasksQuery(Query):
+class TasksQuery(Query, PeriodModel):
     """A task must match all filters."""
+
+    model_config = Query.model_config
+
+    @field_validator(*PeriodModel.model_fields, mode='before')
+    @classmethod
+    def _numbers_are_team_time(cls, text: Any) -> Any:
+        """A query has only text, and a number as text would be a duration."""
+        return float(text) if isinstance(text, str) and re.fullmatch(_NUMBER, text) else text
 
     state: Annotated[list[State], Field(max_length=6)] = Field(default=[])
     """Any of these states."""
@@ -79,6 +89,8 @@ class StreamQuery(Query):
 
     cursor: Cursor | None = None
     """The id of the last event received, or 0 for the oldest that is kept; by default, now."""
+    kind: Annotated[list[Name], Field(max_length=100)] = Field(default=[])
+    """Only events of these kinds."""
 
 
 class EventsQuery(StreamQuery):
@@ -104,6 +116,12 @@ class HomeModel(Model):
     """A robot that is sent home takes no work."""
 
     is_home: bool
+
+
+class RobotPauseModel(Model):
+    """A paused robot does not walk, keeps its tasks, and gets no more."""
+
+    is_paused: bool
 
 
 class TimeModel(Model):

@@ -19,6 +19,7 @@ from muster.api import inputs
 from muster.api.problems import MEDIA_TYPE, PROBLEMS
 from muster.api.routes import KEY_HEADER, KEY_PATTERN, MATCH_HEADER, ROUTES, Route
 from muster.client import wire
+from muster.client.models import PeriodModel
 from muster.core.coordinator.base.views import Role
 from muster.core.ledger.history import Event
 from muster.core.model_versions import Phase, Stage
@@ -45,6 +46,7 @@ def document() -> Schema:
     for route in ROUTES:
         paths.setdefault(route.path, {})[route.method.lower()] = _operation(route)
     paths['/events'] = {'get': _stream()}
+    paths['/health'] = {'get': _health()}
     return {
         'openapi': '3.1.0',
         'info': {
@@ -120,6 +122,16 @@ def _stream() -> Schema:
     }
 
 
+def _health() -> Schema:
+    ready = {'description': 'Ready', 'content': _content('application/json', 'Health')}
+    return {
+        'operationId': 'get_health',
+        'summary': 'Ask whether this server hears a leader. It needs no token.',
+        'security': [],
+        'responses': {'200': ready, **_problems({503})},
+    }
+
+
 def _header(name: str, description: str, schema: Schema) -> Schema:
     return {'name': name, 'in': 'header', 'description': description, 'schema': schema}
 
@@ -129,6 +141,7 @@ def _query(model: type[inputs.Query]) -> list[Schema]:
     for name, schema in model.model_json_schema()['properties'].items():
         described = {'description': schema.pop('description')} if 'description' in schema else {}
         given = schema['anyOf'][0] if 'anyOf' in schema else schema  # a query has no null
+        given = {'type': 'string'} if name in PeriodModel.model_fields else given
         parameters.append({'name': name, 'in': 'query', 'schema': given, **described})
     return parameters
 
@@ -154,7 +167,7 @@ def _schemas() -> Schema:
     _, batch = msgspec.json.schema_components(
         [inputs.Batch], ref_template=f'{_SCHEMAS}{_LEDGER}{{name}}'
     )
-    results = [*dict.fromkeys(route.result for route in ROUTES), wire.Problem, Event]
+    results = [*dict.fromkeys(route.result for route in ROUTES), wire.Problem, wire.Health, Event]
     _, given = msgspec.json.schema_components(results, ref_template=_SCHEMAS + '{name}')
     given = _as_answered(given)
     for name, schema in given.items():

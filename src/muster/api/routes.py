@@ -25,6 +25,7 @@ from muster.core.patches import STALE
 from muster.core.rollout.status import Models
 from muster.core.types import Request, Response
 from muster.runtime.access.operators import Right
+from muster.runtime.site_listing import SiteMap
 from muster.runtime.storage.archive import TaskFilter
 
 KEY_HEADER = 'Idempotency-Key'
@@ -91,7 +92,11 @@ def _route(
 
 
 def _request(
-    method: str, path: str, body: type | None = None, status: int = 200
+    method: str,
+    path: str,
+    body: type | None = None,
+    status: int = 200,
+    right: Right = Right.OPERATOR,
 ) -> Callable[[Maker], None]:
     """Register an operation that sends the leader one request."""
 
@@ -100,7 +105,7 @@ def _request(
             return await _send(call, make)
 
         handler.__name__, handler.__doc__ = make.__name__, make.__doc__
-        query, right = inputs.AnswerQuery, Right.OPERATOR
+        query = inputs.AnswerQuery
         ROUTES.append(
             Route(method, path, handler, Response, query, body, right, status, True, False)
         )
@@ -163,6 +168,7 @@ async def list_tasks(call: Call) -> wire.TaskPage:
         robot=query.robot.lower(),
         kind=query.kind,
         before=int(query.cursor),
+        **query.periods,
     )
     tasks = (await call.team.tasks(wanted, query.limit + 1, query.archived))[::-1]
     page = tasks[: query.limit]
@@ -341,6 +347,36 @@ async def set_home(call: Call, key: str) -> Request:
     return types.SetHome(key, call.path['robot'], call.body.is_home)
 
 
+@_request('PUT', '/robots/{robot}/pause', inputs.RobotPauseModel)
+async def pause_robot(call: Call, key: str) -> Request:
+    """Pause one robot without taking its tasks, or let it go on."""
+    return types.PauseRobot(key, call.path['robot'], call.body.is_paused)
+
+
+@_request('POST', '/evacuation', right=Right.OBSERVER)
+async def evacuate(call: Call, key: str) -> Request:
+    """Have all robots leave their work and walk to the marked places."""
+    return types.SetEvacuation(key, True)
+
+
+@_request('DELETE', '/evacuation')
+async def end_evacuation(call: Call, key: str) -> Request:
+    """Let work resume."""
+    return types.SetEvacuation(key, False)
+
+
+@_route('GET', '/alerts', wire.Alerts)
+async def list_alerts(call: Call) -> wire.Alerts:
+    """List the active alerts."""
+    return wire.Alerts((await call.team.status()).alerts)
+
+
+@_request('POST', '/robots/{robot}/alerts/{code}/acknowledge')
+async def acknowledge_alert(call: Call, key: str) -> Request:
+    """Tell the other operators that an alert has been seen."""
+    return types.AcknowledgeAlert(key, call.path['robot'], call.path['code'])
+
+
 @_request('POST', '/robots/{robot}/leave')
 async def dismiss_robot(call: Call, key: str) -> Request:
     """Have a robot leave the team."""
@@ -377,7 +413,40 @@ async def release_robots(call: Call) -> StopReport:
     return await call.team.estop(call.body.robots, False, call.operator)
 
 
+# The site
+
+
+@_route('GET', '/places', wire.Places)
+async def list_places(call: Call) -> wire.Places:
+    """List the places that tasks can name."""
+    return wire.Places(tuple(await call.team.places()))
+
+
+@_route('GET', '/skills', wire.Skills)
+async def list_skills(call: Call) -> wire.Skills:
+    """List the kinds of task that the team accepts."""
+    return wire.Skills(tuple(await call.team.skills()))
+
+
+@_route('GET', '/map', SiteMap)
+async def get_map(call: Call) -> SiteMap:
+    """Read the site, with the fields of a world file."""
+    return await call.team.site_map()
+
+
+@_route('GET', '/closures', wire.Closures)
+async def list_closures(call: Call) -> wire.Closures:
+    """List the lanes that operators have closed."""
+    return wire.Closures((await call.team.status()).closed_lanes)
+
+
 # History
+
+
+@_route('GET', '/webhooks', wire.Deliveries)
+async def list_webhooks(call: Call) -> wire.Deliveries:
+    """Read how far each webhook has been served, and why not further."""
+    return wire.Deliveries(tuple(await call.team.deliveries()))
 
 
 @_route('GET', '/actions', wire.Actions, inputs.ActionsQuery)
@@ -389,4 +458,5 @@ async def list_actions(call: Call) -> wire.Actions:
 @_route('GET', '/events/page', EventPage, inputs.EventsQuery)
 async def list_events(call: Call) -> EventPage:
     """Read the next events after a cursor. Without one, get the present cursor."""
-    return await call.team.events(call.query.cursor, call.query.wait_s)
+    page = await call.team.events(call.query.cursor, call.query.wait_s)
+    return page.of_kinds(call.query.kind)

@@ -40,6 +40,8 @@ MOST_OPEN = 256
 """Calls and streams of one operator that are under way at a time."""
 BODY_S = 10.0
 """[s] in which a body must arrive."""
+HEALTH_S = 1.0
+"""[s] within which the health route answers."""
 KEEP_ALIVE_S = 5.0
 """[s] between comments on a quiet stream."""
 Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
@@ -54,6 +56,7 @@ def add_api(app: web.Application, team: Transport, tokens: Tokens) -> None:
     for route in ROUTES:
         api.router.add_route(route.method, route.path, functools.partial(server.call, route))
     api.router.add_route('GET', '/events', server.stream)
+    api.router.add_get('/health', server.health)
     api.router.add_route('GET', '/openapi.json', _openapi)
     app.add_subapp(wire.PREFIX, api)
 
@@ -119,12 +122,21 @@ class _Server:
             headers=headers,
         )
 
+    async def health(self, request: web.Request) -> web.StreamResponse:
+        """For load balancers, which have no token. It tells nothing else about the team."""
+        try:
+            await asyncio.wait_for(self._team.now(), HEALTH_S)
+        except (asyncio.TimeoutError, MusterError):
+            raise ProblemError('no-team', 'this server hears no leader; use another') from None
+        body = wire.encode(wire.Health('ok'))
+        return web.Response(body=body, content_type='application/json', headers=_HEADERS)
+
     async def stream(self, request: web.Request) -> web.StreamResponse:
         """Server-sent events. The first message has only an id, so that a reader can resume even
         before the first event."""
         with self._admitted(await self._tokens.caller(request)):
-            cursor = _query(request, inputs.StreamQuery).cursor
-            cursor = request.headers.get('Last-Event-ID') or cursor
+            query = _query(request, inputs.StreamQuery)
+            cursor = request.headers.get('Last-Event-ID') or query.cursor
             page = await self._team.events(cursor, 0.0)
             headers = {**_HEADERS, 'Content-Type': 'text/event-stream', 'X-Accel-Buffering': 'no'}
             response = web.StreamResponse(headers=headers)
@@ -135,7 +147,7 @@ class _Server:
                 while True:
                     messages = (
                         b'id: %s\ndata: %s\n\n' % (event.id.encode(), wire.encode(event))
-                        for event in page.events
+                        for event in page.of_kinds(query.kind).events
                     )
                     await response.write(b''.join(messages) or b':\n\n')
                     page = await self._team.events(page.cursor, KEEP_ALIVE_S)
@@ -177,7 +189,7 @@ def _query(request: web.Request, model: type[inputs.Query]) -> Any:
         field, values = model.model_fields.get(name), request.query.getall(name)
         is_list = field is not None and typing.get_origin(field.annotation) is list
         given[name] = values if is_list or len(values) > 1 else values[0]
-    return model.model_validate(given)
+    return model.model_validate(given, context=REMOTE)
 
 
 async def _body(request: web.Request, kind: Any) -> Any:

@@ -38,10 +38,10 @@ GROUPS = {
         *('take-back', 'cancel', 'open-rmf'),
     ),
     'Control the team': (
-        *('pause', 'resume', 'estop', 'locate', 'get-up', 'home', 'lane', 'floor', 'squads'),
-        'leave',
+        *('pause', 'resume', 'estop', 'evacuate', 'locate', 'get-up', 'home', 'lane', 'floor'),
+        *('squads', 'leave'),
     ),
-    'Watch the team': ('status', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
+    'Watch the team': ('status', 'alerts', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
     'Record and report': ('record', 'replay', 'report'),
     'Models': ('model', 'learning', 'split', 'statistics'),
     'Maintain': (
@@ -49,6 +49,7 @@ GROUPS = {
         'prepare',
         'keys',
         'operators',
+        'webhook',
         'storage',
         'recover',
         'clock',

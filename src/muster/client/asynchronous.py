@@ -24,7 +24,16 @@ from muster.client.errors import (
 )
 from muster.client.identity import account, new_request_id
 from muster.client.patching import send_all
-from muster.client.transport import ANSWER_S, EventPage, OnAnswer, Status, StopReport, Transport
+from muster.client.transport import (
+    ANSWER_S,
+    Alert,
+    Closure,
+    EventPage,
+    OnAnswer,
+    Status,
+    StopReport,
+    Transport,
+)
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
@@ -32,6 +41,7 @@ from muster.core.ledger.task import Task
 from muster.core.model_versions import RolloutAction
 from muster.core.rollout.status import Models
 from muster.core.types import Pause, Request, Response, RobotId, Stop, TaskId, TaskState
+from muster.runtime.site_listing import PlaceRecord, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 
 if TYPE_CHECKING:
@@ -85,6 +95,15 @@ class Changes(Options, total=False):
     steps: Sequence[StepLike]
     on_cancel: Sequence[StepLike]
     on_failure: Sequence[StepLike]
+
+
+class Times(TypedDict, total=False):
+    """Limits on the times of listed tasks; `models.PeriodModel` describes them."""
+
+    submitted_after: float | str | date | None
+    submitted_before: float | str | date | None
+    ended_after: float | str | date | None
+    ended_before: float | str | date | None
 
 
 @dataclass(frozen=True)
@@ -261,12 +280,14 @@ class AsyncClient:
         time_zone: str = 'UTC',
         skips_missed: bool = False,
         request_id: str | None = None,
+        skips_if_open: bool = False,
     ) -> Response:
         """Add or replace a recurring task; `task` has the fields of a task or a mission."""
         from muster.client.models import ScheduleModel, parse
 
         fields = {'name': name, 'task': _as_json(task), 'every_s': every_s, 'cron': cron}
         fields |= {'time_zone': time_zone, 'skips_missed': skips_missed}
+        fields['skips_if_open'] = skips_if_open
         schedule = parse(ScheduleModel, fields).to_schedule()
         return await self.request(types.SetSchedule(_id(request_id), schedule))
 
@@ -315,6 +336,28 @@ class AsyncClient:
         """End a pause."""
         return await self.request(types.SetPause(_id(request_id), Pause.NONE))
 
+    async def pause_robot(self, robot: RobotId, *, request_id: str | None = None) -> Response:
+        """Have one robot stop walking. It keeps its tasks, and gets no more."""
+        return await self.request(types.PauseRobot(_id(request_id), robot, True))
+
+    async def resume_robot(self, robot: RobotId, *, request_id: str | None = None) -> Response:
+        """Undo `pause_robot`."""
+        return await self.request(types.PauseRobot(_id(request_id), robot, False))
+
+    async def evacuate(self, *, request_id: str | None = None) -> Response:
+        """Have all robots leave their work and walk to the marked places."""
+        return await self.request(types.SetEvacuation(_id(request_id), True))
+
+    async def end_evacuation(self, *, request_id: str | None = None) -> Response:
+        """Let work resume after `evacuate` or a fire alarm."""
+        return await self.request(types.SetEvacuation(_id(request_id), False))
+
+    async def acknowledge(
+        self, robot: RobotId, code: str, *, request_id: str | None = None
+    ) -> Response:
+        """Tell the other operators that an alert has been seen."""
+        return await self.request(types.AcknowledgeAlert(_id(request_id), robot, code))
+
     async def send_home(self, robot: RobotId, *, request_id: str | None = None) -> Response:
         """Have a robot finish its task, go home and take no work."""
         return await self.request(types.SetHome(_id(request_id), robot, True))
@@ -358,17 +401,24 @@ class AsyncClient:
         limit: int | None = 1000,
         *,
         archived: bool = True,
+        **times: Unpack[Times],
     ) -> list[Task]:
         """The newest `limit` tasks that match all filters, oldest first; None: all of them.
 
         With `archived`, also those that have left the ledger.
         """
+        periods = {}
+        if times:
+            from muster.client.models import PeriodModel, parse
+
+            periods = parse(PeriodModel, dict(times)).periods
         wanted = TaskFilter(
             task_ids=_several(ids),
             states=tuple(map(state_of, _several(states))),
             labels=dict(labels or {}),
             robot=robot.lower(),
             kind=kind,
+            **periods,
         )
         return await self._transport.tasks(wanted, 2**31 if limit is None else limit, archived)
 
@@ -413,6 +463,30 @@ class AsyncClient:
         """The team, its robots and their alerts."""
         return await self._transport.status()
 
+    async def alerts(self) -> list[Alert]:
+        """The active alerts, and who has acknowledged each."""
+        return list((await self.status()).alerts)
+
+    async def closures(self) -> list[Closure]:
+        """The lanes that operators have closed."""
+        return list((await self.status()).closed_lanes)
+
+    async def places(self) -> list[PlaceRecord]:
+        """The places that tasks can name."""
+        return await self._transport.places()
+
+    async def skills(self) -> list[SkillRecord]:
+        """The kinds of task that the team accepts."""
+        return await self._transport.skills()
+
+    async def site_map(self) -> dict[str, Any]:
+        """The site, with the fields of a world file."""
+        return (await self._transport.site_map()).world
+
+    async def deliveries(self) -> list[types.Delivery]:
+        """How far each webhook has been served."""
+        return await self._transport.deliveries()
+
     async def explain(self, task_id: TaskId) -> Explanation:
         """Explain why a task was awarded to its robot, or why it is still pending."""
         return await self._transport.explain(task_id)
@@ -429,20 +503,23 @@ class AsyncClient:
         """The next events after a cursor, waiting up to `wait_s` seconds for the first."""
         return await self._transport.events(cursor, wait_s)
 
-    async def events(self, cursor: str | None = None) -> AsyncGenerator[Event, None]:
+    async def events(
+        self, cursor: str | None = None, *, kinds: Iterable[str] = ()
+    ) -> AsyncGenerator[Event, None]:
         """Every change of the ledger after `cursor`, once and in order, without end.
 
         An event's `id` is the cursor after it, and '0' is the start of the archives. None: from
         the first iteration on. It waits through any loss of robots. Raises EventsLostError if no
-        robot has the next events any more.
+        robot has the next events any more. With `kinds`, other events are left out.
         """
+        kinds = _several(kinds)
         cursor = await self.cursor() if cursor is None else cursor
         while True:
             try:
                 page = await self.event_page(cursor, POLL_S)
             except NoTeamError:
                 continue
-            for event in page.events:
+            for event in page.of_kinds(kinds).events:
                 yield event
             cursor = page.cursor
 

@@ -10,7 +10,7 @@ import concurrent.futures
 import functools
 import threading
 import time
-from collections.abc import Callable, Coroutine, Iterator, Sequence
+from collections.abc import Callable, Coroutine, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
 
@@ -162,6 +162,11 @@ class Client:
     set_time = _blocking(AsyncClient.set_time)
     pause = _blocking(AsyncClient.pause)
     resume = _blocking(AsyncClient.resume)
+    pause_robot = _blocking(AsyncClient.pause_robot)
+    resume_robot = _blocking(AsyncClient.resume_robot)
+    evacuate = _blocking(AsyncClient.evacuate)
+    end_evacuation = _blocking(AsyncClient.end_evacuation)
+    acknowledge = _blocking(AsyncClient.acknowledge)
     send_home = _blocking(AsyncClient.send_home)
     call_back = _blocking(AsyncClient.call_back)
     leave = _blocking(AsyncClient.leave)
@@ -176,19 +181,30 @@ class Client:
     schedules = _blocking(AsyncClient.schedules)
     models = _blocking(AsyncClient.models)
     status = _blocking(AsyncClient.status)
+    alerts = _blocking(AsyncClient.alerts)
+    closures = _blocking(AsyncClient.closures)
+    places = _blocking(AsyncClient.places)
+    skills = _blocking(AsyncClient.skills)
+    site_map = _blocking(AsyncClient.site_map)
+    deliveries = _blocking(AsyncClient.deliveries)
     explain = _blocking(AsyncClient.explain)
     now = _blocking(AsyncClient.now)
     cursor = _blocking(AsyncClient.cursor)
     event_page = _blocking(AsyncClient.event_page)
 
-    def events(self, cursor: str | None = None, timeout: float | None = None) -> Iterator[Event]:
+    def events(
+        self, cursor: str | None = None, timeout: float | None = None, *, kinds: Iterable[str] = ()
+    ) -> Iterator[Event]:
         """Every change of the ledger after `cursor`, once and in order; None: from this call on.
 
         See `AsyncClient.events`. Raises WaitTimeoutError after `timeout` seconds without an event.
         """
-        return self._events(self.cursor() if cursor is None else cursor, timeout)
+        wanted = (kinds,) if isinstance(kinds, str) else tuple(kinds)
+        return self._events(self.cursor() if cursor is None else cursor, timeout, wanted)
 
-    def _events(self, cursor: str, timeout: float | None) -> Iterator[Event]:
+    def _events(
+        self, cursor: str, timeout: float | None, kinds: tuple[str, ...]
+    ) -> Iterator[Event]:
         since = time.monotonic()
         while True:
             left_s = POLL_S if timeout is None else since + timeout - time.monotonic()
@@ -199,6 +215,6 @@ class Client:
             except NoTeamError:
                 continue
             cursor = page.cursor
-            if page.events:
-                yield from page.events
+            if events := page.of_kinds(kinds).events:
+                yield from events
                 since = time.monotonic()

@@ -31,6 +31,7 @@ from muster.core.rollout.status import Models
 from muster.core.types import (
     UNREADABLE,
     ConfigurationError,
+    Delivery,
     MusterError,
     Request,
     Response,
@@ -38,6 +39,7 @@ from muster.core.types import (
     ScheduleStatus,
     TaskId,
 )
+from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import MOST_ROWS, TaskFilter
 
 BATCH = 128
@@ -146,6 +148,9 @@ class HttpTransport:
             ('kind', wanted.kind),
             ('archived', str(is_archived).lower()),
         ]
+        for name, period in (('submitted', wanted.submitted), ('ended', wanted.ended)):
+            limits = zip((f'{name}_after', f'{name}_before'), period, strict=True)
+            filters += ((key, repr(at)) for key, at in limits if at)
         found: dict[TaskId, Task] = {}
         for start in range(0, max(len(wanted.task_ids), 1), wire.MOST_IDS):
             ids = [('id', one) for one in wanted.task_ids[start : start + wire.MOST_IDS]]
@@ -177,6 +182,18 @@ class HttpTransport:
 
     async def models(self) -> Models:
         return await self._read('/models', Models)
+
+    async def places(self) -> list[PlaceRecord]:
+        return list((await self._read('/places', wire.Places)).places)
+
+    async def skills(self) -> list[SkillRecord]:
+        return list((await self._read('/skills', wire.Skills)).skills)
+
+    async def site_map(self) -> SiteMap:
+        return await self._read('/map', SiteMap)
+
+    async def deliveries(self) -> list[Delivery]:
+        return list((await self._read('/webhooks', wire.Deliveries)).webhooks)
 
     async def now(self) -> float:
         return (await self._read('/time', wire.Time)).now

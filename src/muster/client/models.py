@@ -326,6 +326,24 @@ _CONVERSIONS: dict[str, Any] = {
 }
 
 
+class PeriodModel(Model):
+    """Limits on the times of listed tasks. `after` includes its moment, and `before` does not."""
+
+    submitted_after: Moment | None = None
+    """RFC 3339, a date (its start), or team time as a number."""
+    submitted_before: Moment | None = None
+    ended_after: Moment | None = None
+    ended_before: Moment | None = None
+
+    @property
+    def periods(self) -> dict[str, Any]:
+        """The fields of a `TaskFilter`."""
+        return {
+            'submitted': (self.submitted_after or 0.0, self.submitted_before or 0.0),
+            'ended': (self.ended_after or 0.0, self.ended_before or 0.0),
+        }
+
+
 class TaskModel(WorkOptions):
     """A task for one skill."""
 
@@ -402,6 +420,8 @@ class RecurrenceModel(Model):
     """Of `cron`: an IANA name."""
     skips_missed: bool = False
     """Missed occurrences make no task; otherwise they make one together."""
+    skips_if_open: bool = False
+    """An occurrence makes no task while that of the last one has not ended."""
 
     @pydantic.model_validator(mode='after')
     def _check_times(self) -> Any:
@@ -420,6 +440,7 @@ class RecurrenceModel(Model):
             cron=self.cron or '',
             time_zone=self.time_zone,
             skips_missed=self.skips_missed,
+            skips_if_open=self.skips_if_open,
         )
 
 

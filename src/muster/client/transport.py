@@ -15,7 +15,8 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
 from muster.core.rollout.status import Models
-from muster.core.types import Request, Response, RobotId, ScheduleStatus, TaskId
+from muster.core.types import Delivery, Request, Response, RobotId, ScheduleStatus, TaskId
+from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 
 ANSWER_S = 15.0
@@ -31,6 +32,15 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True):
     text: str
     at: float
     """[s] team time."""
+    is_acknowledged: bool = False
+    acknowledged_by: str = ''
+
+
+class Closure(msgspec.Struct, frozen=True):
+    """A lane that an operator has closed, by its two places."""
+
+    a: str
+    b: str
 
 
 class Status(msgspec.Struct, frozen=True, kw_only=True):
@@ -41,6 +51,10 @@ class Status(msgspec.Struct, frozen=True, kw_only=True):
     team: TeamView
     robots: dict[RobotId, RobotView]
     alerts: tuple[Alert, ...]
+    is_evacuating: bool = False
+    paused: tuple[RobotId, ...] = ()
+    """Robots that an operator has paused one by one."""
+    closed_lanes: tuple[Closure, ...] = ()
 
 
 class StopReport(msgspec.Struct, frozen=True, kw_only=True):
@@ -59,6 +73,11 @@ class EventPage(msgspec.Struct, frozen=True):
 
     events: tuple[Event, ...]
     cursor: str
+
+    def of_kinds(self, kinds: Sequence[str]) -> EventPage:
+        """The page with only the events of these kinds, or all if none is named."""
+        wanted = (event for event in self.events if event.kind in kinds)
+        return EventPage(tuple(wanted), self.cursor) if kinds else self
 
 
 class Transport(Protocol):
@@ -89,6 +108,14 @@ class Transport(Protocol):
     async def schedules(self) -> list[ScheduleStatus]: ...
 
     async def models(self) -> Models: ...
+
+    async def places(self) -> list[PlaceRecord]: ...
+
+    async def skills(self) -> list[SkillRecord]: ...
+
+    async def site_map(self) -> SiteMap: ...
+
+    async def deliveries(self) -> list[Delivery]: ...
 
     async def now(self) -> float: ...
 

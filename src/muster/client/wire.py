@@ -18,9 +18,11 @@ from typing import Annotated, Any, TypeVar
 import msgspec
 from msgspec import inspect
 
+from muster.client.transport import Alert, Closure
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
 from muster.core.types import (
+    Delivery,
     Progress,
     RequestId,
     Response,
@@ -31,6 +33,7 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
+from muster.runtime.site_listing import PlaceRecord, SkillRecord
 
 PREFIX = '/api/v1'
 MOST_BODY_BYTES = 1024 * 1024
@@ -116,12 +119,49 @@ class ScheduleRecord(msgspec.Struct, frozen=True, kw_only=True):
     next_at: float
     last_task: TaskId
     tasks_made: int
+    skips_if_open: bool = False
 
 
 class Schedules(msgspec.Struct, frozen=True):
     """All recurring tasks."""
 
     schedules: tuple[ScheduleRecord, ...]
+
+
+class Places(msgspec.Struct, frozen=True):
+    """The places of the site."""
+
+    places: tuple[PlaceRecord, ...]
+
+
+class Skills(msgspec.Struct, frozen=True):
+    """The kinds of task that the team accepts."""
+
+    skills: tuple[SkillRecord, ...]
+
+
+class Closures(msgspec.Struct, frozen=True):
+    """The lanes that operators have closed."""
+
+    closures: tuple[Closure, ...]
+
+
+class Alerts(msgspec.Struct, frozen=True):
+    """The alerts that are active."""
+
+    alerts: tuple[Alert, ...]
+
+
+class Deliveries(msgspec.Struct, frozen=True):
+    """How far each webhook has been served."""
+
+    webhooks: tuple[Delivery, ...]
+
+
+class Health(msgspec.Struct, frozen=True):
+    """The answer of a server that hears a leader."""
+
+    status: str
 
 
 class Actions(msgspec.Struct, frozen=True):
@@ -170,6 +210,7 @@ def record_of_schedule(status: ScheduleStatus) -> ScheduleRecord:
         cron=one.cron or None,
         time_zone=one.time_zone,
         skips_missed=one.skips_missed,
+        skips_if_open=one.skips_if_open,
         next_at=status.next_at,
         last_task=status.last_task,
         tasks_made=status.tasks_made,
@@ -185,6 +226,7 @@ def schedule_of_record(record: ScheduleRecord) -> ScheduleStatus:
         cron=record.cron or '',
         time_zone=record.time_zone,
         skips_missed=record.skips_missed,
+        skips_if_open=record.skips_if_open,
     )
     return ScheduleStatus(
         schedule=schedule,

@@ -47,6 +47,11 @@ TOLD_BY_LEADER = {
     'team_resumed',
     'robot_sent_home',
     'robot_called_back',
+    'robot_paused',
+    'robot_resumed',
+    'evacuation_started',
+    'evacuation_ended',
+    'alert_acknowledged',
     'request_refused',
 }
 """Events in which the robot that tells them is beside the point."""

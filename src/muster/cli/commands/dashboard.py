@@ -43,6 +43,12 @@ FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
     type=FILE,
     help="The certificate's private key, in PEM format and without a password.",
 )
+@click.option(
+    '--public-url',
+    default='',
+    metavar='URL',
+    help='The address at which a reverse proxy shows the page, such as https://ops.example/robots/.',
+)
 @json_option
 def dashboard(
     port: int | None,
@@ -50,6 +56,7 @@ def dashboard(
     team_file: str,
     certificate: Path | None,
     private_key: Path | None,
+    public_url: str,
     as_json: bool,
 ) -> None:
     """Serve the web dashboard and the HTTP API of a running team.
@@ -71,4 +78,4 @@ def dashboard(
         os.environ['MUSTER_TEAM'] = team_file
     tls = Certificate(certificate, private_key) if certificate and private_key else None
     at = free_port(host) if port is None else port
-    asyncio.run(serve(host, at, team_file, tls, as_json=as_json))
+    asyncio.run(serve(host, at, team_file, tls, as_json=as_json, public_url=public_url))

@@ -16,19 +16,29 @@ from muster.cli.client.order import order, order_options
 @click.option(
     '--hold', is_flag=True, help='Also stop the running tasks, so that robots stand still.'
 )
+@click.option('--robot', default='', help='Pause only this robot, without taking its tasks.')
 @order_options
-def pause(hold: bool, **how: Any) -> None:
+def pause(hold: bool, robot: str, **how: Any) -> None:
     """Pause the team: no new task starts until `muster resume`.
 
     Robots finish their current tasks. With --hold, they stop at once and stand still, and the
     stopped tasks start again later. Robots at a dock keep charging. Tasks are still accepted and
     awarded, and deadlines keep running.
 
+    With --robot, that robot stops walking at once. It keeps its running and queued tasks, and gets
+    no more. Work that needs no walking goes on.
+
     Pausing needs a leader, and the pause survives leader changes and restarts. To stop robots at
     once, with or without a leader, use `muster estop`.
     """
-    from muster.core.types import Pause, SetPause
+    from muster.core.types import Pause, PauseRobot, SetPause
 
+    if robot and hold:
+        raise click.UsageError('--hold is for the whole team; a paused robot stops walking anyway')
+    if robot:
+        said = 'the robot is paused; `muster resume --robot` ends that'
+        order(lambda request_id: PauseRobot(request_id, robot, True), said, **how)
+        return
     kind = Pause.HOLDING if hold else Pause.FINISHING
     does = 'robots stop, and stand still' if hold else 'robots finish their current tasks'
     said = f'the team is paused: {does}; `muster resume` ends it'

@@ -13,9 +13,13 @@ from muster.cli.client.order import order, order_options
 
 
 @click.command()
+@click.option('--robot', default='', help='Resume this robot, after `muster pause --robot`.')
 @order_options
-def resume(**how: Any) -> None:
+def resume(robot: str, **how: Any) -> None:
     """Resume work after `muster pause`. Robots may move at once."""
-    from muster.core.types import Pause, SetPause
+    from muster.core.types import Pause, PauseRobot, SetPause
 
+    if robot:
+        order(lambda request_id: PauseRobot(request_id, robot, False), 'the robot goes on', **how)
+        return
     order(lambda request_id: SetPause(request_id, Pause.NONE), 'the team has resumed work', **how)

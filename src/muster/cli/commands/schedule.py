@@ -57,6 +57,9 @@ def schedule() -> None:
     '--time-zone', metavar='ZONE', help='Time zone of --cron, such as Europe/Berlin or UTC.'
 )
 @click.option('--skip-missed', is_flag=True, help='Make no task for missed occurrences.')
+@click.option(
+    '--skip-if-open', is_flag=True, help='Make no task while the last one has not ended.'
+)
 @task_options
 @order_options
 def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) -> None:
@@ -104,6 +107,7 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
         cron=options['cron'],
         time_zone=options['time_zone'] or 'UTC',
         skips_missed=options['skip_missed'],
+        skips_if_open=options['skip_if_open'],
     )
     how = {one: options[one] for one in ('request_id', 'timeout', 'as_json')}
     order(lambda request_id: SetSchedule(request_id, recurring), 'the schedule is set', **how)

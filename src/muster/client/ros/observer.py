@@ -33,7 +33,7 @@ from muster.client.ros.readings import (
 from muster.client.ros.squads import squads_in, with_crews, with_robots
 from muster.client.ros.told_tasks import ToldTasks
 from muster.client.ros.two_teams import TwoTeams
-from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import UNREADABLE, GroupId, Response, RobotId, ScheduleStatus
 from muster.invariants.record import Record
@@ -49,6 +49,12 @@ class _Schedules(msgspec.Struct):
     term: int
     log_index: int
     schedules: tuple[ScheduleStatus, ...]
+
+
+class _Controls(msgspec.Struct):
+    term: int
+    log_index: int
+    controls: Controls
 
 
 class TeamObserver:
@@ -93,6 +99,8 @@ class TeamObserver:
         self.schedules: tuple[ScheduleStatus, ...] = ()
         self.schedules_version = (-1, -1)
         """Term and log index of `schedules`."""
+        self.controls = Controls()
+        self.controls_version = (-1, -1)
         self._task_subscriptions: list[Any] = []
         self._told: TeamView | None = None
         """By the team's leader; `team` has the robots of its squads too."""
@@ -110,6 +118,7 @@ class TeamObserver:
         topics: tuple[tuple[type, str, Callable[[Any], None], QoSProfile], ...] = (
             (ros.TeamStatus, names.TEAM_STATUS, self._hear_team, qos.STATE),
             (String, names.TEAM_SCHEDULES, self._hear_schedules, qos.STATE),
+            (String, names.TEAM_CONTROLS, self._hear_controls, qos.STATE),
             (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.EVENTS),
             (ros.TaskResponse, names.TASK_RESPONSES, self._hear_response, qos.REQUESTS),
         )
@@ -180,6 +189,14 @@ class TeamObserver:
             return
         if (told.term, told.log_index) >= self.schedules_version:
             self.schedules_version, self.schedules = (told.term, told.log_index), told.schedules
+
+    def _hear_controls(self, message: String) -> None:
+        try:
+            told = msgspec.json.decode(message.data, type=_Controls)
+        except UNREADABLE:
+            return
+        if (told.term, told.log_index) >= self.controls_version:
+            self.controls_version, self.controls = (told.term, told.log_index), told.controls
 
     def hear_responses(self, listener: Callable[[Response, RobotId], None]) -> None:
         """Have every answer to a request, whoever asked, handed on with the robot that

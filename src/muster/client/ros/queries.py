@@ -8,19 +8,32 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable, Sequence
 
-from muster.client.errors import EventsLostError, InvalidRequestError, NoTeamError, NotFoundError
+import msgspec
+from std_msgs.msg import String
+
+from muster.client.errors import (
+    EventsLostError,
+    FailedError,
+    InvalidRequestError,
+    NoTeamError,
+    NotFoundError,
+)
 from muster.client.ros.archive_reader import has_left_ledger, read_actions, read_events, read_tasks
 from muster.client.ros.brakes import Pull
 from muster.client.ros.inquiry import Inquiry
 from muster.client.ros.team_link import FIND_S, Job, TeamLink, until
-from muster.client.transport import ANSWER_S, Alert, EventPage, Status, StopReport
+from muster.client.transport import ANSWER_S, Alert, Closure, EventPage, Status, StopReport
+from muster.core.coordinator.base.views import Controls
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.rollout.status import Models
-from muster.core.types import RobotId, ScheduleStatus, TaskId
+from muster.core.types import UNREADABLE, RobotId, ScheduleStatus, TaskId
+from muster.invariants.record import Record
+from muster.ros.base import names, qos
 from muster.ros.base.conversions import explanation_from_msg, text_to_msg
+from muster.runtime.site_listing import SiteListing
 from muster.runtime.storage.archive import TaskFilter
 
 BRAKE_S = 2.0
@@ -39,16 +52,61 @@ def now(link: TeamLink) -> Job[float]:
 
 def status(link: TeamLink) -> Job[Status]:
     """The team, with the report of every robot that is alive."""
-    yield from link.found()
-    yield from link.caught_up()
+    yield from controls(link)
     yield from until(lambda: link.has_heard_all, LATCHED_S)
-    observer = link.observer
+    observer, told = link.observer, link.observer.controls
     assert observer.team is not None
-    alerts = tuple(
-        Alert(robot=robot, code=code, text=one.detail, at=one.at)
-        for (robot, code), one in observer.alerts.items()
+    return Status(
+        now=link.now,
+        team=observer.team,
+        robots=dict(observer.robots),
+        alerts=tuple(_alert(*key, one, told) for key, one in observer.alerts.items()),
+        is_evacuating=told.is_evacuating,
+        paused=told.paused,
+        closed_lanes=tuple(Closure(*lane) for lane in told.closed_lanes),
     )
-    return Status(now=link.now, team=observer.team, robots=dict(observer.robots), alerts=alerts)
+
+
+def _alert(robot: RobotId, code: str, record: Record, told: Controls) -> Alert:
+    seen = told.acknowledgement(robot, code, record.at)
+    return Alert(
+        robot=robot,
+        code=code,
+        text=record.detail,
+        at=record.at,
+        is_acknowledged=seen is not None,
+        acknowledged_by=seen.by if seen is not None else '',
+    )
+
+
+def controls(link: TeamLink) -> Job[Controls]:
+    """Empty under a leader of a release that does not publish them."""
+    team = yield from link.found()
+    yield from link.caught_up()
+    node, observer = link.session.node, link.observer
+    if node.count_publishers(names.of_team(node, names.TEAM_CONTROLS)):
+        yield from until(lambda: observer.controls_version[0] >= team.term, LATCHED_S)
+    return observer.controls
+
+
+def site(link: TeamLink) -> Job[SiteListing]:
+    """The places, skills and map in the leader's files."""
+    team = yield from link.found()
+    node, heard = link.session.node, list[String]()
+    topic = names.of_team(node, f'/{team.leader}/{names.SITE}')
+    subscription = node.create_subscription(String, topic, heard.append, qos.STATE)
+    try:
+        if not (yield from until(lambda: bool(heard), FIND_S)):
+            raise NoTeamError(
+                f'{team.leader} has not published its site within {FIND_S:g} s; that needs '
+                'release 0.3 or later'
+            )
+    finally:
+        node.destroy_subscription(subscription)
+    try:
+        return msgspec.json.decode(heard[-1].data, type=SiteListing)
+    except UNREADABLE as error:
+        raise FailedError(f'the site of {team.leader} cannot be read: {error}') from error
 
 
 def schedules(link: TeamLink) -> Job[list[ScheduleStatus]]:

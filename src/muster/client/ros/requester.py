@@ -20,7 +20,7 @@ from rclpy.serialization import serialize_message
 from muster.client.identity import account
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
-from muster.core.types import ConfigurationError, Request, RequestId, Response
+from muster.core.types import ConfigurationError, Request, RequestId, Response, SetEvacuation
 from muster.ros.base import qos
 from muster.ros.base.conversions import request_to_msg
 from muster.ros.base.names import COORDINATOR_NODE, SIGNED_REQUESTS, TASK_REQUESTS, of_team
@@ -81,7 +81,8 @@ class Requester:
             return  # the team's time is not known yet
         for sending in self._desk.due(time.monotonic()):
             request = sending.request
-            if observer is None:
+            needs_no_key = isinstance(request, SetEvacuation) and request.is_evacuating
+            if observer is None or needs_no_key:
                 qos.try_publish(self._publisher, request_to_msg(request))
             else:
                 try:

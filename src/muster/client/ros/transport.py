@@ -31,7 +31,8 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
 from muster.core.rollout.status import Models
-from muster.core.types import Request, Response, RobotId, ScheduleStatus, TaskId
+from muster.core.types import Delivery, Request, Response, RobotId, ScheduleStatus, TaskId
+from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 
 TURN_S = 0.05
@@ -158,6 +159,18 @@ class RosTransport:
 
     async def models(self) -> Models:
         return await self.run(queries.models)
+
+    async def places(self) -> list[PlaceRecord]:
+        return list((await self.run(queries.site)).places)
+
+    async def skills(self) -> list[SkillRecord]:
+        return list((await self.run(queries.site)).skills)
+
+    async def site_map(self) -> SiteMap:
+        return (await self.run(queries.site)).map
+
+    async def deliveries(self) -> list[Delivery]:
+        return list((await self.run(queries.controls)).deliveries)
 
     async def now(self) -> float:
         return await self.run(queries.now)

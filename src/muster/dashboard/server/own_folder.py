@@ -10,6 +10,7 @@ from pathlib import Path
 import click
 
 OPERATORS = 'operators.json'
+WEBHOOKS = 'webhooks.json'
 DEEDS = 'deeds.jsonl'
 REFUSALS = 'refusals.jsonl'
 

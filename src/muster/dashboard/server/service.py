@@ -16,6 +16,7 @@ from aiohttp import web
 
 from muster.api.server import add_api
 from muster.api.tokens import Tokens
+from muster.api.webhooks import serve_webhooks
 from muster.client.identity import account
 from muster.client.ros.live_runs import LiveRuns, run_folder
 from muster.core.types import ConfigurationError
@@ -23,7 +24,7 @@ from muster.dashboard.output import echo, print_json
 from muster.dashboard.server.address import is_loopback, shown_address
 from muster.dashboard.server.certificate import Certificate
 from muster.dashboard.server.follower import Follower
-from muster.dashboard.server.own_folder import DEEDS, OPERATORS, REFUSALS, own_folder
+from muster.dashboard.server.own_folder import DEEDS, OPERATORS, REFUSALS, WEBHOOKS, own_folder
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.blame import LOGGER
@@ -33,12 +34,19 @@ from muster.dashboard.web.patience import IDLE_S, Patience, make_room
 from muster.dashboard.web.server import application
 from muster.runtime.access.house_key import house_key
 from muster.runtime.access.operators import OperatorsFile
+from muster.runtime.access.webhooks import WebhooksFile
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 
 
 async def serve(
-    host: str, port: int, team_file: str, certificate: Certificate | None, *, as_json: bool
+    host: str,
+    port: int,
+    team_file: str,
+    certificate: Certificate | None,
+    *,
+    as_json: bool,
+    public_url: str = '',
 ) -> None:
     """Serve the page until SIGTERM or Ctrl-C.
 
@@ -58,8 +66,10 @@ async def serve(
     folder = own_folder()
     operators = OperatorsFile(folder / OPERATORS)
     operators.all()
+    webhooks = WebhooksFile(folder / WEBHOOKS)
+    webhooks.all()
     key = house_key(folder)
-    access = Access(operators, key, account(), host)
+    access = Access(operators, key, account(), host, public_url=public_url)
     app = application(audience, follower, access, _deeds(folder))
     add_api(app, follower.transport, Tokens(operators, key, account()))
     patience = Patience()
@@ -92,9 +102,12 @@ async def serve(
             )
         assert runner.server is not None
         watching = asyncio.create_task(patience.watch(runner.server))
+        posting = asyncio.create_task(serve_webhooks(follower.transport, webhooks))
         with contextlib.suppress(asyncio.CancelledError):
             await follower.follow()
         watching.cancel()
+        posting.cancel()
+        await asyncio.gather(posting, return_exceptions=True)
     finally:
         await runner.cleanup()
 

@@ -34,6 +34,7 @@ from muster.runtime.access.operators import Operator, OperatorsFile, Right
 COOKIE = 'muster_operator'
 _BROUGHT = re.compile(r'([a-z0-9_-]*)\.([0-9]{1,12})\.([\w-]+)', re.ASCII)
 """Name (empty: the owner), until when, and the seal on both."""
+_OF_PROXIES = ('Forwarded', 'X-Forwarded-For')
 SIGNED_IN_S = 12 * 3600.0
 """[s] after which an operator signs in again: a shift."""
 
@@ -48,6 +49,8 @@ class Access:
     owner : the name of that account.
     host : that the page is served on. If it is a name, the page may be opened by it.
     clock : [s] since the epoch.
+    public_url : at which a reverse proxy shows the page. With one, nobody counts as sitting at
+        this computer, because the proxy may.
     """
 
     def __init__(
@@ -57,12 +60,15 @@ class Access:
         owner: str,
         host: str = 'localhost',
         clock: Callable[[], float] = time.time,
+        public_url: str = '',
     ) -> None:
+        self._public_origin = _origin_of(public_url) if public_url else ''
         self._operators = operators
         self._key = key
         self._owner = owner
         computer = socket.gethostname().lower()
-        self._own_names = frozenset(('localhost', computer, f'{computer}.local', host.lower()))
+        names = {'localhost', computer, f'{computer}.local', host.lower()}
+        self._own_names = frozenset({*names, urlsplit(public_url).hostname} - {None})
         self._clock = clock
 
     def sign_in(self, token: str) -> str:
@@ -84,15 +90,29 @@ class Access:
         named = request.headers.get('Host', '')
         host = _without_port(named)
         if not (request.secure or host in self._own_names or _is_address(host)):
-            return f'{host!r} is no name of this computer: open the page by its address'
+            return (
+                f'{host!r} is no name of this computer: open the page by its address, or give the '
+                'server --public-url'
+            )
         origin = request.headers.get('Origin')
-        if origin is not None and origin.partition('://')[2] != named:
-            return f'{origin} is another web site'
+        if origin is None or origin.partition('://')[2] == named:
+            return ''
+        if not self._is_public(request):
+            return f'{origin} is another web site; behind a proxy, give the server --public-url'
         return ''
+
+    def is_secure(self, request: web.Request) -> bool:
+        """Whether the browser speaks TLS, to this server or to its proxy."""
+        is_proxied = self._is_public(request) and self._public_origin.startswith('https:')
+        return request.secure or is_proxied
+
+    def _is_public(self, request: web.Request) -> bool:
+        return bool(self._public_origin) and request.headers.get('Origin') == self._public_origin
 
     def visitor(self, request: web.Request) -> Visitor:
         """Who sent a request. What nobody has sealed, or has run out, is a stranger's."""
         is_here = request.remote is None or ipaddress.ip_address(request.remote).is_loopback
+        is_here &= not (self._public_origin or any(one in request.headers for one in _OF_PROXIES))
         stranger = Visitor(is_here=is_here)
         brought = _BROUGHT.fullmatch(request.cookies.get(COOKIE, ''))
         if brought is None:
@@ -129,6 +149,20 @@ def reason_not_to_act(visitor: Visitor) -> str:
     if visitor.right is None:
         return 'sign in first: without it, the page only shows the team'
     return f'{visitor.name} is an {visitor.right.value}, who looks, and stops robots'
+
+
+def _origin_of(url: str) -> str:
+    """A URL's origin as browsers write it; ConfigurationError if it has none."""
+    try:
+        parts = urlsplit(url)
+        usual = {'http': 80, 'https': 443}[parts.scheme]
+        if parts.hostname and '@' not in parts.netloc and parts.port != 0:
+            return f'{parts.scheme}://{parts.netloc.lower().removesuffix(f":{usual}")}'
+    except (KeyError, ValueError):
+        pass
+    raise ConfigurationError(
+        f'--public-url: {url!r} is no URL such as https://ops.example/robots/'
+    )
 
 
 def _without_port(named: str) -> str:

@@ -91,7 +91,7 @@ class Desk:
             max_age=int(SIGNED_IN_S),
             httponly=True,
             samesite='Strict',
-            secure=request.secure,
+            secure=self._access.is_secure(request),
         )
         return response
 

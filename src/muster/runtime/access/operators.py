@@ -143,16 +143,23 @@ class OperatorsFile:
     @contextlib.contextmanager
     def _changing(self) -> Iterator[dict[str, Operator]]:
         """What the file holds, to be changed; written as a whole, by one process at a time."""
-        try:
-            self.path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            with self.path.with_suffix('.lock').open('w') as lock:
-                fcntl.flock(lock, fcntl.LOCK_EX)
-                operators = dict(self.all())
-                yield operators
-                content = msgspec.json.encode(_Contents(OPERATORS.version, operators))
-                _write_secret(self.path, msgspec.json.format(content))
-        except OSError as error:
-            raise ConfigurationError(f'{self.path} cannot be written: {error.strerror}') from error
+        with locked(self.path):
+            operators = dict(self.all())
+            yield operators
+            content = msgspec.json.encode(_Contents(OPERATORS.version, operators))
+            write_secret(self.path, msgspec.json.format(content))
+
+
+@contextlib.contextmanager
+def locked(path: Path) -> Iterator[None]:
+    """Let one process at a time change a file. An OSError becomes a ConfigurationError."""
+    try:
+        path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        with path.with_suffix('.lock').open('w') as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            yield
+    except OSError as error:
+        raise ConfigurationError(f'{path} cannot be written: {error.strerror}') from error
 
 
 def _decode(path: Path) -> dict[str, Operator]:
@@ -164,7 +171,7 @@ def _decode(path: Path) -> dict[str, Operator]:
     return msgspec.json.decode(content, type=_Contents).operators
 
 
-def _write_secret(path: Path, content: bytes) -> None:
+def write_secret(path: Path, content: bytes) -> None:
     """Write a file that only its owner can read, as a whole or not at all."""
     draft = path.with_suffix('.part')
     draft.unlink(missing_ok=True)

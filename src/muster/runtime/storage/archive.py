@@ -13,7 +13,7 @@ import sqlite3
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TypeVar
+from typing import TypeAlias, TypeVar
 
 import msgspec
 
@@ -58,6 +58,9 @@ A row of `spans` says that `events` holds all events of the entries in (after, l
 SCHEMA_VERSION = len(MIGRATIONS)
 
 Row = TypeVar('Row', Task, Action, Event)
+Period: TypeAlias = tuple[float, float]
+"""[s] team time: its start, and the first moment after it. 0: no limit."""
+ALWAYS: Period = (0.0, 0.0)
 
 
 class TaskFilter(msgspec.Struct, frozen=True):
@@ -71,6 +74,9 @@ class TaskFilter(msgspec.Struct, frozen=True):
     kind: str = ''
     before: int = 0
     """Only tasks with a lower number."""
+    submitted: Period = ALWAYS
+    ended: Period = ALWAYS
+    """With another period, only tasks that have ended match."""
 
     def select(self, tasks: Iterable[Task]) -> list[Task]:
         """The tasks that meet every condition."""
@@ -84,6 +90,9 @@ class TaskFilter(msgspec.Struct, frozen=True):
             and self.kind.lower() in ('', task.spec.kind.lower())
             and self.labels.items() <= task.spec.labels.items()
             and (not self.before or task_number(task.id) < self.before)
+            and _is_within(task.submitted_at, self.submitted)
+            and _is_within(task.ended_at, self.ended)
+            and (self.ended == ALWAYS or task.state.is_final)
         )
 
 
@@ -101,6 +110,9 @@ class Query(msgspec.Struct, frozen=True, omit_defaults=True):
     kind: str = ''
     before: int = 0
     events_after: Position | None = None
+    submitted: Period = ALWAYS
+    ended: Period = ALWAYS
+    """These two are as in `TaskFilter`. Earlier releases ignore them."""
 
 
 class Found(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -296,6 +308,11 @@ class ArchiveFile:
             ) from error
 
 
+def _is_within(at: float, period: Period) -> bool:
+    since, until = period
+    return at >= since and (not until or at < until)
+
+
 def _task_conditions(query: Query) -> Iterator[tuple[str, tuple[object, ...]]]:
     for label in query.labels.items():
         yield 'id IN (SELECT task_id FROM labels WHERE name = ? AND value = ?)', label
@@ -303,6 +320,12 @@ def _task_conditions(query: Query) -> Iterator[tuple[str, tuple[object, ...]]]:
         yield 'kind = ? COLLATE NOCASE', (query.kind,)
     if query.before:
         yield 'number < ?', (min(max(query.before, 0), 2**62),)
+    submitted_at = "CASE WHEN json_valid(record) THEN json_extract(record, '$.submitted_at') END"
+    for column, (since, until) in ((submitted_at, query.submitted), ('ended_at', query.ended)):
+        if since:
+            yield f'{column} >= ?', (since,)
+        if until:
+            yield f'IFNULL({column}, 0) < ?', (until,)
     if query.robot:
         named = "json_extract(record, '$.spec.robot') = ?"
         in_crew = "? IN (SELECT value FROM json_each(record, '$.crew'))"

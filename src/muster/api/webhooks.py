@@ -1,0 +1,195 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Delivers the ledger's events to webhooks: in order, and each at least once.
+
+Every server that has a webhook in its file watches that webhook's record in the ledger. The server
+that the record names delivers, and moves the record's cursor on. If events wait and the record
+does not change, another server takes it over and goes on from the cursor. Two servers may overlap,
+which repeats events and loses none. Requests are signed as Standard Webhooks 1.0 describes.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import hashlib
+import hmac
+import logging
+import os
+import random
+import socket
+import time
+from collections.abc import Mapping
+from datetime import datetime, timezone
+
+import aiohttp
+import msgspec
+
+from muster import __version__
+from muster.client import wire
+from muster.client.errors import EventsLostError
+from muster.client.identity import new_request_id
+from muster.client.transport import EventPage, Transport
+from muster.core.ledger.history import Event
+from muster.core.types import ConfigurationError, Delivery, MusterError, NoteDelivery
+from muster.runtime.access.webhooks import Webhook, WebhooksFile
+
+POST_S = 5.0
+"""[s] in which a receiver must answer."""
+TAKEOVER_S = 8.0
+"""[s] for which events wait behind an unchanged record before another server takes it over."""
+NOTE_S = 1.0
+"""[s] between two records of progress. A takeover repeats the events of about this time."""
+RETRY_S = (1.0, 60.0)
+"""[s] before the first retry, and the most to which that doubles."""
+LOOK_S = 1.0
+"""[s] between two looks at the file, and at a team that does not answer."""
+_LOGGER = logging.getLogger(__name__)
+
+
+async def serve_webhooks(team: Transport, file: WebhooksFile, me: str = '') -> None:
+    """Serve the webhooks of a file, and follow its changes, until this is cancelled.
+
+    `me` names this server in the ledger; by default it is the host and the process id.
+    """
+    me = me or f'{socket.gethostname()[:48]}:{os.getpid()}'
+    running: dict[tuple[str, Webhook], asyncio.Task[None]] = {}
+    problem = ''
+    async with aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar()) as session:
+        try:
+            while True:
+                try:
+                    wanted, problem = set(file.all().items()), ''
+                except ConfigurationError as error:
+                    if str(error) != problem:
+                        _LOGGER.warning('the webhooks stay as they were: %s', error)
+                    wanted, problem = set(running), str(error)
+                for gone in running.keys() - wanted:
+                    running.pop(gone).cancel()
+                for name, webhook in wanted - running.keys():
+                    sender = _Sender(team, session, me, name, webhook)
+                    running[name, webhook] = asyncio.create_task(sender.run())
+                await asyncio.sleep(LOOK_S)
+        finally:
+            for task in running.values():
+                task.cancel()
+            await asyncio.gather(*running.values(), return_exceptions=True)
+
+
+def signed_headers(key: bytes, message_id: str, at: int, body: bytes) -> Mapping[str, str]:
+    """The headers of one attempt, at Unix time `at`."""
+    digest = hmac.digest(key, f'{message_id}.{at}.'.encode() + body, 'sha256')
+    return {
+        'Content-Type': 'application/json',
+        'User-Agent': f'muster/{__version__}',
+        'webhook-id': message_id,
+        'webhook-timestamp': str(at),
+        'webhook-signature': f'v1,{base64.b64encode(digest).decode()}',
+    }
+
+
+class _Sender:
+    """One server's part in one webhook."""
+
+    def __init__(
+        self, team: Transport, session: aiohttp.ClientSession, me: str, name: str, hook: Webhook
+    ) -> None:
+        self._team = team
+        self._session = session
+        self._me = me
+        self._name = name
+        self._hook = hook
+        self._retry_s = RETRY_S[0]
+        self._problem = ''
+
+    async def run(self) -> None:
+        while True:
+            try:
+                await self._take_turn()
+                self._problem = ''
+            except Exception as error:  # the task must go on, or events would wait unnoticed
+                if repr(error) != self._problem:
+                    is_bug = not isinstance(error, MusterError)
+                    _LOGGER.warning('webhook %s waits: %s', self._name, error, exc_info=is_bug)
+                self._problem = repr(error)
+                await asyncio.sleep(LOOK_S)
+
+    async def _take_turn(self) -> None:
+        record = await self._record()
+        if record is None:
+            now = await self._team.events(None, 0.0)
+            await self._note(Delivery(self._name, 0, now.cursor, self._me), now.cursor)
+            return
+        page = await self._events_after(record.cursor)
+        if not page.events:
+            return
+        if record.sender == self._me:
+            await self._deliver(record, page)
+            return
+        await asyncio.sleep(TAKEOVER_S * random.uniform(1.0, 1.25))
+        if await self._record() == record:
+            await self._note(record, record.cursor, record.error)
+
+    async def _record(self) -> Delivery | None:
+        return next((one for one in await self._team.deliveries() if one.name == self._name), None)
+
+    async def _events_after(self, cursor: str) -> EventPage:
+        """A gap that no archive can fill is told to the receiver as an event."""
+        try:
+            return await self._team.events(cursor, TAKEOVER_S)
+        except EventsLostError as error:
+            lost = Event(id=error.cursor, kind='events_lost', data={'after': cursor})
+            return EventPage((lost,), error.cursor)
+
+    async def _deliver(self, record: Delivery, page: EventPage) -> None:
+        """Post events for up to `NOTE_S`, and record how far that got."""
+        began, cursor, error = time.monotonic(), record.cursor, ''
+        kinds = self._hook.kinds
+        for event in page.events:
+            is_wanted = not kinds or event.kind in (*kinds, 'events_lost')
+            if is_wanted and (error := await self._post(event)):
+                break
+            cursor, self._retry_s = event.id, RETRY_S[0]
+            if time.monotonic() > began + NOTE_S:
+                break
+        # A repeated failure changes nothing, so that a server with a better link can take over.
+        if (cursor, error) != (record.cursor, record.error):
+            await self._note(record, cursor, error)
+        if error:
+            await asyncio.sleep(self._retry_s * random.uniform(0.8, 1.0))
+            self._retry_s = min(2.0 * self._retry_s, RETRY_S[1])
+        else:
+            await asyncio.sleep(max(began + NOTE_S - time.monotonic(), 0.0))
+
+    async def _post(self, event: Event) -> str:
+        """Why the receiver has not taken an event; empty if it has. It never names the address."""
+        at = datetime.fromtimestamp(event.at, timezone.utc) if event.at else None
+        data = msgspec.Raw(wire.encode(event))
+        body = msgspec.json.encode({'type': event.kind, 'timestamp': at, 'data': data})
+        # Positions in the log are used again after a recovery, so the content is part of the id.
+        message_id = f'evt_{event.id.replace(".", "_")}_{hashlib.sha256(body).hexdigest()[:12]}'
+        try:
+            async with self._session.post(
+                self._hook.url,
+                data=body,
+                headers=signed_headers(self._hook.key, message_id, int(time.time()), body),
+                timeout=aiohttp.ClientTimeout(total=POST_S),
+                allow_redirects=False,
+            ) as response:
+                is_taken = 200 <= response.status < 300
+                return '' if is_taken else f'the receiver answers with status {response.status}'
+        except asyncio.TimeoutError:
+            return f'the receiver does not answer within {POST_S:g} s'
+        except aiohttp.ClientError as error:
+            return f'the receiver cannot be reached ({type(error).__name__})'
+
+    async def _note(self, before: Delivery, cursor: str, error: str = '') -> None:
+        """Record the next version. It is refused if another server has been faster."""
+        record = Delivery(self._name, before.number + 1, cursor, self._me, error)
+        request = NoteDelivery(new_request_id(), record)
+        (answer,) = await self._team.request_all([request], lambda response: None, POST_S)
+        if answer is not None and not answer.accepted:
+            if await self._record() in (before, None):
+                raise ConfigurationError(f'its progress cannot be recorded: {answer.reason}')
+            await asyncio.sleep(LOOK_S)

@@ -1,0 +1,137 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Listings, filters, health, evacuations and paused robots, through the API and the client."""
+
+from datetime import datetime, timezone
+
+import pytest
+import requests
+
+from muster import Client
+from muster.client import InvalidRequestError
+from muster.client.models import PeriodModel, parse
+from muster.client.transport import Closure
+from muster.core.ledger.commands import CancelTask, FireSchedule, FoundGroup, SetSchedule
+from muster.core.ledger.history import Archive
+from muster.core.ledger.ledger import Ledger
+from muster.core.types import RobotProfile, Schedule, TaskSpec
+from muster.runtime.access.operators import Right
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.runtime.files.world_file import World
+from muster.runtime.storage.archive import ArchiveFile, Query
+
+DAY = datetime(2027, 3, 1, tzinfo=timezone.utc).timestamp()
+
+
+@pytest.fixture
+def client(server):
+    with Client(server.url, token=server.owner_token) as one:
+        yield one
+
+
+def test_places_skills_the_map_and_closures_are_those_of_the_team(client, call):
+    team, world = read_team(find_config('trio', 'teams'))
+    assert {one.name: (one.x, one.kind) for one in client.places()} == {
+        name: (one.x, one.kind) for name, one in world.places.items()
+    }
+    assert [one.kind for one in client.skills()] == list(team.skills)
+    assert World.model_validate(client.site_map()).model_dump() == world.model_dump()
+    client.close_lane('b', 'a')
+    assert client.closures() == [Closure('a', 'b')]
+    assert call('GET', '/closures').json() == {'closures': [{'a': 'a', 'b': 'b'}]}
+
+
+def test_health_needs_no_token_and_fails_without_a_leader(server):
+    url = f'{server.url}/api/v1/health'
+    assert requests.get(url, timeout=30).status_code == 200
+    server.team.fault = 'no team'
+    assert requests.get(url, timeout=30).status_code == 503
+
+
+def test_an_observer_starts_an_evacuation_but_only_an_operator_ends_it(server, call, client):
+    observer, cursor = server.token('eve', Right.OBSERVER), client.cursor()
+    assert call('POST', '/evacuation', token=observer).ok
+    client.evacuate()
+    assert call('DELETE', '/evacuation', token=observer).status_code == 403
+    assert client.status().is_evacuating
+    client.end_evacuation()
+    assert not client.status().is_evacuating
+    told = [(one.kind, one.data['by']) for one in client.event_page(cursor).events]
+    assert told == [('evacuation_started', 'eve'), ('evacuation_ended', 'owner')]
+
+
+def test_a_robot_is_paused_and_resumed(server, call, client):
+    server.team.ledger.apply(FoundGroup({'r1': RobotProfile()}, 0.0))
+    assert call('PUT', '/robots/r1/pause', {'is_paused': True}).ok
+    assert client.status().paused == ('r1',)
+    client.resume_robot('r1')
+    assert client.status().paused == ()
+
+
+@pytest.mark.parametrize(
+    ('times', 'numbers'),
+    [
+        ({'submitted_after': DAY + 3600}, [2, 3]),
+        ({'submitted_before': '2027-03-01T01:00Z'}, [1]),
+        ({'submitted_after': '2027-03-01T01:30+01:00', 'submitted_before': DAY + 7200}, [2]),
+        ({'ended_before': DAY + 86400}, [1, 2]),
+        ({'ended_after': DAY + 3601.5}, [2]),
+    ],
+)
+def test_tasks_are_filtered_by_time_in_the_ledger_and_in_an_archive(
+    server, client, call, tmp_path, times, numbers
+):
+    for hour in range(3):
+        server.team.time = DAY + 3600 * hour
+        task = client.submit('go_to', ['west'])
+        server.team.time += 60
+        if hour < 2:
+            task.cancel()
+    expected = [f'task_000{number}' for number in numbers]
+    assert [task.id for task in client.tasks(**times)] == expected
+    listed = call('GET', '/tasks', params=times).json()['tasks']
+    assert [task['id'] for task in listed[::-1]] == expected
+    archive = ArchiveFile(tmp_path / 'archive.sqlite3', 1e9)
+    archive.add([Archive(tuple(task for task in client.tasks() if task.state.is_final))])
+    found = archive.find(Query(**parse(PeriodModel, times).periods)).tasks
+    archive.close()
+    assert [task.id for task in found[::-1]] == [one for one in expected if one != 'task_0003']
+
+
+def test_a_time_that_could_be_misread_is_refused(client, call):
+    assert call('GET', '/tasks', params={'ended_after': '2027-03-01 17:00'}).status_code == 400
+    with pytest.raises(InvalidRequestError, match='ended_after'):
+        client.tasks(ended_after='2h')
+
+
+def test_events_are_filtered_by_kind_and_the_cursor_passes_the_others(client, call):
+    cursor = client.cursor()
+    client.submit('go_to', ['west']).cancel()
+    client.pause()
+    page = call('GET', '/events/page', params={'cursor': cursor, 'kind': 'task_cancelled'}).json()
+    assert [one['kind'] for one in page['events']] == ['task_cancelled']
+    assert client.event_page(page['cursor']).events == ()
+    assert next(client.events(cursor, 10, kinds='team_paused')).kind == 'team_paused'
+    query = {'cursor': cursor, 'kind': 'team_paused'}
+    with call('GET', '/events', params=query, stream=True) as stream:
+        first = next(line for line in stream.iter_lines(1) if line.startswith(b'data'))
+    assert b'team_paused' in first
+
+
+@pytest.mark.parametrize(('skips', 'made'), [(True, [1, 1, 2]), (False, [1, 2, 3])])
+def test_a_schedule_can_skip_occurrences_while_its_last_task_is_open(skips, made, client):
+    client.set_schedule('round', {'kind': 'go_to'}, every_s=10, skips_if_open=skips)
+    schedule = client.schedules()[0].schedule
+    assert schedule == Schedule(
+        name='round', spec=TaskSpec(kind='go_to'), every_s=10.0, skips_if_open=skips
+    )
+    ledger, counts = Ledger(), []
+    ledger.apply(SetSchedule('set', schedule, 0.0))
+    for due in (10.0, 20.0, 30.0):
+        if due == 30.0:
+            ledger.apply(CancelTask('end', 'task_0001', 25.0))
+        ledger.apply(FireSchedule('round', due - 10.0, due, 0.0, due))
+        counts.append(len(ledger.tasks))
+    assert counts == made
