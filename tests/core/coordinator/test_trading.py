@@ -117,6 +117,30 @@ def test_a_robot_that_becomes_free_takes_work_over() -> None:
     assert len(scene.bodies.shifts) == len(scene.tasks)
 
 
+def test_offers_of_a_trade_compare_with_bids_when_priorities_differ() -> None:
+    scene = Overworked()
+    scene.team.submit('low', stops=(Stop(pose=Pose2D(15.0, 0.0)),), duration_s=30.0, priority=50)
+    scene.bodies.run(1.5)
+    machine = scene.team[scene.leader].machine
+    bids = {one: machine.explain(one).offers[0].terms['work'] for one in scene.tasks}
+    scene.relieve()
+    scene.bodies.run(3.0)
+    traded = [told for one in scene.tasks if (told := machine.explain(one)).how == 'trade']
+    assert traded
+    for told in traded:
+        assert {offer.terms['work'] for offer in told.offers} == {bids[told.task_id]}
+        assert abs(told.gain) < 5 * 5 * 45, 'no more than all five tasks wait in all'
+
+
+def test_a_queued_task_names_the_tasks_before_it() -> None:
+    scene = Overworked()
+    machine = scene.team[scene.leader].machine
+    *before, last = (task.id for task in machine.ledger.held_by(scene.busy))
+    (reason,) = machine.explain(last).waits_for
+    assert all(name in reason for name in (scene.busy, *before))
+    assert machine.explain(before[0]).waits_for == ()
+
+
 def test_nothing_moves_back_and_forth_while_nothing_changes() -> None:
     scene = Overworked()
     scene.relieve()

@@ -19,6 +19,8 @@ from muster.core.types import UNREADABLE, ProtocolError, RobotId
 
 TOP_OFFERS = 4
 """Offers kept, the winners' beside them."""
+FOR_URGENT = 'it lets more urgent tasks end sooner'
+"""Why a trade that saves nothing was made."""
 
 
 class Offer(msgspec.Struct, frozen=True, array_like=True):
@@ -60,7 +62,8 @@ class Account(msgspec.Struct, frozen=True, array_like=True):
     silent: tuple[RobotId, ...] = ()
     """Robots that were asked and had not answered in time."""
     gain: float = 0.0
-    """[cost units] that a trade saves the team, all its tasks taken together."""
+    """[cost units] that a trade saves the team, all its tasks taken together. It is negative
+    if urgent tasks gain less than the others lose."""
     obstacle: str = ''
     """Of a task that went to nobody: why none of the offers could be taken."""
 

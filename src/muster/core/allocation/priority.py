@@ -69,6 +69,15 @@ def urgent_first(stated: Formulation, priorities: Sequence[int]) -> Formulation:
     return dataclasses.replace(stated, problem=problem)
 
 
+def in_bid_units(weighted: Formulation, plain: Formulation) -> Formulation:
+    """A problem without the factors of `urgent_first`, so that its costs compare with bids."""
+    costs = plain.problem
+    problem = weighted.problem._replace(
+        weight=costs.weight, late_rate=costs.late_rate, private=costs.private
+    )
+    return dataclasses.replace(weighted, problem=problem)
+
+
 def with_room(
     stated: Formulation,
     routes: Sequence[Sequence[int]],

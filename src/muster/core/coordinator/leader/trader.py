@@ -20,12 +20,12 @@ from operator import attrgetter
 
 import numpy as np
 
-from muster.core.allocation.account import Account, Offer, encode_account
+from muster.core.allocation.account import FOR_URGENT, Account, Offer, encode_account
 from muster.core.allocation.evaluation import evaluate_path
 from muster.core.allocation.formulation import Formulation
 from muster.core.allocation.messages import RobotModel, TradeAsk, TradeReply, in_cents
-from muster.core.allocation.priority import urgent_first
-from muster.core.allocation.search import Plan
+from muster.core.allocation.priority import in_bid_units, urgent_first
+from muster.core.allocation.search import Plan, plan_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Search
 from muster.core.coordinator.base.events import SearchEnded
@@ -66,6 +66,8 @@ class _Search:
     present: Plan
     """What the robots hold; `before` also has the backlog."""
     pending: frozenset[TaskId]
+    plain: Formulation | None
+    """Before priorities were weighted; None if all tasks have the same."""
 
 
 @dataclass
@@ -173,7 +175,8 @@ class Trader:
         stated = self._planner.formulate(robots, pending, now.node, self._private.known)
         if is_batch:  # nobody relies on its first plan yet
             stated = replace(stated, problem=stated.problem._replace(stability=0.0))
-        stated = urgent_first(stated, self._planner.priorities(stated))
+        plain, stated = stated, urgent_first(stated, self._planner.priorities(stated))
+        is_weighted = stated is not plain
         stated, present, lost = present_plan(stated)
         for one in recalls_of_lost(self._ledger, stated, lost, now.node):
             self._replica.propose(f'recall {one.task_id} {one.attempt}', one)
@@ -193,6 +196,7 @@ class Trader:
             now.steady + SEARCH_PATIENCE_S,
             present,
             frozenset(task.id for task in pending),
+            plain if is_weighted else None,
         )
         movable = [self._is_movable(task) for task in tasks]
         self._outbox.search(
@@ -238,10 +242,15 @@ class Trader:
         plan = event.plan
         if plan is None or self._ask is not None:
             return
-        gain = search.before.cost - plan.cost
+        gain, whole = search.before.cost - plan.cost, plan
         if search.before is not search.present:
             plan = self._backlog.heads(search.stated, plan)
         if gain >= MIN_GAIN and plan.routes != search.present.routes and self._still_fits(search):
+            if search.plain is not None:  # what is recorded is shown beside bids
+                search.stated = in_bid_units(search.stated, search.plain)
+                problem = search.stated.problem
+                old, new = (plan_of(problem, one.routes) for one in (search.before, whole))
+                gain = old.cost - new.cost
             self._propose(search, plan, gain, now)
 
     def _still_fits(self, search: _Search) -> bool:
@@ -331,8 +340,9 @@ class Trader:
         told = Account(account.how, account.number, account.term, offers, gain=account.gain)
         reason = f'the plan of the backlog has it here, at a cost of {offers[0].cost:.0f}'
         if giver:
+            saves = f'it saves the team {account.gain:.0f} in all'
             reason = (
-                f'traded from {giver}: it saves the team {account.gain:.0f} in all '
+                f'traded from {giver}: {saves if account.gain > 0 else FOR_URGENT} '
                 f'(cost {offers[0].cost:.0f} here, {offers[1].cost:.0f} there)'
             )
         return Award(

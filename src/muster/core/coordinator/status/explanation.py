@@ -12,13 +12,15 @@ that the leader knows from its last auction, and hands in.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import takewhile
 
 import msgspec
 
-from muster.core.allocation.account import Account, Offer, on_record, with_auction
+from muster.core.allocation.account import FOR_URGENT, Account, Offer, on_record, with_auction
 from muster.core.allocation.bidder import REFUSALS
 from muster.core.allocation.costs import Reason, Term
 from muster.core.coordinator.planning.unknown import DECLINED
+from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
@@ -136,6 +138,8 @@ def _priced(offer: Offer, crew: Sequence[RobotId]) -> PricedOffer:
 
 
 def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> Iterator[str]:
+    if awaits_confirmation(task):
+        yield 'an operator to confirm it'
     if task.state not in (TaskState.PENDING, TaskState.AWARDED):
         return
     if task.trouble:
@@ -151,6 +155,8 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
             yield f'{one} to be done first; it is {before.state.name}'
     if task.spec.earliest_start_s > now:
         yield f'its earliest start, {task.spec.earliest_start_s - now:.0f} s from now'
+    if task.state is TaskState.AWARDED and not ledger.is_of_units:  # a squad works in parallel
+        yield from _queues(ledger, task)
     for mate in ledger.setting_out_with(task):
         if mate.id != task.id and mate.state is TaskState.PENDING:
             yield f'{mate.id}, with which it sets out, to be awarded as well'
@@ -160,6 +166,15 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
     if REFUSALS[Reason.UNREACHABLE] in account.refusals.values():
         for a, b in sorted(ledger.closed_lanes):
             yield f'a way to it: the lane between {a} and {b} is closed'
+
+
+def _queues(ledger: LedgerState, task: Task) -> Iterator[str]:
+    for robot in task.crew:
+        held = ledger.held_by(robot)
+        planned = takewhile(lambda one: one.id != task.id, held)
+        running = (one for one in held if one.state is TaskState.EXECUTING)
+        if ahead := [*dict.fromkeys(one.id for one in (*running, *planned))]:
+            yield f'its turn: {robot} has {_all_of(ahead)} before it'
 
 
 def _missing_in_files(account: Account, missing: str) -> tuple[str, ...]:
@@ -291,7 +306,10 @@ def _of_trade(
         if taker.cost > giver.cost + NOTABLE:
             text += ', and other tasks of the trade gain more'
         words.append(f'{text}.')
-    words.append(f'The whole trade saved the team {account.gain:.1f}.')
+    if account.gain > 0:
+        words.append(f'The whole trade saved the team {account.gain:.1f}.')
+    else:
+        words.append(f'The whole trade cost the team {abs(account.gain):.1f}, but {FOR_URGENT}.')
     return words
 
 
