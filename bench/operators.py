@@ -22,6 +22,7 @@ sys.path.insert(0, str(Path(__file__).parents[1]))
 
 from estop import estop_figures
 from event_way import event_figures
+from expected_ends import eta_figures
 from playwright.sync_api import sync_playwright
 from team_topics import bytes_per_second
 from tests.dashboard.invented_team import InventedTeam
@@ -39,7 +40,10 @@ QUICK_S = 5.0
 FIRST_FRAME_S = 60.0
 ESTOP_ROUNDS = 10
 CHROMIUM = shutil.which('chromium')
+ETA_S, QUICK_ETA_S = 420.0, 90.0
+"""[s] of virtual time."""
 AIMS = {
+    'eta_error': 0.15,
     'page_ms_per_frame': 16.0,
     'event_to_screen_ms_p50': 100.0,
     'event_to_screen_ms_p99': 300.0,
@@ -72,6 +76,7 @@ def main() -> None:
             rounds = 2 if chosen.quick else ESTOP_ROUNDS
             report.figures |= estop_figures(lambda address: open_page(tools, address), rounds)
     report.figures |= recording_figures(seconds)
+    report.figures |= eta_figures(QUICK_ETA_S if chosen.quick else ETA_S)
     for name, tasks in (('', 0), ('_500_tasks', 500), ('_5000_tasks', 5000)):
         report.figures[f'status_bytes_s{name}'] = bytes_per_second(invented(50, tasks), 120.0)
     for name, value in report.figures.items():
@@ -82,6 +87,8 @@ def main() -> None:
         'that tells them, over DDS and `muster dashboard`, with 50 robots that speak five times a '
         'second. 200 robots have 5,000 tasks. '
         'A stop ends when the last of three simulated robots is sent zero velocity. '
+        '`eta_error` is the median error of the end expected at the start of a task, as a share '
+        'of its duration, for 16 robots with 32 open tasks in virtual time. '
         'Recording takes that share of one core. `status_bytes_s` is what a leader of 50 robots '
         'tells on the topics of its team, when that has just begun, and when it has 500 or '
         '5,000 tasks behind it.'

@@ -72,8 +72,9 @@ SHORT_RUNS = (
         'operators',
         '--quick',
         'bench.QUICK_S = 1.0; bench.ESTOP_ROUNDS = 0; whole = bench.bytes_per_second\n'
+        'eta = bench.eta_figures; bench.eta_figures = lambda seconds: eta(seconds, robots=3)\n'
         'bench.bytes_per_second = lambda team, seconds: whole(team, 5.0)',
-        ('page_ms_per_frame', 'event_to_screen_ms_p50', 'recorded_messages_s'),
+        ('page_ms_per_frame', 'event_to_screen_ms_p50', 'recorded_messages_s', 'eta_error'),
         (
             *REAL_TIME,
             pytest.mark.browser,

@@ -13,7 +13,9 @@ from types import TracebackType
 
 from aiohttp import web
 
+from muster.client.transport import Status
 from muster.core.coordinator.status.explanation import Explanation, PricedOffer
+from muster.core.ledger.task import Task
 from muster.core.types import (
     MusterError,
     Request,
@@ -29,15 +31,37 @@ from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.deeds import Deeds
+from muster.dashboard.web.history import add_history
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.server import application
 from muster.runtime.access.house_key import HouseKey
 from muster.runtime.access.operators import OperatorsFile
 from muster.runtime.faults.failures import Failure
+from muster.runtime.storage.archive import TaskFilter
+
+from .invented_team import InventedTeam
 
 KEY = HouseKey(b'of the account that serves')
 NOBODY = Path('there/is/no/such/file')
 """Of operators."""
+
+
+class MadeUpArchive:
+    """The part of a client's transport that the history reads."""
+
+    def __init__(self) -> None:
+        self.team: InventedTeam | None = None
+        self.records: list[Task] = []
+        self.pages_read = 0
+
+    async def status(self) -> Status:
+        if self.team is None:
+            raise MusterError('no team was found')
+        return Status(now=self.team.now, team=self.team.team, robots=self.team.robots, alerts=())
+
+    async def tasks(self, wanted: TaskFilter, limit: int, is_archived: bool) -> list[Task]:
+        self.pages_read += 1
+        return wanted.select(self.records)[-limit:]
 
 
 class MadeUpContact:
@@ -48,6 +72,7 @@ class MadeUpContact:
         self.stopped: list[tuple[set[RobotId], bool]] = []
         self.stopped_by: list[str] = []
         self.is_deaf = False
+        self.archive = MadeUpArchive()
 
     async def spec_of(self, task_id: TaskId) -> TaskSpec:
         if task_id == 'task_9999':
@@ -134,6 +159,7 @@ class PageStage:
     async def _open(self) -> None:
         self._audience = Audience()
         app = application(self._audience, self.contact, self._access, Deeds(None, None))
+        add_history(app, self.contact.archive, fresh_s=0.0)
         self._runner = web.AppRunner(app, shutdown_timeout=0.1, access_log=None)
         await self._runner.setup()
         await web.TCPSite(self._runner, '127.0.0.1', self.port).start()

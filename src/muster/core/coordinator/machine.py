@@ -58,6 +58,7 @@ from muster.core.coordinator.base.wire import (
     decode_message,
     unpack,
 )
+from muster.core.coordinator.execution.forecast import Forecast
 from muster.core.coordinator.execution.learning import OwnLearning
 from muster.core.coordinator.execution.performer import Performer
 from muster.core.coordinator.execution.position_alert import PositionAlert
@@ -197,6 +198,7 @@ class Coordinator:
         self._leader_alert = LeaderAlert(*parts, self._lookout, now.steady)
         self.release_alert = ReleaseAlert(self._outbox)
         self._models = RolloutAgent(config.me, config.profile.squad)
+        self._forecast = Forecast(self.ledger, self._performer.state, self._outbox)
         self._learning = (
             OwnLearning(config, self.ledger, self._outbox) if config.learning else None
         )
@@ -718,6 +720,7 @@ class Coordinator:
         if self._learning is not None:
             state = self._performer.state
             self._learning.tick(state.running, state.report, self._leader, now)
+        self._forecast.tick(now, self._learning.margin if self._learning is not None else 1.0)
         self._worked_at = now.steady
         self._work_due = self._performer.next_tick()
 

@@ -12,10 +12,12 @@
     robots     by name
     members    each robot's share in each consensus group, by `group/robot`
     tasks      by id, in the order of submission
+    ends       [s] when tasks should end, by id; only those for which their robots can say
+    cut_off    pending tasks to which closed lanes leave no way, by id
     schedules  by `#` and name
     parcels    by name: where each was last seen, or else where the world file puts it
     alerts     that have not ended, by robot and code
-    events     the newest, by a number of the page's own
+    events     the newest, by a number of the page's own; see `EventList`
     walked     where each robot has been lately
     charge     of each robot's battery, every CHARGE_S
     traffic    throughput and waiting of the last hour, see `Traffic`
@@ -29,11 +31,13 @@ import math
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
+from functools import cache, partial
 from typing import Any, Protocol
 
 import msgspec
 
 from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
 from muster.core.rollout.agent import LadderStatus
@@ -46,10 +50,12 @@ from muster.core.types import (
     ScheduleStatus,
     Stop,
     TaskId,
+    TaskState,
     separation,
 )
 from muster.dashboard.recorder import ledger_entry
 from muster.dashboard.traffic.causes import Queues
+from muster.dashboard.web.event_list import EventList
 from muster.dashboard.web.floor import Floor, Way, stops_ahead
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.parcels import Parcels, moves_parcel
@@ -68,7 +74,6 @@ from muster.dashboard.web.traffic import LiveTraffic
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, LedgerTask, Record
 from muster.invariants.retelling import Retelling
 
-EVENTS = 2000
 STEP_M = 0.25
 """[m] between points of a walked path."""
 STEPS = 160
@@ -135,7 +140,11 @@ class TeamDocument:
         self._changed_lanes: set[str] = set()
         """Of which an event was heard: it is newer than what the leader sums up."""
         self._retelling = Retelling()
-        self._events = Tail(EVENTS)
+        self._events = EventList()
+        self._ends = ExpectedEnds()
+        self._held: list[Task] = []
+        self._cut_off: Document | None = None
+        """None after a change of the tasks or the lanes."""
         self._alerts: Document = {}
         self._walked: defaultdict[RobotId, Tail] = defaultdict(lambda: Tail(STEPS))
         self._charge: defaultdict[RobotId, Tail] = defaultdict(lambda: Tail(CHARGES))
@@ -196,7 +205,10 @@ class TeamDocument:
         """Take in an event or an alert."""
         if not self._retelling.is_first(record):
             return
-        self._events.add(event_row(record))
+        if record.kind == ENDS_EXPECTED:
+            self._ends.hear(record.robot, record.data)
+            return
+        self._events.add(record)
         if record.kind in (ALERT_RAISED, ALERT_CLEARED):
             self._hear_alert(record)
         elif record.kind in ('lane_closed', 'lane_opened'):
@@ -250,6 +262,8 @@ class TeamDocument:
                 for key, row in self._members_of(view).items()
             },
             'tasks': self._task_rows,
+            'ends': {one.id: end for one in self._held if (end := self._ends.of(one))},
+            'cut_off': self._find_cut_off([view.pose for view in bodies.values()]),
             'schedules': self._schedules,
             'models': self._models,
             'parcels': self._parcels.shown,
@@ -259,6 +273,18 @@ class TeamDocument:
             'charge': {name: self._charge[name].shown() for name in robots},
             'traffic': traffic,
         }
+
+    def _find_cut_off(self, starts: list[Pose2D]) -> Document:
+        if self._floor is None or not self._closed or not starts:
+            return {}
+        if self._cut_off is None:
+            can_reach = cache(partial(self._floor.can_reach, starts))
+            self._cut_off = {
+                task.id: True
+                for task in self._tasks.values()
+                if task.state is TaskState.PENDING and not can_reach(task.spec.stops)
+            }
+        return self._cut_off
 
     def _ledger_task(self, task_id: TaskId) -> LedgerTask | None:
         task = self._tasks.get(task_id)
@@ -349,6 +375,8 @@ class TeamDocument:
             rows[task.id] = self._task_rows[task.id] if is_known else task_row(task)
         self._told_tasks, self._task_rows = tasks, rows
         self._tasks = {task.id: task for task in tasks}
+        self._held = [task for task in tasks if task.is_held]
+        self._cut_off = None
 
     def _hear_alert(self, record: Record) -> None:
         name = f'{record.robot}: {record.data["code"]}'
@@ -378,7 +406,7 @@ class TeamDocument:
         self._set_closed(self._closed)
 
     def _set_closed(self, closed: Document) -> None:
-        self._closed = closed
+        self._closed, self._cut_off = closed, None
         blockers = [one for one, is_there in self._blockers.items() if is_there]
         self._blocked = {'|'.join(ends): list(ends) for one in blockers for ends in one.lanes}
         if self._floor is not None:

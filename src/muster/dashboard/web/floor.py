@@ -128,6 +128,14 @@ class Floor:
         """Have exactly these lanes closed, and these blockers: ways lead around them."""
         self._roadmap.set_conditions(RouteConditions(frozenset(lanes), tuple(blockers)))
 
+    def can_reach(self, starts: Iterable[Pose2D], stops: Sequence[Stop]) -> bool:
+        """Whether open lanes lead from any of the poses through all known stops."""
+        distance = self._roadmap.distance
+        goals = [pose for pose in map(self._roadmap.pose_of, stops) if pose is not None]
+        if not all(map(math.isfinite, map(distance, goals, goals[1:]))):
+            return False
+        return not goals or any(math.isfinite(distance(start, goals[0])) for start in starts)
+
     def way(self, start: Pose2D, stops: Sequence[Stop]) -> Way:
         """Along the roadmap from a pose through all stops, as bids reckon with it; it ends before
         a stop that cannot be reached."""

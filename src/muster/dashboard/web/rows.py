@@ -109,6 +109,7 @@ def task_row(task: Task) -> Document:
         'crew': list(task.crew) or ([task.robot] if task.robot else []),
         'attempt': task.attempt,
         'why': why(task),
+        'earliest': spec.earliest_start_s,
         'deadline': spec.deadline_s,
         'is_soft': spec.deadline_is_soft,
         'robots_needed': spec.robots_needed if spec.robots_needed > 1 else 0,

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from collections import deque
 from typing import Any
 
 from muster.dashboard.web.merge_patch import Document
@@ -19,23 +18,33 @@ class Tail:
     """
 
     def __init__(self, limit: int) -> None:
-        self._entries: deque[tuple[str, Any]] = deque(maxlen=limit)
+        self._limit = limit
+        self._entries: Document = {}
         self._count = 0
         self._shown: Document = {}
         self._is_stale = False
 
-    def add(self, entry: Any) -> None:
+    def add(self, entry: Any) -> str:
+        """Returns the entry's number."""
         self._count += 1
-        self._entries.append((str(self._count), entry))
+        self._entries[str(self._count)] = entry
+        self._entries.pop(str(self._count - self._limit), None)
         self._is_stale = True
+        return str(self._count)
+
+    def replace(self, number: str, entry: Any) -> None:
+        """Change an entry, unless it has been dropped."""
+        if number in self._entries:
+            self._entries[number] = entry
+            self._is_stale = True
 
     @property
     def last(self) -> Any:
         """The newest entry; None when there is none."""
-        return self._entries[-1][1] if self._entries else None
+        return self._entries.get(str(self._count))
 
     def shown(self) -> Document:
-        """The entries by number; the same object until one is added."""
+        """The entries by number; the same object until one changes."""
         if self._is_stale:
             self._shown = dict(self._entries)
             self._is_stale = False

@@ -53,6 +53,8 @@ class OwnLearning:
 
     def __init__(self, config: CoordinatorConfig, ledger: Ledger, outbox: Outbox) -> None:
         self.pace: Pace | None = None
+        self.margin = 1.0
+        """How many times longer than the median `pace` takes a walk to last."""
         self._config = config
         self._ledger = ledger
         self._outbox = outbox
@@ -136,6 +138,8 @@ class OwnLearning:
 
     def _refresh(self) -> None:
         self.pace = self._learner.pace(self._deviations)
+        median = self._learner.pace(0.0)
+        self.margin = self.pace.time / median.time if self.pace and median else 1.0
         self._status = None
 
     def _compare(self) -> Learning:

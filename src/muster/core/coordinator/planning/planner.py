@@ -115,7 +115,7 @@ class Planner:
         body = (start, report.pace, report.speed_factor)
         basis = (running.spec, body, team.roadmap.version, team.learned())
         if self._effort is None or self._effort[0] != basis:
-            self._effort = basis, self._whole_effort(running.spec, start, report)
+            self._effort = basis, self.effort(running.spec, start, report)
         seconds, joules, end = self._effort[1]
         left = 1.0 - min(max(running.progress, 0.0), 1.0)
         battery = max(0.0, report.battery - joules * left / self._motion.battery_j)
@@ -291,7 +291,7 @@ class Planner:
             known = self._works[task.id] = task, work_of(task)
         return known[1]
 
-    def _whole_effort(
+    def effort(
         self, spec: TaskSpec, start: Pose2D, report: RobotReport
     ) -> tuple[float, float, Pose2D]:
         """[s], [J] and final pose of a task that is begun at a pose."""

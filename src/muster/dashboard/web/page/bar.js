@@ -42,9 +42,9 @@ export function bar(team, open) {
   team.listen((patch) => {
     const { now } = team;
     if (!patch || patch.team || patch.sight) {
-      const { name = 'muster', leader, term } = now.team;
+      const { name = 'muster', leader } = now.team;
       say(byId('team-name'), name);
-      say(byId('team-leader'), leader ? `${leader} leads, term ${term}` : '');
+      say(byId('team-leader'), leader ? `${leader} leads` : '');
     }
     if (!patch || patch.robots) {
       const robots = Object.values(now.robots);

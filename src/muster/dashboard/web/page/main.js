@@ -11,6 +11,7 @@ import { Team } from './live/team.js';
 import { TeamMap } from './map/map.js';
 import { consensusView } from './panel/consensus.js';
 import { eventsView } from './panel/events.js';
+import { historyView } from './panel/history.js';
 import { modelsView } from './panel/models.js';
 import { Panel } from './panel/panel.js';
 import { robotsView } from './panel/robots.js';
@@ -43,6 +44,7 @@ const panel = new Panel(team, [
   trafficView(map),
   schedulesView(team, steering, choose),
   modelsView(team, steering),
+  historyView(),
 ]);
 const chosen = details(team, steering, map, choose);
 

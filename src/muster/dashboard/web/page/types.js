@@ -43,6 +43,7 @@
  * @property {string[]} [crew]
  * @property {number} [attempt]
  * @property {string} [why]
+ * @property {number} [earliest]
  * @property {number} [deadline]
  * @property {boolean} [is_soft]
  * @property {number} [robots_needed]
@@ -109,6 +110,8 @@
  * @property {string} [robot]
  * @property {number} [attempt]
  * @property {string} [detail]
+ * @property {boolean} [has_parts] it sums up a stop or a release
+ * @property {string} [part_of] the number of the event that sums it up
  *
  * @typedef {object} Place
  * @property {number} x
@@ -192,6 +195,8 @@
  * @property {Record<string, Robot>} robots
  * @property {Record<string, Member>} members
  * @property {Record<string, Task>} tasks
+ * @property {Record<string, number>} ends when tasks should end
+ * @property {Record<string, true>} cut_off tasks to which closed lanes leave no way
  * @property {Record<string, Schedule>} schedules by # and name
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels

@@ -4,6 +4,7 @@
 /** One task: where it is in its life, and why it is with the robots that have it. */
 
 import { element, icon, show } from '../parts/elements.js';
+import { expectedEnd, moment, waitsFor } from '../parts/outlook.js';
 import { age, clock, duration, isOpen, plain, stateOf, stops } from '../parts/words.js';
 import { confirm } from '../steer/confirm.js';
 import { facts } from './facts.js';
@@ -23,6 +24,8 @@ export function taskDetails(team, id, steering) {
   const sign = icon();
   const told = facts({
     state: 'state',
+    waits: '+waits for',
+    end: '+should end',
     crew: 'robot',
     age: 'for',
     submitted: 'submitted',
@@ -137,8 +140,11 @@ export function taskDetails(team, id, steering) {
       const { now } = team.now;
       show(sign, signOf(task));
       this.title = `${plain(task.kind)} ${stops(task)}`;
+      const [waits, end] = [waitsFor(id, team.now), expectedEnd(id, team.now)];
       told.set({
         state: stateOf(task),
+        waits,
+        end: end && `${end}, at ${moment(Math.max(team.now.ends[id], now), now)}`,
         crew: (task.crew ?? []).join(', '),
         age: isOpen(task) ? age(task, now) : '',
         submitted: clock(task.submitted),
@@ -159,7 +165,7 @@ export function taskDetails(team, id, steering) {
       priority.hidden = cancel.hidden = !isOpen(task);
       back.hidden = !isOpen(task) || task.state === 'PENDING';
       again.hidden = isOpen(task);
-      const state = `${task.state} ${task.attempt} ${task.changes} ${task.priority} ${task.steps ? task.is_interrupted : task.why}`;
+      const state = `${task.state} ${task.attempt} ${task.changes} ${task.priority} ${task.steps ? task.is_interrupted : task.why} ${id in team.now.cut_off}`;
       if (state !== explained) {
         explained = state;
         explain();

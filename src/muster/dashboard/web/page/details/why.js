@@ -21,11 +21,17 @@ export function why({ summary, offers, refusals, silent }) {
     ...Object.entries(refusals).map(([robot, reason]) => `${robot} made no offer: ${reason}`),
     ...silent.map((robot) => `${robot} did not answer in time`),
   ];
-  const node = element('div.why', {}, element('p', {}, ...prose(summary)));
-  if (offers.length) node.append(compared(offers, terms), legend(terms));
+  const account = element('p', {}, ...prose(summary));
+  const isAwarded = offers.some((offer) => offer.won);
+  const node = element('div.why', {}, ...(isAwarded ? [] : [account]));
+  if (offers.length) {
+    const unit = element('p.quiet', {}, 'Offers: the cost to the team, in weighted seconds. Less is better.');
+    node.append(unit, compared(offers, terms), legend(terms));
+  }
   if (others.length) {
     node.append(element('ul.quiet', {}, ...others.map((text) => element('li', {}, text))));
   }
+  if (isAwarded) node.append(element('details', {}, element('summary', {}, 'How it was awarded'), account));
   return node;
 }
 

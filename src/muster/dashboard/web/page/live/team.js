@@ -20,6 +20,8 @@ function blank() {
     robots: {},
     members: {},
     tasks: {},
+    ends: {},
+    cut_off: {},
     schedules: {},
     models: {},
     parcels: {},

@@ -9,8 +9,9 @@ import { drawBuilding, drawMaps } from './building.js';
 /** @typedef {import('./viewport.js').Viewport} Viewport */
 /** @typedef {import('./colours.js').Colours} Colours */
 
-/** Below this scale, names of places would lie over one another. */
+/** Below this scale, names of zones would lie over one another. */
 const NAMES_FROM = 30;
+const LINE_PX = 12;
 const LABEL = '11px Inter, "Segoe UI", Roboto, system-ui, sans-serif';
 
 /**
@@ -43,9 +44,51 @@ export function drawFloor(ink, view, floor, closed, colours, loaded) {
   }
   ink.stroke();
   drawBuilding(ink, view, floor, colours);
-  for (const [name, place] of Object.entries(floor.places ?? {})) {
-    drawPlace(ink, view, name, place, colours);
+  const places = Object.entries(floor.places ?? {}).filter(([, place]) => place.kind !== 'waypoint');
+  for (const [, place] of places) drawPlace(ink, view, place, colours);
+  drawPlaceNames(ink, view, places, colours);
+}
+
+/**
+ * Each name goes to the first side of its place on which it covers no other name or place. A name
+ * without such a side appears when the map is zoomed in.
+ *
+ * @param {CanvasRenderingContext2D} ink
+ * @param {Viewport} view
+ * @param {[string, import('../types.js').Place][]} places
+ * @param {Colours} colours
+ */
+function drawPlaceNames(ink, view, places, colours) {
+  ink.font = LABEL;
+  ink.fillStyle = colours['floor-name'];
+  ink.textAlign = 'left';
+  ink.textBaseline = 'top';
+  const seen = places
+    .map(([name, { x, y, kind }]) => ({ name, at: view.toScreen(x, y), half: halfOf(kind, view) }))
+    .filter(({ at: [x, y] }) => x >= 0 && y >= 0 && x <= view.width && y <= view.height);
+  const taken = seen.map(({ at: [x, y], half }) => [x - half, y - half, 2 * half, 2 * half]);
+  for (const { name, at: [x, y], half } of seen) {
+    const [width, gap] = [ink.measureText(name).width, half + 4];
+    const side = [
+      [x - width / 2, y + gap],
+      [x - width / 2, y - gap - LINE_PX],
+      [x + gap, y - LINE_PX / 2],
+      [x - gap - width, y - LINE_PX / 2],
+    ].find(
+      ([left, top]) =>
+        left >= 0 &&
+        left + width <= view.width &&
+        !taken.some(([l, t, w, h]) => left < l + w + 3 && l < left + width + 3 && top < t + h && t < top + LINE_PX),
+    );
+    if (!side) continue;
+    taken.push([...side, width, LINE_PX]);
+    ink.fillText(name, side[0], side[1]);
   }
+}
+
+/** Half the width of a place's symbol. @param {string} kind @param {Viewport} view */
+function halfOf(kind, view) {
+  return Math.min(Math.max(0.09 * view.scale, 2), 6) * (kind === 'dock' ? 1.7 : 1);
 }
 
 /**
@@ -184,29 +227,21 @@ function drawClosed(ink, from, to, colours) {
 /**
  * @param {CanvasRenderingContext2D} ink
  * @param {Viewport} view
- * @param {string} name
  * @param {import('../types.js').Place} place
  * @param {Colours} colours
  */
-function drawPlace(ink, view, name, { x, y, kind }, colours) {
+function drawPlace(ink, view, { x, y, kind }, colours) {
   const [left, top] = view.toScreen(x, y);
-  if (kind === 'waypoint') return;
-  const half = Math.min(Math.max(0.09 * view.scale, 2), 6);
+  const half = halfOf(kind, view);
   ink.fillStyle = colours.floor;
   ink.strokeStyle = colours['floor-wall'];
   ink.lineWidth = 1.2;
   ink.beginPath();
-  if (kind === 'dock') ink.roundRect(left - half * 1.7, top - half * 1.7, half * 3.4, half * 3.4, half * 0.6);
+  if (kind === 'dock') ink.roundRect(left - half, top - half, 2 * half, 2 * half, half * 0.35);
   else ink.rect(left - half, top - half, 2 * half, 2 * half);
   ink.fill();
   ink.stroke();
-  if (kind === 'dock') drawBolt(ink, left, top, half * 1.1, colours);
-  if (view.scale < NAMES_FROM) return;
-  ink.font = LABEL;
-  ink.fillStyle = colours['floor-name'];
-  ink.textAlign = 'center';
-  ink.textBaseline = 'top';
-  ink.fillText(name, left, top + half * (kind === 'dock' ? 1.7 : 1) + 5);
+  if (kind === 'dock') drawBolt(ink, left, top, half * 0.65, colours);
 }
 
 /**

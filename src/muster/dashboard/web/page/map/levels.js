@@ -3,7 +3,7 @@
 
 /** The map shows one level of a building at a time: its selector, and what lies on it. */
 
-import { byId, element } from '../parts/elements.js';
+import { byId, element, say } from '../parts/elements.js';
 
 /** @typedef {import('../types.js').Floor} Floor */
 /** @typedef {import('../types.js').Point} Point */
@@ -16,11 +16,14 @@ export class Levels {
   /** @type {Floor} */
   #whole = {};
   #selector = /** @type {HTMLSelectElement} */ (byId('map-level'));
+  /** Its value is the next level with robots. */
+  #elsewhere = /** @type {HTMLButtonElement} */ (byId('map-elsewhere'));
 
   /** @param {() => void} changed */
   constructor(changed) {
     this.changed = changed;
     this.#selector.addEventListener('change', () => this.show(this.#selector.value));
+    this.#elsewhere.addEventListener('click', () => this.show(this.#elsewhere.value));
   }
 
   /** @param {Floor} floor */
@@ -30,6 +33,26 @@ export class Levels {
     this.#selector.replaceChildren(...names.map((name) => element('option', { value: name }, name)));
     this.#selector.hidden = names.length < 2;
     this.show(names.includes(this.shown) ? this.shown : (names[0] ?? ''));
+  }
+
+  /**
+   * Say in the selector how many robots each level has, and beside it how many are out of sight.
+   *
+   * @param {import('../types.js').Robot[]} robots
+   */
+  count(robots) {
+    const options = [...this.#selector.options];
+    const levels = robots.filter((one) => one.x !== undefined).map((one) => one.level || options[0]?.value);
+    for (const option of options) {
+      const count = levels.filter((level) => level === option.value).length;
+      say(option, count ? `${option.value} (${inWords(count)})` : option.value);
+    }
+    const elsewhere = options.length > 1 ? levels.filter((level) => level !== this.shown).length : 0;
+    this.#elsewhere.hidden = !elsewhere;
+    say(this.#elsewhere, `${inWords(elsewhere)} on other levels`);
+    const next = this.#selector.selectedIndex + 1;
+    const others = [...options.slice(next), ...options.slice(0, next)];
+    this.#elsewhere.value = others.find((option) => levels.includes(option.value))?.value ?? '';
   }
 
   /** @param {string} level */
@@ -67,4 +90,9 @@ export class Levels {
     }
     return found;
   }
+}
+
+/** @param {number} count */
+function inWords(count) {
+  return `${count} robot${count === 1 ? '' : 's'}`;
 }

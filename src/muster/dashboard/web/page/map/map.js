@@ -123,7 +123,10 @@ export class TeamMap {
   mark(choice) {
     this.#chosen = choice;
     const robot = choice?.kind === 'robot' ? this.team.now.robots[choice.id] : undefined;
-    if (robot?.level) this.#levels.show(robot.level);
+    const [first] = choice?.kind === 'task' ? this.team.crewOf(choice.id) : [];
+    const isAtIt = this.team.now.robots[first]?.task === choice?.id;
+    const level = (isAtIt ? this.team.now.robots[first] : robot)?.level;
+    if (level) this.#levels.show(level);
     if (robot?.x !== undefined && robot.y !== undefined && this.#view.reveal(robot.x, robot.y)) {
       this.#moved();
     }
@@ -250,6 +253,7 @@ export class TeamMap {
       const shut = { ...now.blocked, ...now.closed };
       drawFloor(this.#blank(this.floor), view, levels.floor, shut, colours, () => this.#moved());
     }
+    levels.count(Object.values(this.#past?.robots ?? now.robots));
     const ink = this.#blank(this.surface);
     if (this.#showsHeat) drawHeat(ink, view, this.traffic, levels);
     const robots = this.#robots(time);

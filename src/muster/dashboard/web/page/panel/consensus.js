@@ -16,7 +16,7 @@ const REST_MS = 1000;
  * @param {(choice: import('../types.js').Choice) => void} choose
  */
 export function consensusView(team, choose) {
-  const list = element('div.groups', { tabindex: 0, 'aria-label': 'Consensus groups' });
+  const list = element('div.groups', { tabindex: 0, role: 'group', 'aria-label': 'Consensus groups' });
   let shown = '';
   let builtAt = -Infinity;
 
@@ -57,7 +57,7 @@ export function consensusView(team, choose) {
       element(
         'header',
         {},
-        element('h3', {}, name),
+        element('h2', {}, name),
         element('span', {}, leader ? `${leader} leads term ${term}` : `nobody leads; term ${term}`),
         element('span.commit', { title: 'Half of them, and 99 of 100, take no longer' }, commits),
       ),

@@ -3,7 +3,7 @@
 
 /** What happened, the newest first, under what still calls for somebody. */
 
-import { element, icon, say, show } from '../parts/elements.js';
+import { dress, element, icon, say, show } from '../parts/elements.js';
 import { filter, fits } from '../parts/filter.js';
 import { Rows } from '../parts/rows.js';
 import { clock, plain } from '../parts/words.js';
@@ -26,6 +26,8 @@ export function eventsView(team, choose) {
   });
   const alerts = element('div.alerts');
   search.node.prepend(alerts);
+  /** The stops and releases whose events are listed. @type {Set<string>} */
+  const opened = new Set();
 
   const rows = new Rows({
     label: 'Events',
@@ -38,9 +40,10 @@ export function eventsView(team, choose) {
         kind: element('b'),
         about: element('span'),
         detail: element('span.quiet'),
+        more: element('span.more'),
       };
       const what = element('span', {}, parts.kind, ' ', parts.about, ' ', parts.detail);
-      return { ...parts, what, children: [parts.at, parts.sign, what] };
+      return { ...parts, what, children: [parts.at, parts.sign, what, parts.more] };
     },
     fill(parts, number) {
       const event = team.now.events[number];
@@ -50,12 +53,17 @@ export function eventsView(team, choose) {
       say(parts.kind, plain(event.kind));
       say(parts.about, [event.task, event.robot].filter(Boolean).join(' '));
       say(parts.detail, event.detail ?? '');
+      say(parts.more, event.has_parts ? (opened.has(number) ? 'hide events' : 'show events') : '');
+      dress(parts.what, opened.has(event.part_of ?? '') ? 'part' : '');
       parts.what.title = event.detail ?? '';
     },
     choose(number) {
       rows.mark(number);
       const event = team.now.events[number];
-      if (event?.task && event.task in team.now.tasks) choose({ kind: 'task', id: event.task });
+      if (event?.has_parts) {
+        if (!opened.delete(number)) opened.add(number);
+        list();
+      } else if (event?.task && event.task in team.now.tasks) choose({ kind: 'task', id: event.task });
       else if (event?.robot && event.robot in team.now.robots) choose({ kind: 'robot', id: event.robot });
     },
   });
@@ -66,16 +74,24 @@ export function eventsView(team, choose) {
     /** @type {Record<string, number>} */
     const counts = { WARNING: 0, ERROR: 0 };
     const numbers = [];
+    /** The events of each opened line. @type {Map<string, string[]>} */
+    const parts = new Map([...opened].map((number) => [number, []]));
     for (const [number, event] of Object.entries(team.now.events)) {
       const level = LEVELS[event.severity];
-      if (level >= 2) counts.WARNING++;
-      if (level >= 3) counts.ERROR++;
+      const isPart = event.part_of !== undefined && event.part_of in team.now.events;
+      if (!isPart && level >= 2) counts.WARNING++;
+      if (!isPart && level >= 3) counts.ERROR++;
+      if (isPart && least && !words.length) {
+        parts.get(event.part_of ?? '')?.unshift(number);
+        continue;
+      }
       if (level < least) continue;
       const text = words.length ? `${plain(event.kind)} ${event.task} ${event.robot} ${event.detail}` : '';
       if (fits(words, text)) numbers.push(number);
     }
     search.count(counts);
-    rows.list(numbers.reverse(), 'Nothing has happened since this page is served.', true);
+    const listed = numbers.reverse().flatMap((number) => [number, ...(parts.get(number) ?? [])]);
+    rows.list(listed, 'Nothing has happened since this page is served.', true);
   }
 
   function listAlerts() {

@@ -47,7 +47,7 @@ const CHOICES = { all: 'All', trouble: 'In trouble', busy: 'At work', idle: 'Idl
  */
 export function robotsView(team, choose) {
   const search = filter({
-    hint: 'Search by name, squad or what it does',
+    hint: 'Search by name, squad, level or what it does',
     choices: CHOICES,
     first: 'all',
     change: list,
@@ -76,7 +76,8 @@ export function robotsView(team, choose) {
       show(parts.sign, robot.mode);
       say(parts.name, name);
       dress(parts.name, `robot-name squad-${colourOf(robot.squad)}`);
-      const text = doing(robot, team.now.tasks);
+      const storey = (team.now.floor.levels ?? []).length > 1 && robot.level;
+      const text = `${storey ? `${storey}: ` : ''}${doing(robot, team.now.tasks)}`;
       say(parts.doing, text);
       parts.doing.title = robot.reason || text;
       const isWell = robot.mode === 'well' || robot.mode === 'limited';
@@ -99,7 +100,7 @@ export function robotsView(team, choose) {
     for (const [name, robot] of Object.entries(team.now.robots)) {
       for (const kind of Object.keys(counts)) if (KINDS[kind](robot)) counts[kind]++;
       if (!belongs(robot)) continue;
-      if (words.length && !fits(words, `${name} ${robot.squad} ${doing(robot, team.now.tasks)}`)) continue;
+      if (words.length && !fits(words, `${name} ${robot.squad} ${robot.level ?? ''} ${doing(robot, team.now.tasks)}`)) continue;
       names.push(name);
     }
     // As people count: g1_2 before g1_10.

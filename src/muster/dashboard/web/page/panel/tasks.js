@@ -6,6 +6,7 @@
 import { signOf } from '../details/steps.js';
 import { dress, element, icon, say, show } from '../parts/elements.js';
 import { filter, fits } from '../parts/filter.js';
+import { expectedEnd, waitsFor } from '../parts/outlook.js';
 import { Rows } from '../parts/rows.js';
 import { colourOf } from '../parts/squads.js';
 import { age, isOpen, percent, plain, progress, short, stateOf, stops } from '../parts/words.js';
@@ -46,7 +47,7 @@ export function tasksView(team, choose) {
 
   const rows = new Rows({
     label: 'Tasks',
-    height: 31,
+    height: 46,
     kind: 'task-row',
     make() {
       const parts = {
@@ -59,10 +60,11 @@ export function tasksView(team, choose) {
         share: element('i'),
         crew: element('span'),
         age: element('span.number'),
+        outlook: element('span.outlook'),
       };
       const what = element('span', {}, parts.kind, parts.step, ' ', parts.labels, ' ', parts.stops);
       const bar = element('div.progress', { role: 'progressbar', 'aria-label': 'Progress' }, parts.share);
-      return { ...parts, what, bar, children: [parts.sign, parts.id, what, parts.crew, parts.age, bar] };
+      return { ...parts, what, bar, children: [parts.sign, parts.id, what, parts.crew, parts.age, parts.outlook, bar] };
     },
     fill(parts, id) {
       const task = team.now.tasks[id];
@@ -86,6 +88,10 @@ export function tasksView(team, choose) {
       const robot = team.now.robots[crew[0]];
       dress(parts.crew, robot ? `robot-name squad-${colourOf(robot.squad)}` : '');
       say(parts.age, age(task, team.now.now));
+      const [wait, end] = [waitsFor(id, team.now), expectedEnd(id, team.now)];
+      const state = wait ? `waits for ${wait}` : stateOf(task);
+      const last = end ? `should end ${end}` : task.state === 'FAILED' ? task.why : '';
+      say(parts.outlook, last ? `${state} · ${last}` : state);
       const title = `${id}: ${stateOf(task)}${share ? `, ${percent(share)}` : ''}${task.why ? `. ${task.why}` : ''}`;
       if (parts.what.title !== title) parts.what.title = title;
     },

@@ -6,6 +6,7 @@
 import { longestWait } from '../map/heat.js';
 import { chart, plot } from '../parts/chart.js';
 import { element } from '../parts/elements.js';
+import { barRow, group } from '../parts/figures.js';
 import { duration } from '../parts/words.js';
 
 /** @typedef {import('../types.js').Traffic} Traffic */
@@ -13,7 +14,7 @@ import { duration } from '../parts/words.js';
 
 /** @param {import('../map/map.js').TeamMap} map */
 export function trafficView(map) {
-  const list = element('div.groups.traffic', { tabindex: 0, 'aria-label': 'Traffic' });
+  const list = element('div.groups.traffic', { tabindex: 0, role: 'group', 'aria-label': 'Traffic' });
   const node = element('section.view', {}, element('div'), list);
   let shown = '';
 
@@ -69,26 +70,11 @@ function waiting(traffic) {
   ];
 }
 
-/** @param {string} title @param {string} note @param {...Node} content */
-function group(title, note, ...content) {
-  const header = element('header', {}, element('h3', {}, title), element('span.commit', {}, note));
-  return element('section.group', {}, header, ...content);
-}
-
 /** @param {Waited[]} waits the longest first */
 function rows(waits) {
-  return waits.map(({ cause, name, seconds, share }) => {
-    const bar = element('i');
-    bar.style.transform = `scaleX(${seconds / (waits[0].seconds || 1)})`;
-    return element(
-      'div.wait-row',
-      {},
-      element('span', {}, name ? `${name} (${cause})` : cause),
-      element('div.progress', {}, bar),
-      element('span.number', {}, duration(seconds)),
-      element('span.number', {}, percent(share)),
-    );
-  });
+  return waits.map(({ cause, name, seconds, share }) =>
+    barRow(name ? `${name} (${cause})` : cause, seconds / (waits[0].seconds || 1), duration(seconds), percent(share)),
+  );
 }
 
 /** @param {number} share */

@@ -7,7 +7,7 @@ import { element, icon, say } from './elements.js';
 
 /**
  * @param {object} how
- * @param {string} how.hint in the empty field
+ * @param {string} [how.hint] in the empty field; without one, there is no field
  * @param {Record<string, string>} how.choices names, and what is written on them
  * @param {string} how.first the choice at the beginning
  * @param {() => void} how.change called when something else is looked for
@@ -35,7 +35,7 @@ export function filter({ hint, choices, first, change }) {
     node: element(
       'div.controls',
       {},
-      element('label.search', {}, icon('search'), input),
+      ...(hint ? [element('label.search', {}, icon('search'), input)] : []),
       element('div.chips', { role: 'group' }, ...chips.map((one) => one.chip)),
     ),
     input,

@@ -9,7 +9,7 @@
 /** @typedef {import('../types.js').Document} Document */
 
 /** Times of the team's clock from here on are times of day; below, seconds of a simulation. */
-const WALL_TIME_S = 1e8;
+export const WALL_TIME_S = 1e8;
 
 /** @param {number} seconds */
 export function duration(seconds) {

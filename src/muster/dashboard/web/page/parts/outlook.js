@@ -1,0 +1,75 @@
+// Copyright 2026 The muster maintainers
+// SPDX-License-Identifier: Apache-2.0
+
+/** Why a task waits and when it should end, in a few words. */
+
+import { clock, duration, isOpen, short, WALL_TIME_S } from './words.js';
+
+/** @typedef {import('../types.js').Document} Document */
+
+/** More lanes or tasks than this are counted, not named. */
+const NAMED = 2;
+/** A time that is further away is shown with its date. */
+const DATED_S = 12 * 3600;
+
+/**
+ * What a task waits for; empty if it does not wait.
+ *
+ * @param {string} id
+ * @param {Document} team
+ */
+export function waitsFor(id, { now, tasks, robots, team, closed, cut_off }) {
+  const task = tasks[id];
+  if (!isOpen(task)) return '';
+  if (task.is_interrupted) return 'an operator to resume it';
+  if (task.awaits_confirmation) return 'a confirmation';
+  const name = task.state === 'PENDING' ? '' : (task.crew?.[0] ?? '');
+  const robot = robots[name];
+  if (robot?.mode === 'lost') return `${name}, which is not heard`;
+  if (robot?.task === id) return /waiting for (.+)/.exec(robot.activity ?? '')?.[1] ?? '';
+  if (task.state === 'EXECUTING') return '';
+  if (task.earliest && task.earliest > now) return `its start time, ${moment(task.earliest, now)}`;
+  if (cut_off[id]) {
+    const lanes = Object.values(closed).map((ends) => ends.join(' – '));
+    return `a closed lane: ${some(lanes, 'are closed')}`;
+  }
+  const before = (task.after ?? []).filter((one) => tasks[one] && tasks[one].state !== 'DONE');
+  if (before.length) return `earlier tasks: ${some(before.map(short), 'are open')}`;
+  if (team.pause && team.pause !== 'NONE') return 'the team to resume';
+  if (!robot) return Object.values(robots).some(canWork) ? 'a robot' : 'a robot: none can work';
+  const isAtTask = robot.task in tasks;
+  const ahead = Math.max((robot.queue ?? []).indexOf(id), 0) + Number(isAtTask);
+  if (ahead) return `its turn: ${ahead} ahead of it on ${name}`;
+  if (robot.task?.startsWith('charge@')) return `${name} to charge`;
+  return (task.crew ?? []).length > 1 ? 'its robots to gather' : `${name} to start`;
+}
+
+/**
+ * When a task should end; empty if nobody can say.
+ *
+ * @param {string} id
+ * @param {Document} team
+ */
+export function expectedEnd(id, { now, ends, tasks, robots, sight }) {
+  const end = ends[id];
+  const isUnheard = (tasks[id].crew ?? []).some((name) => robots[name]?.mode === 'lost');
+  if (!end || isUnheard || sight.state === 'silent') return '';
+  return end > now + 1 ? `in ${duration(end - now)}` : 'any moment';
+}
+
+/** @param {number} at @param {number} now */
+export function moment(at, now) {
+  const isDated = at > WALL_TIME_S && at - now > DATED_S;
+  const date = new Date(at * 1000).toLocaleDateString('en-GB', { day: 'numeric', month: 'short' });
+  return isDated ? `${date} ${clock(at)}` : clock(at);
+}
+
+/** @param {import('../types.js').Robot} robot */
+function canWork(robot) {
+  return robot.x !== undefined && !robot.is_sent_home && (robot.mode === 'well' || robot.mode === 'limited');
+}
+
+/** @param {string[]} names @param {string} many */
+function some(names, many) {
+  return names.length > NAMED ? `${names.length} ${many}` : names.join(', ');
+}

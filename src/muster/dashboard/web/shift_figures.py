@@ -1,0 +1,90 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What a team did in a period, computed from the tasks that ended in it.
+
+A task records only its last attempt. Earlier attempts therefore count as waiting, not as work.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from muster.core.ledger.task import Task
+from muster.core.types import CARGO_MARK, RobotId, TaskState
+from muster.dashboard.web.merge_patch import Document
+
+MOST_CAUSES = 8
+"""Rarer causes are added up."""
+_PREFIX = re.compile(r'^(failed \d+ times, last on \S+: |step \d+[^:]*: )+')
+_WORD = re.compile(r'[\w-]+(?:\.\d+)?')
+
+
+@dataclass(frozen=True, slots=True)
+class EndedTask:
+    """What the figures need of a task. Times are team time."""
+
+    state: TaskState
+    crew: tuple[RobotId, ...]
+    due_at: float
+    """When it could have started."""
+    started_at: float
+    """0 if it never did."""
+    ended_at: float
+    cause: str
+
+    @classmethod
+    def of(cls, task: Task) -> EndedTask:
+        is_done = task.state is TaskState.DONE  # a short task may end before its start is recorded
+        return cls(
+            task.state,
+            task.crew or ((task.robot,) if task.robot else ()),
+            max(task.submitted_at, task.spec.earliest_start_s),
+            task.started_at or (task.awarded_at if is_done else 0.0),
+            task.ended_at,
+            _cause(task) if task.state is TaskState.FAILED else '',
+        )
+
+
+def figures(
+    tasks: Iterable[EndedTask], robots: Iterable[RobotId], begin: float, end: float
+) -> Document:
+    """The figures of a period. `robots` are listed even if they did nothing."""
+    ended = [task for task in tasks if task.ended_at >= begin]
+    begun = [task for task in ended if task.started_at]
+    states = Counter(task.state for task in ended)
+    waits = sorted(max(task.started_at - task.due_at, 0.0) for task in begun)
+    worked_s: defaultdict[RobotId, float] = defaultdict(float, dict.fromkeys(robots, 0.0))
+    for task in begun:
+        for robot in task.crew:
+            worked_s[robot] += max(task.ended_at - max(task.started_at, begin), 0.0)
+    causes = Counter(task.cause for task in ended if task.cause).most_common()
+    if rare := causes[MOST_CAUSES:]:
+        causes[MOST_CAUSES:] = [('other causes', sum(count for _, count in rare))]
+    span_s = max(end - begin, 1.0)
+    return {
+        'span_s': round(span_s),
+        'done': states[TaskState.DONE],
+        'failed': states[TaskState.FAILED],
+        'cancelled': states[TaskState.CANCELLED],
+        'waits_s': [
+            round(waits[math.ceil(q * len(waits)) - 1], 1) for q in (0.5, 0.95, 1) if waits
+        ],
+        'causes': causes,
+        'use': [[robot, round(min(s / span_s, 1.0), 4)] for robot, s in sorted(worked_s.items())],
+    }
+
+
+def _cause(task: Task) -> str:
+    """The reason for a failure without its names and numbers, so that equal causes add up."""
+    names = {*task.crew, task.robot, *(stop.place for stop in task.spec.stops)}
+
+    def general(match: re.Match[str]) -> str:
+        return '…' if match[0] in names or re.search(r'\d', match[0]) else match[0]
+
+    reason = _PREFIX.sub('', task.detail.partition(f'; {CARGO_MARK}')[0])
+    return _WORD.sub(general, reason).removeprefix('…: ') or 'no reason was recorded'

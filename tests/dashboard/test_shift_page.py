@@ -1,0 +1,238 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What a shift operator reads on the page: waits, ends, stops, places, levels and history."""
+
+# ruff: noqa: F811
+
+from __future__ import annotations
+
+import json
+import os
+import random
+from pathlib import Path
+from urllib.request import urlopen
+
+import pytest
+from msgspec.structs import replace
+
+from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
+from muster.core.ledger.task import Task
+from muster.core.types import Pose2D, Severity, Stop, TaskSpec, TaskState
+from muster.dashboard.web.document import TeamDocument
+from muster.dashboard.web.floor import Floor
+from muster.runtime.brake import STOPPED
+
+from . import test_traffic
+from .invented_team import InventedTeam
+from .page_hands import playwright
+from .test_page import WORLD, Show, browser, complaints, page, stage, unconfirmed_mission  # noqa: F401
+
+pytestmark = pytest.mark.browser
+expect = playwright.expect
+DAY_S = 86_400.0
+AXE = os.environ.get('AXE_CORE', '')
+"""The path of axe.min.js, from `npm install axe-core`."""
+RECORD_NAMES = """
+  window.names = {};
+  const fill = CanvasRenderingContext2D.prototype.fillText;
+  CanvasRenderingContext2D.prototype.fillText = function (text, x, y) {
+    if (this.canvas.id === 'map-floor') names[text] = [x, y, this.measureText(text).width];
+    fill.call(this, text, x, y);
+  };
+"""
+
+
+def task(number, place='station_1', spec=None, **fields):
+    wanted = TaskSpec(kind='inspect', stops=(Stop(place),), **(spec or {}))
+    fields = {'submitted_at': 990.0, **fields}
+    return Task(id=f'task_{number:04d}', request_id=f'r{number}', spec=wanted, **fields)
+
+
+def waiting_tasks(stage):
+    """A running task, one behind it, one with a start time, one cut off and one unconfirmed."""
+    show = Show(stage, open_tasks=0)
+    team, held = show.team, {'robot': 'g1_1', 'crew': ('g1_1',)}
+    team.at_home = set(team.robots) - {'g1_1'}
+    team.put(task(1, state=TaskState.EXECUTING, started_at=995.0, **held))
+    team.put(task(2, state=TaskState.AWARDED, **held))
+    team.put(task(3, spec={'earliest_start_s': 4000.0}))
+    team.put(task(4, 'pick_north'))
+    team.put(unconfirmed_mission())
+    for name in team.robots:
+        team.change(name, pose=WORLD.pose_of('station_2'))
+    team.change('g1_1', task_id='task_0001', schedule=('task_0002',))
+    team.say(ENDS_EXPECTED, Severity.DEBUG, data={'ends': {'task_0001': 1040, 'task_0002': 1300}})
+    for ends in WORLD.roadmap().lanes:
+        if 'pick_north' in ends:
+            team.say('lane_closed', Severity.WARNING, detail=' to '.join(ends))
+    team._live = lambda name, seconds: None  # the robots stay as they are
+    show.go_on()
+    return show
+
+
+def stop_all(show, request_id='anna/1'):
+    """The events of a stop, in an order in which they might arrive."""
+    team = show.team
+    for number, robot in enumerate(team.robots, 1):
+        about = {'robot': robot, 'subject': robot}
+        task_id = f'task_{number:04d}'
+        team.say('execution_ended', robot=robot, task_id=task_id, detail=STOPPED)
+        team.say(
+            'robot_stopped',
+            Severity.WARNING,
+            data={'by': '<b>anna', 'request_id': request_id},
+            **about,
+        )
+        team.say(
+            'task_released', Severity.WARNING, task_id=task_id, subject=robot, detail='refused'
+        )
+        team.say('auction_closed')
+        team.say('task_awarded', task_id=task_id, subject='g1_5')
+        team.say('robot_unfit', Severity.WARNING, detail=STOPPED, **about)
+    show.go_on()
+
+
+def fill_archive(stage, team):
+    """Every 500 s for eight days a task waits for 20 s and takes 250 s; each tenth fails."""
+    team.now = 30 * DAY_S
+    archive = stage.contact.archive
+    archive.team, count, rng = team, int(8 * DAY_S / 500), random.Random(1)
+    for number in range(1, count + 1):
+        at, place = team.now - 500 * (count - number) - 300, rng.choice([*WORLD.places])
+        times = {'submitted_at': at, 'started_at': at + 20, 'ended_at': at + 270}
+        done = task(number, place, state=TaskState.DONE, robot='g1_2', **times)
+        detail = f'failed {number} times, last on g1_2: {place}: blocked for {number}.5 s'
+        failed = replace(done, state=TaskState.FAILED, detail=detail)
+        archive.records.append(done if number % 10 else failed)
+    return archive
+
+
+def history(stage):
+    with urlopen(f'{stage.address}history', timeout=30) as answer:
+        return json.load(answer)
+
+
+def test_tasks_say_why_they_wait_and_when_they_should_end(page, stage):
+    show = waiting_tasks(stage)
+    row = {n: page.locator(f'#task-row-task_{n:04d} .outlook') for n in (1, 2, 3, 4, 100)}
+    expect(row[1]).to_contain_text('40 s')
+    expect(row[2]).to_contain_text('1 ahead of it on g1_1')
+    expect(row[2]).to_contain_text('5 min')
+    expect(row[3]).to_contain_text('1:06:40')
+    expect(row[4]).to_contain_text('closed')
+    expect(row[100]).to_contain_text('confirmation')
+    row[2].click()
+    expect(page.locator('#details .facts')).to_contain_text('21:40')
+    for ends in WORLD.roadmap().lanes:
+        if 'pick_north' in ends:
+            show.team.say('lane_opened', detail=' to '.join(ends))
+    show.team.say(ENDS_EXPECTED, Severity.DEBUG, data={'ends': {}})
+    show.go_on()
+    expect(page.locator('#details .facts')).not_to_contain_text('21:40')
+    page.keyboard.press('Escape')
+    expect(row[4]).not_to_contain_text('closed')
+
+
+def test_one_stop_is_one_line_and_its_events_are_a_click_away(page, stage):
+    show = Show(stage, open_tasks=0)
+    stop_all(show)
+    page.locator('#tab-events').click()
+    rows = page.locator('.event-row:visible')
+    expect(rows).to_have_count(1)
+    expect(rows).to_contain_text('5 robots by <b>anna; 5 tasks')
+    rows.click()
+    expect(rows.filter(has_text='robot unfit').first).to_be_visible()
+    rows.first.click()
+    expect(rows).to_have_count(1)
+    show.go_on(60.0)
+    stop_all(show, 'anna/2')
+    show.team.say('robot_unfit', Severity.WARNING, subject='other', detail='it has fallen')
+    show.go_on()
+    expect(rows).to_have_count(3)
+    page.locator('.chip', has_text='Everything').click()
+    expect(rows.filter(has_text='auction closed').first).to_be_visible()
+
+
+def test_places_have_names_on_the_fitted_map(page, stage):
+    page.evaluate(f'() => {{ {RECORD_NAMES} }}')
+    Show(stage)
+    places = [name for name, place in WORLD.places.items() if place.kind != 'waypoint']
+    page.wait_for_function('all => all.every((name) => name in names)', arg=places)
+    boxes = page.evaluate('all => all.map((name) => names[name])', places)
+    for index, (x, y, width) in enumerate(boxes):
+        for left, top, other in boxes[:index]:
+            assert abs(y - top) >= 11 or x + width <= left or left + other <= x
+
+
+def test_robots_on_other_levels_are_found(page, stage):
+    team = InventedTeam(test_traffic.SITE, robots=3, open_tasks=0)
+    for name, level in zip(team.robots, ('', '', 'top'), strict=True):
+        team.change(name, pose=Pose2D(3.0, 3.0, 0.0, level))
+    document = TeamDocument(lambda name: Floor(test_traffic.TEAM, test_traffic.SITE))
+    stage.show(document.write(team, team.now, team.now))
+    elsewhere = page.locator('#map-elsewhere')
+    expect(elsewhere).to_contain_text('1 robot')
+    elsewhere.click()
+    expect(page.locator('#map-level')).to_have_value('top')
+    expect(elsewhere).to_contain_text('2 robots')
+    page.locator('#tab-robots').click()
+    page.locator('input[type=search]:visible').fill('top')
+    expect(page.locator('.robot-row:visible')).to_contain_text(['g1_3'])
+
+
+def test_a_day_and_a_week_are_summed_up(page, stage):
+    fill_archive(stage, Show(stage).team)
+    page.locator('#tab-history').click()
+    rows = page.locator('.history .wait-row')
+    for period, done, failed in (('24 hours', 155, 18), ('7 days', 1089, 121)):
+        page.locator('.chip', has_text=period).click()
+        expect(rows.filter(has_text='done').locator('.number')).to_have_text(str(done))
+        expect(rows.filter(has_text='blocked').locator('.number')).to_have_text(str(failed))
+        expect(rows.filter(has_text='longest')).to_contain_text('20 s')
+        expect(rows.filter(has_text='g1_2')).to_contain_text('50%')
+        expect(rows.filter(has_text='g1_1').locator('.number')).to_have_text('0%')
+
+
+def test_the_history_says_when_it_cannot_be_read(page, stage, complaints):
+    Show(stage)
+    page.locator('#tab-history').click()
+    expect(page.locator('.history')).to_contain_text('no team was found')
+    complaints[:] = [one for one in complaints if '409' not in one]
+
+
+def test_the_history_reads_only_new_tasks_and_notices_another_team(stage):
+    archive = fill_archive(stage, InventedTeam(WORLD))
+    old = archive.records[-700]
+    archive.records[-700] = replace(old, state=TaskState.PENDING, ended_at=0.0)
+    done = history(stage)['week']['done']
+    archive.records[-700] = old
+    assert history(stage)['week']['done'] == done + 1
+    archive.pages_read = 0
+    assert history(stage)['week']['done'] == done + 1
+    assert archive.pages_read == 1
+    now = archive.team.now
+    archive.records = [task(1, state=TaskState.DONE, submitted_at=now - 60, ended_at=now)]
+    week = history(stage)['week']
+    assert (week['done'], week['span_s']) == (1, 60)
+
+
+@pytest.mark.skipif(not AXE, reason='set AXE_CORE to the path of axe.min.js')
+@pytest.mark.parametrize('scheme', ['light', 'dark'])
+def test_axe_finds_no_violation(page, stage, scheme):
+    page.emulate_media(color_scheme=scheme, reduced_motion='reduce')
+    show = waiting_tasks(stage)
+    stop_all(show)
+    fill_archive(stage, InventedTeam(WORLD))
+    page.evaluate(Path(AXE).read_text(encoding='utf-8'))
+    page.locator('#task-row-task_0002').click()
+    expect(page.locator('.offers')).to_be_visible()
+    found = {}
+    for tab in page.get_by_role('tab').all():
+        tab.click()
+        if tab.inner_text() == 'History':
+            expect(page.locator('.history .group').first).to_be_visible()
+        for one in page.evaluate('axe.run()')['violations']:
+            found[tab.inner_text(), one['id']] = [node['html'][:120] for node in one['nodes'][:3]]
+        page.keyboard.press('Escape')
+    assert found == {}, '\n'.join(map(str, found.items()))
