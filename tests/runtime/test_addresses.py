@@ -62,6 +62,29 @@ def test_a_simulation_is_never_told_of_real_robots(file, middleware):
     assert not client_environment(inherited)
 
 
+def test_an_urgent_client_keeps_the_peers_and_the_isolation(file):
+    real = {'ROS_DISTRO': 'kilted', 'MUSTER_TEAM': str(file)}
+    text = profile(client_environment(real, is_urgent=True))
+    assert 'flow_controller' in text and '10.83.0.2' in text
+    simulated = real | simulation_environment(real) | {'MUSTER_TEAM': str(file)}
+    text = profile(client_environment(simulated, is_urgent=True))
+    assert 'flow_controller' in text and '10.83' not in text
+
+
+@pytest.mark.parametrize(
+    'setting',
+    [
+        CYCLONE,
+        {'ROS_DISTRO': 'jazzy'},
+        {'FASTDDS_DEFAULT_PROFILES_FILE': 'own.xml'},
+        {'ROS_AUTOMATIC_DISCOVERY_RANGE': 'OFF'},
+        {'ROS_DISCOVERY_SERVER': '127.0.0.1:11811'},
+    ],
+)
+def test_an_urgent_client_leaves_other_middleware_and_own_settings_alone(setting):
+    assert not client_environment({'ROS_DISTRO': 'kilted', **setting}, is_urgent=True)
+
+
 def test_a_member_on_the_wrong_computer_is_told_what_that_has(file):
     team = read_team(file)[0]
     with pytest.raises(NoAddressError, match=r'wlan0 10\.83\.0\.1'):

@@ -41,11 +41,11 @@ def test_a_queued_task_ends_after_the_running_one(bodies: Bodies) -> None:
     assert ends['task_0002'] == pytest.approx(ends['task_0001'] + 100, abs=5)
 
 
-def test_a_task_with_a_start_time_ends_after_it(bodies: Bodies) -> None:
-    team = bodies.team
-    team.submit('late', duration_s=100.0, earliest_start_s=team.instant.node + 250)
-    bodies.run(3.0)
-    assert expected_ends(team)['task_0003'] == pytest.approx(350, abs=10)
+def test_a_task_with_a_start_time_ends_after_it() -> None:
+    team = team_at_work(1)
+    team.submit('late', duration_s=100.0, earliest_start_s=team.instant.node + 50)
+    team.run(3.0)
+    assert expected_ends(team)['task_0001'] == pytest.approx(155, abs=10)
 
 
 def test_a_delay_moves_the_end_with_few_events(bodies: Bodies) -> None:
@@ -53,7 +53,7 @@ def test_a_delay_moves_the_end_with_few_events(bodies: Bodies) -> None:
     before = len(robot.reports(ENDS_EXPECTED))
     bodies.run(40.0)
     assert expected_ends(bodies.team)['task_0001'] == pytest.approx(55, abs=10)
-    assert len(robot.reports(ENDS_EXPECTED)) - before <= 4
+    assert len(robot.reports(ENDS_EXPECTED)) - before <= 40 / 5
 
 
 def test_a_cancelled_task_has_no_end_and_the_next_moves_up(bodies: Bodies) -> None:

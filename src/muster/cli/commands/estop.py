@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from typing import TYPE_CHECKING
 
@@ -60,11 +61,13 @@ def estop(
     """
     if bool(robots) == is_for_all:
         raise click.UsageError('name the robots, or give --all')
+    # ROS messages import numpy, whose idle worker threads would compete with the stop.
+    os.environ.setdefault('OPENBLAS_NUM_THREADS', '1')
     from muster.client.ros.brakes import Brakes, Pull
     from muster.client.ros.live_runs import team_environment
     from muster.client.ros.ros_session import RosSession
 
-    with RosSession('muster_estop', team_environment()) as session:
+    with RosSession('muster_estop', team_environment(), is_urgent=True) as session:
         brakes = Brakes(session.node)
         pull = Pull(brakes, is_pulled=not release, by=account(), is_for_all=is_for_all)
         found_at = time.monotonic()

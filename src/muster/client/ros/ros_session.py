@@ -43,20 +43,27 @@ class RosSession:
     environment : variables that choose the domain, and the namespace of the team there; set for as
         long as the session lasts, so that processes started meanwhile inherit them.
     use_sim_time : whether the node's clock follows /clock.
+    is_urgent : whether discovery is tuned for speed.
     """
 
     def __init__(
-        self, name: str, environment: Mapping[str, str], *, use_sim_time: bool = False
+        self,
+        name: str,
+        environment: Mapping[str, str],
+        *,
+        use_sim_time: bool = False,
+        is_urgent: bool = False,
     ) -> None:
         self._name = f'{name}_{os.getpid()}'
         self._environment = environment
         self._use_sim_time = use_sim_time
+        self._is_urgent = is_urgent
         self._context = Context()
 
     def __enter__(self) -> RosSession:
         whole = {**os.environ, **self._environment}
         namespace = operators_namespace(whole)
-        variables = {**self._environment, **client_environment(whole)}
+        variables = {**self._environment, **client_environment(whole, is_urgent=self._is_urgent)}
         self._before = {name: os.environ.get(name) for name in variables}
         os.environ.update(variables)
         rclpy.init(context=self._context, signal_handler_options=SignalHandlerOptions.NO)

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from muster.core.types import ConfigurationError
-from muster.runtime.files.share import find_config, share_folder
+from muster.runtime.files.share import find_config
 from muster.runtime.files.text_file import warn
 from muster.runtime.processes.addresses import Addresses, addresses_of
 from muster.runtime.processes.dds_xml import cyclone_profile, fast_dds_profile
@@ -27,6 +27,7 @@ from muster.runtime.processes.isolation import (
     RANGE,
     TEAM_VARIABLE,
     profile_variable,
+    simulation_profile,
 )
 from muster.runtime.processes.run_folder import run_folder
 
@@ -35,6 +36,8 @@ if TYPE_CHECKING:
 
 DEFAULT_FILES = ('DEFAULT_FASTDDS_PROFILES.xml', 'DEFAULT_FASTRTPS_PROFILES.xml')
 """Fast DDS reads these from the working directory."""
+DISCOVERY_BUFFER_BYTES = 4 * 2**20
+"""Asked for by an urgent client; the system may grant less."""
 
 
 def robot_environment(
@@ -44,8 +47,11 @@ def robot_environment(
     long_topics: Iterable[str] = (),
     *,
     shares_memory: bool = False,
+    is_urgent: bool = False,
 ) -> dict[str, str]:
     """The variables for a process of a robot. With a team, it uses that team's addresses.
+
+    `is_urgent` tunes discovery for speed, where `_can_hurry` allows it.
 
     Raises
     ------
@@ -61,7 +67,11 @@ def robot_environment(
         return {CYCLONE_VARIABLE: cyclone_profile(addresses)} if addresses != Addresses() else {}
     is_chosen = bool(inherited.get('FASTDDS_BUILTIN_TRANSPORTS')) and addresses == Addresses()
     profile = fast_dds_profile(
-        addresses, long_topics, shares_memory=shares_memory, keeps_transports=is_local or is_chosen
+        addresses,
+        long_topics,
+        shares_memory=shares_memory,
+        keeps_transports=(is_local and not is_urgent) or is_chosen,
+        discovery_buffer_bytes=DISCOVERY_BUFFER_BYTES if is_urgent else 0,
     )
     try:
         path = _store(profile, run_folder(inherited))
@@ -71,31 +81,62 @@ def robot_environment(
                 f'the DDS profile cannot be written ({error}); set XDG_RUNTIME_DIR to a writable '
                 'folder'
             ) from error
-        path = share_folder() / 'config' / 'dds' / 'no_shared_memory.xml'
+        path = simulation_profile()
     return dict.fromkeys(_profile_variables(inherited), str(path))
 
 
 def client_environment(
-    inherited: Mapping[str, str], *, shares_memory: bool = False
+    inherited: Mapping[str, str], *, shares_memory: bool = False, is_urgent: bool = False
 ) -> dict[str, str]:
     """The variables that lead any other program to the team file in MUSTER_TEAM. A mistake there
-    is only a warning, because it must not prevent an emergency stop."""
-    name = inherited.get(TEAM_VARIABLE)
-    if not name or obstacle(inherited):
+    is only a warning, because it must not prevent an emergency stop.
+
+    With `is_urgent`, the program finds running robots sooner, unless the user has an own profile.
+    """
+    is_urgent = is_urgent and _can_hurry(inherited)
+    team = None if obstacle(inherited) else _named_team(inherited)
+    if is_urgent:
+        simulated = {(name, str(simulation_profile())) for name in PROFILE_VARIABLES}
+        inherited = dict(inherited.items() - simulated)
+    if team is None and not is_urgent:
         return {}
+    try:
+        return robot_environment(inherited, team, shares_memory=shares_memory, is_urgent=is_urgent)
+    except ConfigurationError as error:
+        _ignore_team(error)
+        return {}
+
+
+def _named_team(inherited: Mapping[str, str]) -> Team | None:
+    """The team of MUSTER_TEAM, if it names addresses."""
+    name = inherited.get(TEAM_VARIABLE)
+    if not name:
+        return None
     from muster.runtime.files.team_file import Team  # slow to import
     from muster.runtime.files.yaml_file import read_yaml
 
     try:
         team = read_yaml(find_config(name, 'teams'), Team)
-        return (
-            robot_environment(inherited, team, shares_memory=shares_memory)
-            if team.names_network
-            else {}
-        )
     except ConfigurationError as error:
-        warn(f'{TEAM_VARIABLE} is ignored, so only multicast finds the team: {error}')
-        return {}
+        _ignore_team(error)
+        return None
+    return team if team.names_network else None
+
+
+def _ignore_team(error: ConfigurationError) -> None:
+    warn(f'{TEAM_VARIABLE} is ignored, so only multicast finds the team: {error}')
+
+
+def _can_hurry(inherited: Mapping[str, str]) -> bool:
+    """Fast DDS 3 is used, with its ordinary discovery."""
+    special = ('ROS_DISCOVERY_SERVER', 'ROS2_EASY_MODE', 'FASTDDS_BUILTIN_TRANSPORTS')
+    return (
+        'fastrtps' in (inherited.get('RMW_IMPLEMENTATION') or 'fastrtps')
+        and _profile_variables(inherited) == PROFILE_VARIABLES[:1]
+        and not any(map(inherited.get, special))
+        and inherited.get(RANGE) != 'OFF'
+        and inherited.get('ROS_LOCALHOST_ONLY') != '1'
+    )
 
 
 def obstacle(inherited: Mapping[str, str], *, ignores_range: bool = False) -> str:

@@ -25,6 +25,7 @@ def fast_dds_profile(
     *,
     shares_memory: bool = False,
     keeps_transports: bool = False,
+    discovery_buffer_bytes: int = 0,
 ) -> str:
     """The default profile of a process.
 
@@ -37,10 +38,17 @@ def fast_dds_profile(
     shares_memory : use shared memory too. A process that is killed while it holds the lock of a
         shared port then blocks all that write to that port, for a second or more.
     keeps_transports : ROS or the user has chosen the transports already.
+    discovery_buffer_bytes : if not 0, the process finds running peers at once; for Fast DDS 3
+        only. Peers answer its first announcement only once, and it ignores answers until it has
+        sent all copies of that, so a flow controller moves the sending to another thread. The
+        receive buffer, of this size, then takes all their endpoints. Without these, it waits for
+        the peers' next announcements (3 s) and repetitions (1 s).
     """
     transports, rtps, builtin = [], [], []
     if not keeps_transports:
         udp = [_tag('maxInitialPeersRange', str(PROCESSES))]
+        if discovery_buffer_bytes:
+            udp.append(_tag('receiveBufferSize', str(discovery_buffer_bytes)))
         kinds = {'UDPv4': udp, 'SHM': []} if shares_memory else {'UDPv4': udp}
         described = (
             _tag('transport_descriptor', _tag('transport_id', kind), _tag('type', kind), *more)
@@ -61,6 +69,9 @@ def fast_dds_profile(
         builtin.append(_locators('initialPeersList', *others, LOOPBACK))
     if builtin:
         rtps.append(_tag('builtin', *builtin))
+    if discovery_buffer_bytes:
+        controller = _tag('flow_controller_descriptor', _tag('name', 'discovery'))
+        rtps.append(_tag('flow_controller_descriptor_list', controller))
     rtps.append(_property('fastdds.type_propagation', 'disabled'))
     participant = _tag(
         'participant', _tag('rtps', *rtps), profile_name='muster', is_default_profile='true'

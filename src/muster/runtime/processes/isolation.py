@@ -14,6 +14,7 @@ killed while it holds one of its locks would stall the others for longer than th
 from __future__ import annotations
 
 from collections.abc import Mapping
+from pathlib import Path
 
 from muster.runtime.files.share import share_folder
 
@@ -55,6 +56,10 @@ def profile_variable(inherited: Mapping[str, str]) -> str:
     return old if inherited.get('ROS_DISTRO') in ('humble', 'iron', 'jazzy') else new
 
 
+def simulation_profile() -> Path:
+    """The Fast DDS profile of simulated robots."""
+    return share_folder() / 'config' / 'dds' / 'no_shared_memory.xml'
+
+
 def _without_shared_memory(inherited: Mapping[str, str]) -> dict[str, str]:
-    profile = share_folder() / 'config' / 'dds' / 'no_shared_memory.xml'
-    return {profile_variable(inherited): str(profile)}
+    return {profile_variable(inherited): str(simulation_profile())}
