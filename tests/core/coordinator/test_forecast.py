@@ -26,7 +26,7 @@ def expected_ends(team: Team) -> dict[str, float | None]:
 
 @pytest.fixture
 def bodies() -> Bodies:
-    """Of one robot, which stays halfway through a task: 100 s of work and a walk. Another is queued."""
+    """Of one robot, halfway through the first of two tasks: a walk and 100 s of work."""
     bodies = Bodies(team_at_work(1))
     bodies.works = lambda shift: False
     for name in ('first', 'second'):
@@ -45,7 +45,7 @@ def test_a_task_with_a_start_time_ends_after_it() -> None:
     team = team_at_work(1)
     team.submit('late', duration_s=100.0, earliest_start_s=team.instant.node + 50)
     team.run(3.0)
-    assert expected_ends(team)['task_0001'] == pytest.approx(155, abs=10)
+    assert expected_ends(team)['task_0001'] == pytest.approx(147, abs=2)
 
 
 def test_a_delay_moves_the_end_with_few_events(bodies: Bodies) -> None:

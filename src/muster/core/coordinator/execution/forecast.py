@@ -16,7 +16,7 @@ from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
-from muster.core.types import Instant, Severity, TaskId, TaskState
+from muster.core.types import Instant, Pose2D, Severity, TaskId, TaskState
 
 PERIOD_S = 2.0
 """[s] between estimates while the robot stays at the same work."""
@@ -68,9 +68,17 @@ class Forecast:
             if self._depends_on_others(task, ends):
                 break
             seconds, _, pose = state.planner.effort(task.spec, pose, state.report)
-            end = max(end, task.spec.earliest_start_s) + seconds / margin
+            end += seconds / margin
+            if task.spec.earliest_start_s > at:
+                end = max(end, task.spec.earliest_start_s + self._on_site_s(task, pose) / margin)
             ends[task.id] = round(end, 1)
         return ends
+
+    def _on_site_s(self, task: Task, last: Pose2D) -> float:
+        """[s] from the first stop on: a robot walks there ahead of a start time."""
+        planner, stops = self._state.planner, task.spec.stops
+        first = planner.team.roadmap.pose_of(stops[0]) if stops else None
+        return planner.effort(task.spec, first or last, self._state.report)[0]
 
     def _depends_on_others(self, task: Task, ends: dict[TaskId, float]) -> bool:
         before = (self._ledger.tasks.get(one) for one in task.spec.predecessors if one not in ends)
