@@ -5,13 +5,16 @@
 
 from __future__ import annotations
 
+import math
+from collections import Counter
+
 from harness import percentile
 from traffic_floor import starts, warehouse
 from traffic_run import TrafficRun
 
 from muster.core.coordinator.base.effects import Report
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
-from muster.core.types import RobotId, TaskState
+from muster.core.types import RobotId, TaskId
 
 
 def eta_figures(seconds: float, robots: int = 16, seed: int = 1) -> dict[str, float]:
@@ -25,24 +28,29 @@ def eta_figures(seconds: float, robots: int = 16, seed: int = 1) -> dict[str, fl
     )
     traffic = TrafficRun(floor, starts(floor['bounds'][3], robots), (picks, stations), seed)
     run = traffic.run
-    forecasts: dict[RobotId, list[tuple[float, dict[str, float]]]] = {}
+    forecasts: dict[RobotId, dict[TaskId, float]] = {name: {} for name in run.robots}
+    started: dict[TaskId, tuple[float, float]] = {}
+    errors: list[float] = []
+    kinds: Counter[str] = Counter()
     report_to_run = run.shared.on_report
 
     def hear(robot: RobotId, report: Report) -> None:
         report_to_run(robot, report)
+        kinds[report.kind] += 1
         if report.kind == ENDS_EXPECTED:
-            forecasts.setdefault(robot, []).append((run.node_time, report.data['ends']))
+            forecasts[robot] = report.data['ends']
+        elif report.kind == 'task_started' and report.subject in forecasts:
+            expected = forecasts[report.subject].get(report.task_id, math.inf)
+            started[report.task_id] = (run.node_time, expected)
+        elif report.kind == 'task_done' and report.task_id in started:
+            began, expected = started.pop(report.task_id)
+            errors.append(abs(expected - run.node_time) / (run.node_time - began))
 
     run.shared.on_report = hear
     traffic.play(seconds)
-    errors = []
-    for task in run.ledger.tasks.values():
-        if task.state is TaskState.DONE and task.started_at:
-            ends = [ends for at, ends in forecasts[task.robot] if at <= task.started_at][-1]
-            errors.append(abs(ends[task.id] - task.ended_at) / (task.ended_at - task.started_at))
     return {
         'eta_error': percentile(errors, 50),
         'eta_error_p90': percentile(errors, 90),
         'eta_tasks': len(errors),
-        'eta_events_per_task': sum(map(len, forecasts.values())) / len(errors),
+        'eta_events_per_task': kinds[ENDS_EXPECTED] / len(errors),
     }

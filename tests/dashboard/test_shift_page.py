@@ -90,6 +90,9 @@ def stop_all(show, request_id='anna/1'):
         team.say('auction_closed')
         team.say('task_awarded', task_id=task_id, subject='g1_5')
         team.say('robot_unfit', Severity.WARNING, detail=STOPPED, **about)
+        team.say('leader_lost', Severity.WARNING, robot=robot, subject='g1_1')
+        team.say('task_given_back', Severity.WARNING, task_id=task_id, subject='alpha')
+    team.say('parcel_left', Severity.WARNING, task_id='task_0001', subject='g1_1')
     show.go_on()
 
 
@@ -140,7 +143,7 @@ def test_one_stop_is_one_line_and_its_events_are_a_click_away(page, stage):
     page.locator('#tab-events').click()
     rows = page.locator('.event-row:visible')
     expect(rows).to_have_count(1)
-    expect(rows).to_contain_text('5 robots by <b>anna; 5 tasks')
+    expect(rows).to_contain_text('5 robots by <b>anna; 5 tasks given back; 1 parcel')
     rows.click()
     expect(rows.filter(has_text='robot unfit').first).to_be_visible()
     rows.first.click()

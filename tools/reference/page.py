@@ -6,7 +6,7 @@
     muster up three_squads --dashboard
     python tools/reference/page.py $(muster operators link) dashboard
 
-`dashboard_consensus` and `dashboard_events` show one tab instead of the whole page.
+`dashboard_consensus`, `dashboard_events` and `dashboard_history` show one tab instead of the whole page.
 `dashboard_why` and `dashboard_robot` show the selected task or robot; `warehouse` has more to say
 there.
 """
@@ -43,7 +43,11 @@ CHOSEN = {
     'dashboard_robot': ('Robots', '.robot-row:has-text("g1_3")', '#details :text("Send home")'),
 }
 """The tab, what is chosen there, and what then appears."""
-TABS = {'dashboard_consensus': 'Consensus', 'dashboard_events': 'Events'}
+TABS = {
+    'dashboard_consensus': 'Consensus',
+    'dashboard_events': 'Events',
+    'dashboard_history': 'History',
+}
 
 
 def main(address: str, *names: str) -> None:
@@ -68,6 +72,7 @@ def main(address: str, *names: str) -> None:
             elif name in TABS:
                 page.get_by_role('tab', name=TABS[name]).click()
                 page.get_by_role('tab', name=TABS[name], selected=True).wait_for()
+                page.locator('.view:visible :is(.row, .group)').first.wait_for()
                 save(page.locator('.panel').screenshot(), name)
             else:
                 save(page.screenshot(), name)

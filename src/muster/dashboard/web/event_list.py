@@ -28,9 +28,18 @@ NAMED = 4
 """More robots than this are counted, not named."""
 _STOP, _RELEASE = 'robot_stopped', 'robot_released'
 _EFFECTS = {
-    _STOP: {'robot_unfit', 'execution_ended', 'task_released', 'task_troubled', 'task_given_back'},
+    _STOP: {
+        'robot_unfit',
+        'execution_ended',
+        'task_released',
+        'task_troubled',
+        'task_given_back',
+        'parcel_left',
+        'leader_lost',
+    },
     _RELEASE: {'robot_fit'},
 }
+_REASSIGNMENTS = {'task_awarded', 'task_given', 'task_given_back', 'task_returned'}
 _INTERNAL = {
     *('auction_closed', 'tasks_traded', 'execution_started', 'execution_ended', 'model_learned'),
     *('leader_elected', 'group_leader_elected', 'leader_hands_over', 'lease_restored'),
@@ -52,6 +61,8 @@ class _Command:
     robots: set[RobotId] = field(default_factory=set)
     tasks: set[TaskId] = field(default_factory=set)
     """Those that were given back."""
+    parcels: int = 0
+    """Left on the way."""
 
     def covers(self, record: Record) -> bool:
         is_near = abs(record.at - self.at) <= EFFECTS_S
@@ -60,8 +71,8 @@ class _Command:
             return record.kind == self.kind and (is_same or (is_near and not self.request_id))
         if not is_near:
             return False
-        if record.kind in ('task_awarded', 'task_given'):
-            return record.task_id in self.tasks
+        if record.kind in _REASSIGNMENTS and record.task_id in self.tasks:
+            return True
         if record.kind not in _EFFECTS[self.kind]:
             return False
         return STOPPED in record.detail or (record.subject or record.robot) in self.robots
@@ -73,6 +84,8 @@ class _Command:
             words += f' by {self.by}'
         if count:
             words += f'; {count} task{"s" * (count > 1)} given back'
+        if self.parcels:
+            words += f'; {self.parcels} parcel{"s" * (self.parcels > 1)} left'
         return {
             'at': round(self.at, 1),
             'severity': (Severity.WARNING if self.kind == _STOP else Severity.INFO).name,
@@ -100,6 +113,7 @@ class EventList:
                 command.robots.add(record.subject)
             elif record.kind in ('task_released', 'task_given_back'):
                 command.tasks.add(record.task_id)
+            command.parcels += record.kind == 'parcel_left'
             self._rows.replace(command.number, command.row())
             row['part_of'] = command.number
         self._rows.add(row)
