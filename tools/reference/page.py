@@ -6,7 +6,7 @@
     muster up three_squads --dashboard
     python tools/reference/page.py $(muster operators link) dashboard
 
-`dashboard_consensus`, `dashboard_events` and `dashboard_history` show one tab instead of the whole page.
+`dashboard_consensus`, `dashboard_events` and `dashboard_history` show one tab each.
 `dashboard_why` and `dashboard_robot` show the selected task or robot; `warehouse` has more to say
 there.
 """
