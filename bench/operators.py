@@ -24,6 +24,7 @@ from estop import estop_figures
 from event_way import event_figures
 from expected_ends import eta_figures
 from playwright.sync_api import sync_playwright
+from site_controls import control_figures
 from team_topics import bytes_per_second
 from tests.dashboard.invented_team import InventedTeam
 from tests.dashboard.page_stage import PageStage
@@ -42,7 +43,10 @@ ESTOP_ROUNDS = 10
 CHROMIUM = shutil.which('chromium')
 ETA_S, QUICK_ETA_S = 420.0, 90.0
 """[s] of virtual time."""
+EVACUATIONS, WEBHOOK_KILLS = 10, 20
 AIMS = {
+    'evacuation_start_s': 1.0,
+    'webhooks_lost': 0.0,
     'eta_error': 0.15,
     'page_ms_per_frame': 16.0,
     'event_to_screen_ms_p50': 100.0,
@@ -75,6 +79,8 @@ def main() -> None:
         with sync_playwright() as tools:
             rounds = 2 if chosen.quick else ESTOP_ROUNDS
             report.figures |= estop_figures(lambda address: open_page(tools, address), rounds)
+    if not chosen.quick:
+        report.figures |= control_figures(EVACUATIONS, WEBHOOK_KILLS)
     report.figures |= recording_figures(seconds)
     report.figures |= eta_figures(QUICK_ETA_S if chosen.quick else ETA_S)
     for name, tasks in (('', 0), ('_500_tasks', 500), ('_5000_tasks', 5000)):

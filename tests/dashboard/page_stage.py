@@ -121,10 +121,10 @@ class MadeUpContact:
 class PageStage:
     """A context manager: the server in a thread of its own, for tests that drive a browser."""
 
-    def __init__(self, port: int = 0, operators: Path = NOBODY) -> None:
+    def __init__(self, port: int = 0, operators: Path = NOBODY, public_url: str = '') -> None:
         self.contact = MadeUpContact()
         self.port = port
-        self._access = Access(OperatorsFile(operators), KEY, 'owner')
+        self._access = Access(OperatorsFile(operators), KEY, 'owner', public_url=public_url)
         self._loop = asyncio.new_event_loop()
         self._thread = threading.Thread(target=self._loop.run_forever, daemon=True)
 

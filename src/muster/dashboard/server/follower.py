@@ -150,6 +150,7 @@ class Follower:
         self._shown_at, self._has_news = time.monotonic(), False
         document, heard, steady = self._document, link.observer, time.monotonic()
         document.hear_schedules(heard.schedules)
+        document.hear_controls(heard.controls)
         document.hear_models(heard.models.models())
         shown = document.write(heard, link.now, steady, survey.queues)
         # A former leader's latched status would set the counters back.

@@ -18,7 +18,7 @@ import msgspec
 from aiohttp import web
 
 from muster.api.pace import Pace
-from muster.core.types import ConfigurationError, Request, RobotId, Submit
+from muster.core.types import ConfigurationError, Request, RobotId, SetEvacuation, Submit
 from muster.dashboard.web.access import (
     COOKIE,
     SIGNED_IN_S,
@@ -109,7 +109,10 @@ class Desk:
         if isinstance(wanted, Submit) and not wanted.spec.requester:
             spec = msgspec.structs.replace(wanted.spec, requester=name)
             wanted = msgspec.structs.replace(wanted, spec=spec)
-        self._check(request, wanted)
+        if isinstance(wanted, SetEvacuation) and wanted.is_evacuating:
+            self._check(request, wanted, reason_not_to_stop)
+        else:
+            self._check(request, wanted)
         response = await self._contact.ask(wanted)
         if response is None:
             return answer({'unknown': True}, 202)

@@ -16,6 +16,7 @@
     cut_off    pending tasks to which closed lanes leave no way, by id
     schedules  by `#` and name
     parcels    by name: where each was last seen, or else where the world file puts it
+    controls   the evacuation, paused robots, and who has acknowledged which alert
     alerts     that have not ended, by robot and code
     events     the newest, by a number of the page's own; see `EventList`
     walked     where each robot has been lately
@@ -36,7 +37,7 @@ from typing import Any, Protocol
 
 import msgspec
 
-from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
@@ -61,6 +62,7 @@ from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.parcels import Parcels, moves_parcel
 from muster.dashboard.web.rows import (
     UNHEARD_S,
+    controls_row,
     event_row,
     member_row,
     point_of,
@@ -146,6 +148,8 @@ class TeamDocument:
         self._cut_off: Document | None = None
         """None after a change of the tasks or the lanes."""
         self._alerts: Document = {}
+        self._alert_records: dict[str, Record] = {}
+        self._controls = Controls()
         self._walked: defaultdict[RobotId, Tail] = defaultdict(lambda: Tail(STEPS))
         self._charge: defaultdict[RobotId, Tail] = defaultdict(lambda: Tail(CHARGES))
         self._charge_at: dict[RobotId, float] = {}
@@ -177,6 +181,10 @@ class TeamDocument:
         if schedules is not self._told_schedules:
             self._told_schedules = schedules
             self._schedules = {f'#{one.schedule.name}': schedule_row(one) for one in schedules}
+
+    def hear_controls(self, controls: Controls) -> None:
+        """Take in what operators have set."""
+        self._controls = controls
 
     def hear_models(self, models: Models) -> None:
         """Take in the roll-outs and the robots' ladders."""
@@ -268,6 +276,7 @@ class TeamDocument:
             'models': self._models,
             'parcels': self._parcels.shown,
             'alerts': self._alerts,
+            'controls': controls_row(self._controls, self._alert_records),
             'events': self._events.shown(),
             'walked': {name: self._walked[name].shown() for name in robots},
             'charge': {name: self._charge[name].shown() for name in robots},
@@ -383,6 +392,9 @@ class TeamDocument:
         others = {key: row for key, row in self._alerts.items() if key != name}
         is_new = record.kind == ALERT_RAISED
         self._alerts = {**others, name: event_row(record)} if is_new else others
+        self._alert_records[name] = record
+        if not is_new:
+            del self._alert_records[name]
 
     def _hear_lane(self, record: Record) -> None:
         a, _, b = record.detail.partition(' to ')

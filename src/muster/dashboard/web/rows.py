@@ -9,9 +9,17 @@ Numbers are rounded to what can be seen, so that a row changes only when the pag
 from __future__ import annotations
 
 import math
+from collections.abc import Mapping
 from typing import Any
 
-from muster.core.coordinator.base.views import GroupView, RobotSummary, RobotView, Role, TeamView
+from muster.core.coordinator.base.views import (
+    Controls,
+    GroupView,
+    RobotSummary,
+    RobotView,
+    Role,
+    TeamView,
+)
 from muster.core.ledger.missions import awaits_confirmation, steps_done
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, ScheduleStatus, Severity, Stop
@@ -38,6 +46,19 @@ def team_row(team: TeamView, silent_s: float) -> Document:
         'has_quorum': team.has_quorum,
         'pause': team.pause.name,
         'silent_s': int(silent_s) if silent_s > UNHEARD_S else 0,
+    }
+
+
+def controls_row(controls: Controls, alerts: Mapping[str, Record]) -> Document:
+    """What operators have set. `alerts` are the active ones, by their keys in the document."""
+    seen = {
+        key: controls.acknowledgement(alert.robot, alert.data['code'], alert.at)
+        for key, alert in alerts.items()
+    }
+    return {
+        'is_evacuating': controls.is_evacuating,
+        'paused': list(controls.paused),
+        'acknowledged': {key: one.by or 'somebody' for key, one in seen.items() if one},
     }
 
 

@@ -83,7 +83,7 @@ class Forecast:
     def _depends_on_others(self, task: Task, ends: dict[TaskId, float]) -> bool:
         before = (self._ledger.tasks.get(one) for one in task.spec.predecessors if one not in ends)
         is_early = any(one is not None and one.state is not TaskState.DONE for one in before)
-        return is_early or task.awaits_others or bool(self._ledger.duty.pause)
+        return is_early or task.awaits_others or bool(self._ledger.duty.team_pause)
 
     def _differs(self, ends: dict[TaskId, float], at: float) -> bool:
         return ends.keys() != self._published.keys() or any(

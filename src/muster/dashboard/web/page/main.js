@@ -22,6 +22,7 @@ import { byId } from './parts/elements.js';
 import { sight } from './sight.js';
 import { emergency } from './steer/emergency.js';
 import { Identity } from './steer/identity.js';
+import { evacuation } from './steer/evacuation.js';
 import { pause } from './steer/pause.js';
 import { Steering } from './steer/steering.js';
 import { theme } from './theme.js';
@@ -40,7 +41,7 @@ const panel = new Panel(team, [
   tasks,
   robots,
   consensusView(team, choose),
-  eventsView(team, choose),
+  eventsView(team, choose, steering),
   trafficView(map),
   schedulesView(team, steering, choose),
   modelsView(team, steering),
@@ -66,6 +67,7 @@ bar(team, (view, kind) => {
 });
 emergency(team, steering);
 pause(team, steering);
+evacuation(team, steering);
 theme(byId('theme'), () => map.repaint());
 byId('new-task').addEventListener('click', write);
 keys({
@@ -85,8 +87,10 @@ connect({
       version = message.version;
       steering.mayNot = message.may_not_act;
       identity.show(message.who);
-      for (const id of ['new-task', 'go-on', 'pause', 'resume']) byId(id).disabled = Boolean(steering.mayNot);
-      byId('stop-all').disabled = Boolean(message.may_not_stop);
+      for (const id of ['new-task', 'go-on', 'pause', 'resume', 'end-evacuation']) {
+        byId(id).disabled = Boolean(steering.mayNot);
+      }
+      for (const id of ['stop-all', 'evacuate']) byId(id).disabled = Boolean(message.may_not_stop);
       byId('new-task').title = steering.mayNot || 'New task (N)';
     } else {
       team.take(message);

@@ -53,6 +53,9 @@ export function sight(team, choose) {
         'Robots end what they may, and hold. A majority must be able to talk to each other.',
       ];
     }
+    if (team.now.controls.is_evacuating) {
+      return ['The site is being evacuated.', 'Robots go to the marked places, and work when an operator ends this.'];
+    }
     if (leadership.pause === 'FINISHING') {
       return ['The team is paused.', 'Robots end what they are at, and begin nothing new.'];
     }
@@ -61,7 +64,7 @@ export function sight(team, choose) {
   }
 
   team.listen((patch) => {
-    if (!patch || patch.sight || patch.team) tell();
+    if (!patch || patch.sight || patch.team || patch.controls) tell();
     if ((!patch || patch.robots) && learnSquads(team.now.robots)) {
       // Where colours come up again they tell neighbours apart, but name nobody.
       const names = squads().length > 1 && squads().length <= COLOURS ? squads() : [];

@@ -201,6 +201,7 @@
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Event>} alerts
+ * @property {{is_evacuating?: boolean, paused?: string[], acknowledged?: Record<string, string>}} controls
  * @property {Record<string, Event>} events
  * @property {Record<string, Record<string, Point>>} walked
  * @property {Record<string, Record<string, number>>} charge

@@ -14,6 +14,7 @@ export function recurrence(isRecurring) {
   const cron = element('input', { required: true, placeholder: '0 6 * * 1-5' });
   const zone = element('input', { required: true, value: Intl.DateTimeFormat().resolvedOptions().timeZone });
   const missed = select([['', 'Make one task'], ['skip', 'Skip them']]);
+  const overlap = select([['', 'Make another'], ['skip', 'Skip the occurrence']]);
   const node = element('div.pair');
   const first = field('Repeat', how);
   how.value = isRecurring ? 'every' : '';
@@ -29,6 +30,7 @@ export function recurrence(isRecurring) {
         ? [field('Every, minutes', minutes)]
         : [field('Cron', cron, 'minute hour day month weekday'), field('Time zone', zone)];
     node.append(field('Schedule name', name), ...times, field('Missed occurrences', missed));
+    node.append(field('While the last task is open', overlap));
   }
 
   return {
@@ -40,7 +42,8 @@ export function recurrence(isRecurring) {
         how.value === 'every'
           ? { every_s: 60 * Number(minutes.value) }
           : { cron: cron.value.trim(), time_zone: zone.value.trim() };
-      return { name: name.value.trim(), ...times, skips_missed: Boolean(missed.value) };
+      const skips = { skips_missed: Boolean(missed.value), skips_if_open: Boolean(overlap.value) };
+      return { name: name.value.trim(), ...times, ...skips };
     },
   };
 }

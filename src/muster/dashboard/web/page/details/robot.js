@@ -57,8 +57,10 @@ export function robotDetails(team, name, steering) {
   const goOn = element('button.button', { type: 'button', onclick: letGoOn }, 'Let it go on …');
   const home = element('button.button', { type: 'button', onclick: () => send(true) }, 'Send home');
   const back = element('button.button', { type: 'button', onclick: () => send(false) }, 'Call back');
+  const pause = element('button.button', { type: 'button', onclick: () => setPaused(true) }, 'Pause robot');
+  const resume = element('button.button', { type: 'button', onclick: () => setPaused(false) }, 'Resume robot …');
   const getUp = element('button.button', { type: 'button', onclick: haveItGetUp }, 'Have it get up …');
-  if (!steering.mayNot) choices.append(stop, goOn, getUp, home, back, leave, breaking);
+  if (!steering.mayNot) choices.append(stop, goOn, pause, resume, getUp, home, back, leave, breaking);
   const locating = locateForm(team, name, steering);
 
   async function haveItGetUp() {
@@ -70,6 +72,14 @@ export function robotDetails(team, name, steering) {
   async function send(is_home) {
     const said = is_home ? `${name} ends what it is at, and goes home.` : `${name} works again.`;
     await steering.ask({ type: 'set_home', robot: name, is_home }, () => said);
+  }
+
+  /** @param {boolean} is_paused */
+  async function setPaused(is_paused) {
+    const text = 'It may move at once. See that nobody is near it.';
+    if (!is_paused && !(await confirm(`Resume ${name}?`, text, 'Resume'))) return;
+    const said = is_paused ? `${name} stands, and keeps its tasks.` : `${name} goes on.`;
+    await steering.ask({ type: 'pause_robot', robot: name, is_paused }, () => said);
   }
 
   async function letGoOn() {
@@ -122,6 +132,8 @@ export function robotDetails(team, name, steering) {
       });
       stop.hidden = Boolean(robot.is_stopped);
       goOn.hidden = !robot.is_stopped;
+      pause.hidden = Boolean(team.now.controls.paused?.includes(name));
+      resume.hidden = !pause.hidden;
       getUp.hidden = !robot.reason?.includes('fallen');
       home.hidden = Boolean(robot.is_sent_home);
       back.hidden = !robot.is_sent_home;

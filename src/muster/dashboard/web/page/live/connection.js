@@ -20,7 +20,7 @@ export function connect({ message, change }) {
   function open() {
     clearTimeout(timer);
     const scheme = location.protocol === 'https:' ? 'wss' : 'ws';
-    const socket = new WebSocket(`${scheme}://${location.host}/live`);
+    const socket = new WebSocket(`${scheme}://${location.host}${new URL('live', location.href).pathname}`);
     let watchdog = setTimeout(lose, SILENCE_MS);
 
     socket.onmessage = ({ data }) => {

@@ -26,6 +26,7 @@ function blank() {
     models: {},
     parcels: {},
     alerts: {},
+    controls: {},
     events: {},
     walked: {},
     charge: {},

@@ -16,8 +16,9 @@ const CHOICES = { INFO: 'Events', WARNING: 'Warnings', ERROR: 'Errors', DEBUG: '
 /**
  * @param {import('../live/team.js').Team} team
  * @param {(choice: import('../types.js').Choice) => void} choose
+ * @param {import('../steer/steering.js').Steering} steering
  */
-export function eventsView(team, choose) {
+export function eventsView(team, choose, steering) {
   const search = filter({
     hint: 'Search by robot, task or word',
     choices: CHOICES,
@@ -94,14 +95,24 @@ export function eventsView(team, choose) {
     rows.list(listed, 'Nothing has happened since this page is served.', true);
   }
 
+  /** Who has seen an alert, or the button that says so. @param {string} key its robot and its code */
+  function acknowledgement(key) {
+    const by = team.now.controls.acknowledged?.[key];
+    if (by) return element('p', {}, `Seen by ${by}`);
+    const [robot, code] = key.split(': ');
+    const onclick = () => steering.ask({ type: 'acknowledge_alert', robot, code }, () => 'The alert is acknowledged.');
+    return steering.mayNot ? '' : element('button.button', { type: 'button', onclick }, 'Acknowledge');
+  }
+
   function listAlerts() {
     alerts.replaceChildren(
-      ...Object.values(team.now.alerts).map((alert) =>
+      ...Object.entries(team.now.alerts).map(([key, alert]) =>
         element(
           `div.alert.${alert.severity}`,
           {},
           icon(alert.severity),
           element('p', {}, element('b', {}, `${alert.robot || 'team'}: ${plain(alert.kind)}. `), alert.detail ?? ''),
+          acknowledgement(key),
         ),
       ),
     );
@@ -116,7 +127,7 @@ export function eventsView(team, choose) {
     /** @param {import('../live/team.js').Patch | null} patch */
     update(patch) {
       if (!patch || patch.events) list();
-      if (!patch || patch.alerts) listAlerts();
+      if (!patch || patch.alerts || patch.controls) listAlerts();
     },
     mark() {},
   };

@@ -18,7 +18,7 @@ const DATED_S = 12 * 3600;
  * @param {string} id
  * @param {Document} team
  */
-export function waitsFor(id, { now, tasks, robots, team, closed, cut_off }) {
+export function waitsFor(id, { now, tasks, robots, team, closed, cut_off, controls }) {
   const task = tasks[id];
   if (!isOpen(task)) return '';
   if (task.is_interrupted) return 'an operator to resume it';
@@ -26,6 +26,8 @@ export function waitsFor(id, { now, tasks, robots, team, closed, cut_off }) {
   const name = task.state === 'PENDING' ? '' : (task.crew?.[0] ?? '');
   const robot = robots[name];
   if (robot?.mode === 'lost') return `${name}, which is not heard`;
+  if (controls.is_evacuating) return 'the end of the evacuation';
+  if (controls.paused?.includes(name)) return `${name}, which is paused`;
   if (robot?.task === id) return /waiting for (.+)/.exec(robot.activity ?? '')?.[1] ?? '';
   if (task.state === 'EXECUTING') return '';
   if (task.earliest && task.earliest > now) return `its start time, ${moment(task.earliest, now)}`;
@@ -50,10 +52,11 @@ export function waitsFor(id, { now, tasks, robots, team, closed, cut_off }) {
  * @param {string} id
  * @param {Document} team
  */
-export function expectedEnd(id, { now, ends, tasks, robots, sight }) {
+export function expectedEnd(id, { now, ends, tasks, robots, sight, controls }) {
   const end = ends[id];
   const isUnheard = (tasks[id].crew ?? []).some((name) => robots[name]?.mode === 'lost');
-  if (!end || isUnheard || sight.state === 'silent') return '';
+  const isHeldUp = controls.is_evacuating || tasks[id].crew?.some((name) => controls.paused?.includes(name));
+  if (!end || isUnheard || isHeldUp || sight.state === 'silent') return '';
   return end > now + 1 ? `in ${duration(end - now)}` : 'any moment';
 }
 

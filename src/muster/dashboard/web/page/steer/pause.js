@@ -28,10 +28,10 @@ export function pause(team, steering) {
     if (await confirm('Let the team go on?', text, 'Let it go on')) await ask('NONE', 'The team goes on.');
   });
   team.listen((patch) => {
-    if (patch && !patch.team) return;
+    if (patch && !patch.team && !patch.controls) return;
     const isPaused = (team.now.team.pause ?? 'NONE') !== 'NONE';
     begin.hidden = isPaused;
-    end.hidden = !isPaused;
+    end.hidden = !isPaused || Boolean(team.now.controls.is_evacuating);
   });
 }
 

@@ -1,0 +1,150 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Evacuations, paused robots and acknowledgements on the page, and the page behind a proxy."""
+
+# ruff: noqa: F811
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import socket
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+import requests
+
+from muster.core.coordinator.base.views import Controls
+from muster.core.types import (
+    AcknowledgeAlert,
+    Acknowledgement,
+    Pause,
+    PauseRobot,
+    SetEvacuation,
+    Severity,
+)
+from muster.invariants.record import ALERT_RAISED
+
+from .page_hands import playwright
+from .page_stage import KEY, PageStage
+from .test_page import Show, browser, complaints, page, stage  # noqa: F401
+
+expect = playwright.expect
+NGINX = shutil.which('nginx', path=f'{os.environ["PATH"]}:/usr/sbin')
+PUBLIC = 'https://ops.example'
+
+
+def asked(stage, kind):
+    return [one for one in stage.contact.asked if isinstance(one, kind)]
+
+
+@pytest.mark.browser
+def test_an_evacuation_is_started_shown_and_ended(page, stage):
+    show = Show(stage)
+    page.locator('#evacuate').click()
+    page.locator('#confirm .primary').click()
+    expect(page.locator('.message')).to_have_count(1)
+    show.team.pause = Pause.HOLDING
+    show.document.hear_controls(Controls(is_evacuating=True))
+    show.go_on()
+    expect(page.locator('#notice')).to_contain_text('evacuated')
+    expect(page.locator('#resume')).to_be_hidden()
+    page.locator('#end-evacuation').click()
+    page.locator('#confirm .primary').click()
+    expect(page.locator('.message')).to_have_count(2)
+    assert [one.is_evacuating for one in asked(stage, SetEvacuation)] == [True, False]
+
+
+@pytest.mark.browser
+def test_a_robot_is_paused_and_resumed(page, stage):
+    show = Show(stage)
+    page.keyboard.press('2')
+    page.locator('.robot-row', has_text='g1_3').click()
+    page.get_by_text('Pause robot').click()
+    show.document.hear_controls(Controls(paused=('g1_3',)))
+    show.go_on()
+    page.get_by_text('Resume robot').click()
+    page.locator('#confirm .primary').click()
+    expect(page.locator('.message')).to_have_count(2)
+    orders = [(one.robot, one.is_paused) for one in asked(stage, PauseRobot)]
+    assert orders == [('g1_3', True), ('g1_3', False)]
+
+
+@pytest.mark.browser
+def test_an_acknowledgement_covers_an_alert_until_it_is_raised_again(page, stage):
+    show = Show(stage)
+    show.team.say(ALERT_RAISED, Severity.WARNING, data={'code': 'drifted', 'level': 1})
+    show.go_on()
+    page.get_by_role('tab', name='Events').click()
+    button = page.locator('.alert button')
+    button.click()
+    expect(page.locator('.message')).to_have_count(1)
+    assert [(one.robot, one.code) for one in asked(stage, AcknowledgeAlert)] == [
+        ('g1_1', 'drifted')
+    ]
+    seen = Acknowledgement('g1_1', 'drifted', '<b>anna', show.team.now + 1.0)
+    show.document.hear_controls(Controls(acknowledgements=(seen,)))
+    show.go_on(2.0)
+    expect(page.locator('.alert')).to_contain_text('<b>anna')
+    expect(button).to_have_count(0)
+    show.team.say(ALERT_RAISED, Severity.WARNING, data={'code': 'drifted', 'level': 1})
+    show.go_on()
+    expect(button).to_have_count(1)
+
+
+def test_whoever_may_stop_robots_may_start_an_evacuation_but_not_end_it(stage):
+    def post(is_evacuating):
+        body = {'type': 'set_evacuation', 'request_id': 'a', 'is_evacuating': is_evacuating}
+        return requests.post(f'{stage.address}requests', json=body, timeout=30).status_code
+
+    assert [post(True), post(False)] == [200, 403]
+
+
+def test_behind_a_proxy_only_the_public_origin_is_taken_and_nobody_is_local():
+    with PageStage(public_url=f'{PUBLIC}:443/robots/') as stage:
+
+        def post(path, body, origin=PUBLIC):
+            headers = {'Origin': origin, 'Host': 'ops.example'}
+            return requests.post(stage.address + path, json=body, headers=headers, timeout=30)
+
+        assert post('sign-in', {'token': KEY.token}, 'https://other.example').status_code == 403
+        assert 'Secure' in post('sign-in', {'token': KEY.token}).headers['Set-Cookie']
+        assert post('estop', {'is_stopped': True}).status_code == 403
+        assert stage.contact.stopped == []
+
+
+@pytest.mark.browser
+@pytest.mark.skipif(not NGINX, reason='nginx is not installed')
+def test_the_page_works_behind_nginx_as_the_manual_configures_it(browser, tmp_path):
+    with socket.socket() as probe:
+        probe.bind(('127.0.0.1', 0))
+        port = probe.getsockname()[1]
+    url = f'http://127.0.0.1:{port}/robots/'
+    manual = (Path(__file__).parents[2] / 'docs/security.md').read_text()
+    with PageStage(public_url=url) as stage, contextlib.ExitStack() as stack:
+        location = 'location /robots/' + manual.split('location /robots/')[1].partition('```')[0]
+        kinds = ('client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi')
+        (tmp_path / 'nginx.conf').write_text(
+            f'daemon off; master_process off; pid {tmp_path}/pid; events {{}} http {{ '
+            f'access_log off; {"".join(f"{one}_temp_path {tmp_path};" for one in kinds)} '
+            f'server {{ listen 127.0.0.1:{port}; {location.replace("6878", str(stage.port))} }} }}'
+        )
+        proxy = subprocess.Popen([NGINX, '-e', 'stderr', '-c', tmp_path / 'nginx.conf'])
+        stack.enter_context(proxy)
+        stack.callback(proxy.kill)
+        deadline = time.monotonic() + 30.0
+        while not (tmp_path / 'pid').exists():
+            assert proxy.poll() is None
+            assert time.monotonic() < deadline
+        Show(stage)
+        page = stack.enter_context(browser.new_context()).new_page()
+        page.goto(f'{url}#{KEY.token}')
+        expect(page.locator('#who')).to_have_text('owner')
+        expect(page.locator('#team-name')).to_have_text('invented')
+        page.locator('#stop-all').click()
+        expect(page.locator('.message')).to_have_count(1)
+        assert stage.contact.stopped == [(set(), True)]
