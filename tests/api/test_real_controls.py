@@ -62,6 +62,7 @@ def test_a_fire_alarm_stops_work_until_an_operator_ends_the_evacuation(serve):
             muster(served, 'resume', '--robot', 'r1')
             wait_for(lambda: team.status().robots['r1'].pose.x < 0.2, 'its work')
             assert team.task(task.id).failures == 0
+            assert requests.get(f'{served.urls[0]}/history', timeout=30).status_code == 200
             started = next(team.events('0', PATIENCE_S, kinds='evacuation_started'))
             assert started.data['by'] == 'fire_alarm'
 

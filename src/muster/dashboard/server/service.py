@@ -30,6 +30,7 @@ from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.blame import LOGGER
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.floor import Floor, shipped_floor
+from muster.dashboard.web.history import add_history
 from muster.dashboard.web.patience import IDLE_S, Patience, make_room
 from muster.dashboard.web.server import application
 from muster.runtime.access.house_key import house_key
@@ -72,6 +73,7 @@ async def serve(
     access = Access(operators, key, account(), host, public_url=public_url)
     app = application(audience, follower, access, _deeds(folder))
     add_api(app, follower.transport, Tokens(operators, key, account()))
+    add_history(app, follower.transport)
     patience = Patience()
     patience.attend(app)
     make_room()
