@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import json
 import secrets
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -18,7 +19,6 @@ import msgspec
 from muster.core.formats import WEBHOOKS, version_of
 from muster.core.types import UNREADABLE, ConfigurationError
 from muster.runtime.access.operators import NAME, locked, write_secret
-from muster.runtime.files.text_file import decode
 
 SECRET_PREFIX = 'whsec_'
 MOST_WEBHOOKS = 32
@@ -65,7 +65,8 @@ class WebhooksFile:
     def all(self) -> dict[str, Webhook]:
         """By name."""
         try:
-            content = decode(self.path.read_bytes(), str(self.path)).encode()
+            content = self.path.read_bytes()
+            content = content.decode(json.detect_encoding(content)).encode()
             WEBHOOKS.check(version_of(content), self.path)
             return msgspec.json.decode(content, type=_Contents).webhooks
         except FileNotFoundError:
