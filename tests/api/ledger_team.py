@@ -128,6 +128,9 @@ class LedgerTeam:
             closed_lanes=tuple(Closure(*lane) for lane in closed),
         )
 
+    async def expected_ends(self):
+        return {task.id: NOW + 60.0 for task in self.ledger.open_tasks()}
+
     async def places(self):
         return list(_site().places)
 

@@ -48,6 +48,12 @@ def test_a_fire_alarm_stops_work_until_an_operator_ends_the_evacuation(serve):
             task = team.submit('inspect', ['west'], duration_s=1000)
             wait_for(lambda: team.task(task.id).state is TaskState.EXECUTING, 'its start')
             assert not team.status().is_evacuating
+            with Client() as late:
+                end = wait_for(late.expected_ends, 'a forecast')[task.id]
+            assert end - team.task(task.id).started_at == pytest.approx(1000, rel=0.1)
+            assert wait_for(by_http.expected_ends, 'it too')[task.id] == pytest.approx(
+                end, abs=100
+            )
 
             alarm.publish(Bool(data=True))
             wait_for(lambda: team.status().robots['r1'].pose.x > 1.8, 'the marked place')
@@ -58,6 +64,7 @@ def test_a_fire_alarm_stops_work_until_an_operator_ends_the_evacuation(serve):
             muster(served, 'evacuate', '--end')
             wait_for(lambda: not by_http.status().is_evacuating, 'the end')
             assert by_http.status().paused == ('r1',)
+            assert by_http.expected_ends() == {}
             assert team.task(task.id).state is not TaskState.EXECUTING
             muster(served, 'resume', '--robot', 'r1')
             wait_for(lambda: team.status().robots['r1'].pose.x < 0.2, 'its work')

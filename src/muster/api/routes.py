@@ -206,6 +206,12 @@ async def explain_task(call: Call) -> Explanation:
     return await call.team.explain(call.path['task_id'])
 
 
+@_route('GET', '/expected-ends', wire.ExpectedEnds)
+async def list_expected_ends(call: Call) -> wire.ExpectedEnds:
+    """Read when the tasks that robots hold should end."""
+    return wire.ExpectedEnds(await call.team.expected_ends())
+
+
 @_request('POST', '/tasks/{task_id}/cancel')
 async def cancel_task(call: Call, key: str) -> Request:
     """End a task, wherever it is in its life."""

@@ -463,6 +463,10 @@ class AsyncClient:
         """The team, its robots and their alerts."""
         return await self._transport.status()
 
+    async def expected_ends(self) -> dict[TaskId, float]:
+        """[s] team time at which tasks should end, for those whose robots can estimate it."""
+        return await self._transport.expected_ends()
+
     async def alerts(self) -> list[Alert]:
         """The active alerts, and who has acknowledged each."""
         return list((await self.status()).alerts)

@@ -181,6 +181,7 @@ class Client:
     schedules = _blocking(AsyncClient.schedules)
     models = _blocking(AsyncClient.models)
     status = _blocking(AsyncClient.status)
+    expected_ends = _blocking(AsyncClient.expected_ends)
     alerts = _blocking(AsyncClient.alerts)
     closures = _blocking(AsyncClient.closures)
     places = _blocking(AsyncClient.places)

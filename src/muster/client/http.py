@@ -183,6 +183,9 @@ class HttpTransport:
     async def models(self) -> Models:
         return await self._read('/models', Models)
 
+    async def expected_ends(self) -> dict[TaskId, float]:
+        return (await self._read('/expected-ends', wire.ExpectedEnds)).ends
+
     async def places(self) -> list[PlaceRecord]:
         return list((await self._read('/places', wire.Places)).places)
 

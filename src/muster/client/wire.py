@@ -128,6 +128,12 @@ class Schedules(msgspec.Struct, frozen=True):
     schedules: tuple[ScheduleRecord, ...]
 
 
+class ExpectedEnds(msgspec.Struct, frozen=True):
+    """Team time in seconds, by task. A task whose end nobody can estimate is left out."""
+
+    ends: dict[TaskId, float]
+
+
 class Places(msgspec.Struct, frozen=True):
     """The places of the site."""
 

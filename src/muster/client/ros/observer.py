@@ -21,6 +21,7 @@ from rclpy.qos import QoSProfile
 from std_msgs.msg import String
 
 from muster.client.ros.alerts import ActiveAlerts
+from muster.client.ros.forecasts import ForecastObserver
 from muster.client.ros.model_observer import ModelObserver
 from muster.client.ros.readings import (
     on_level,
@@ -130,6 +131,11 @@ class TeamObserver:
         for robot in sorted(self._members):
             self._listen_to(robot)
         steady_timer(node, CHECK_S, self.check_alerts)
+
+    @cached_property
+    def forecasts(self) -> ForecastObserver:
+        """It subscribes when it is first used."""
+        return ForecastObserver(self._node)
 
     @cached_property
     def models(self) -> ModelObserver:

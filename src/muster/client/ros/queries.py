@@ -89,6 +89,21 @@ def controls(link: TeamLink) -> Job[Controls]:
     return observer.controls
 
 
+def expected_ends(link: TeamLink) -> Job[dict[TaskId, float]]:
+    """[s] team time, for the tasks of robots that are heard and may work."""
+    forecasts = link.observer.forecasts
+    told = yield from controls(link)
+    listed = yield from link.current_tasks()
+    team = link.observer.team
+    assert team is not None
+    working = {one.robot for one in team.robots if one.is_alive} - {*told.paused}
+    held = [task for task in listed if task.is_held and working.issuperset(task.crew)]
+    left_s = forecasts.opened_at + 2 * LATCHED_S - time.monotonic()
+    yield from until(lambda: all(forecasts.robots.issuperset(one.crew) for one in held), left_s)
+    ends = {} if told.is_evacuating else {task.id: forecasts.ends.of(task) for task in held}
+    return {task_id: end for task_id, end in ends.items() if end is not None}
+
+
 def site(link: TeamLink) -> Job[SiteListing]:
     """The places, skills and map in the leader's files."""
     team = yield from link.found()

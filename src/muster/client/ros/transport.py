@@ -160,6 +160,9 @@ class RosTransport:
     async def models(self) -> Models:
         return await self.run(queries.models)
 
+    async def expected_ends(self) -> dict[TaskId, float]:
+        return await self.run(queries.expected_ends)
+
     async def places(self) -> list[PlaceRecord]:
         return list((await self.run(queries.site)).places)
 

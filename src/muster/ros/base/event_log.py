@@ -20,6 +20,7 @@ from muster_msgs.msg import Alert, Event
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Report, Warn
+from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.types import RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import report_to_msg, time_to_msg, warning_to_msg
@@ -48,6 +49,9 @@ class EventLog:
         self._alerts = node.create_publisher(
             Alert, names.of_team(node, names.TEAM_ALERTS), qos.ALERTS
         )
+        self._forecasts = node.create_publisher(
+            Event, names.of_team(node, names.TEAM_FORECASTS), qos.STATE
+        )
         self._lock = threading.Lock()
         self._sequence = 0
         self._incarnation = 0
@@ -70,6 +74,8 @@ class EventLog:
             message.sequence = self._sequence
             message.stamp = time_to_msg(self.team_now())
             qos.try_publish(self._events, message)
+            if report.kind == ENDS_EXPECTED:  # kept for clients that connect later
+                qos.try_publish(self._forecasts, message)
 
     def warn(self, warning: Warn) -> None:
         """Raise or clear an alert."""
