@@ -87,7 +87,7 @@ def test_markers_stand_at_the_elevation_of_their_level():
 @pytest.mark.browser
 def test_the_page_shows_one_level_and_takes_tasks_on_it(page, stage):  # noqa: F811
     stage.show(shown()[0])
-    selector = page.get_by_label('Level')
+    selector = page.get_by_label('Level', exact=True)
     playwright.expect(selector).to_have_value('ground')
     differs = f'(points) => String(({PIXEL})(points[0])) !== String(({PIXEL})(points[1]))'
     # Beside the lane, at its arrowhead and away from it.

@@ -30,21 +30,30 @@ def webhook() -> None:
     metavar='KIND',
     help='Post only events of this kind, such as task_done. May be repeated.',
 )
-def add(name: str, url: str, kinds: tuple[str, ...]) -> None:
+@json_option
+def add(name: str, url: str, kinds: tuple[str, ...], as_json: bool) -> None:
     """Add a webhook, and print the secret with which its receiver checks signatures.
 
     It is written to ~/.config/muster/webhooks.json. Copy that file to every robot that serves the
     API, so that another takes over when one fails. Running servers notice the change.
     """
-    echo(_file().add(name, url, kinds).secret)
+    added = _file().add(name, url, kinds)
+    if as_json:
+        print_json(added)
+    else:
+        echo(added.secret)
 
 
 @webhook.command()
 @click.argument('name')
-def remove(name: str) -> None:
+@json_option
+def remove(name: str, as_json: bool) -> None:
     """Remove a webhook from this account's file."""
     _file().remove(name)
-    echo(f'{name} is removed here; remove it on the other servers too')
+    if as_json:
+        print_json({'removed': name})
+    else:
+        echo(f'{name} is removed here; remove it on the other servers too')
 
 
 @webhook.command('list')

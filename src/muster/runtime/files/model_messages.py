@@ -46,6 +46,7 @@ PATTERNS = {
     '^[a-z0-9][a-z0-9_-]{0,60}$': 'up to 61 lower-case letters, digits, - and _, not - or _ first',
     '^([0-9a-f]{64})?$': '64 hexadecimal digits in lower case',
     r'^[^\s/]{0,15}$': 'up to 15 characters, without spaces or /',
+    r'^[^#|+\s]+$': 'the name of one ladder, without spaces, #, | or +',
 }
 """Every pattern that a model uses, in words."""
 _DECIMAL_COMMA = 'write decimals with a point, not a comma'

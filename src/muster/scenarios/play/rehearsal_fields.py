@@ -82,7 +82,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'tier': _NO_PHYSICS,
         'walking_states': 'bodies have no firmware',
     },
-    'SkillEntry': {'ros': _NO_SERVERS},
+    'SkillEntry': {'ros': _NO_SERVERS, 'policy': f'no policy runs: {_STOPS_ONLY}'},
     'World': {'stairs': 'they are walked like level floor'},
     'Parcel': {'mass_kg': _NO_PHYSICS},
     'Wall': {'height': 'every wall is in the way'},
