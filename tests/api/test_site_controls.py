@@ -9,7 +9,7 @@ import pytest
 import requests
 
 from muster import Client
-from muster.client import InvalidRequestError
+from muster.client import InvalidRequestError, RefusedError
 from muster.client.models import PeriodModel, parse
 from muster.client.transport import Closure
 from muster.core.ledger.commands import CancelTask, FireSchedule, FoundGroup, SetSchedule
@@ -55,11 +55,19 @@ def test_an_observer_starts_an_evacuation_but_only_an_operator_ends_it(server, c
     assert call('POST', '/evacuation', token=observer).ok
     client.evacuate()
     assert call('DELETE', '/evacuation', token=observer).status_code == 403
+    with pytest.raises(RefusedError, match='evacuate --end'):
+        client.resume()
     assert client.status().is_evacuating
     client.end_evacuation()
     assert not client.status().is_evacuating
     told = [(one.kind, one.data['by']) for one in client.event_page(cursor).events]
     assert told == [('evacuation_started', 'eve'), ('evacuation_ended', 'owner')]
+
+
+def test_a_task_explains_that_it_waits_for_the_end_of_an_evacuation(client):
+    task = client.submit('go_to', ['west'])
+    client.evacuate()
+    assert any('evacuation' in one for one in client.explain(task.id).waits_for)
 
 
 def test_a_robot_is_paused_and_resumed(server, call, client):

@@ -251,6 +251,9 @@ def set_pause(state: LedgerState, command: SetPause) -> Applied:
     known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
+    if state.duty.is_evacuating and command.pause is Pause.NONE:
+        reason = 'the site is being evacuated; `muster evacuate --end` lets work resume'
+        return reject(state, command.request_id, reason)
     state.change_duty(pause=command.pause)
     return accept(state, command.request_id, '', _TOLD_OF[command.pause])
 

@@ -147,6 +147,9 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
         return
     if task.is_interrupted:
         yield 'an operator to resume it: it is interrupted'
+    if ledger.duty.is_evacuating:
+        yield 'an operator to end the evacuation'
+    yield from (f'{one} to go on: it is paused' for one in task.crew if one in ledger.duty.paused)
     if ledger.duty.pause:
         yield 'the team to go on: it is paused'
     for one in dict.fromkeys(task.spec.predecessors):
