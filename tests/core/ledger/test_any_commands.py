@@ -169,7 +169,7 @@ class Dice:
             SetEvacuation: lambda: SetEvacuation(request, one((True, False)), at),
             AcknowledgeAlert: lambda: AcknowledgeAlert(request, robot, why, at),
             NoteDelivery: lambda: NoteDelivery(
-                f'note {request}', Delivery(one(DOCKS), number(1, 2), '7', robot)
+                f'note {request}', Delivery(one(DOCKS), number(1, 2), '7', robot), at
             ),
             SetHome: lambda: SetHome(request, robot, one((True, False)), at),
             FollowDuty: lambda: FollowDuty(Duty(one(tuple(Pause)), (robot,), number(0, 9)), at),

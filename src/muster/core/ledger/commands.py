@@ -153,6 +153,7 @@ class NoteDelivery(msgspec.Struct, frozen=True, tag='delivery'):
 
     request_id: RequestId
     delivery: Delivery
+    at: float
 
 
 class ConfirmTask(msgspec.Struct, frozen=True, tag='confirm'):

@@ -315,7 +315,7 @@ def _command_for(request: Request, now: Instant) -> Command:
         case types.AcknowledgeAlert(request_id=request_id, robot=robot, code=code):
             return AcknowledgeAlert(request_id, robot, code, now.node)
         case types.NoteDelivery(request_id=request_id, delivery=delivery):
-            return NoteDelivery(request_id, delivery)
+            return NoteDelivery(request_id, delivery, now.node)
         case Pin(request_id=request_id, name=name, squad=squad, is_pinned=is_pinned):
             return PinMembership(request_id, name, squad, is_pinned, now.node)
         case types.SetLane(request_id=request_id, a=a, b=b, is_closed=is_closed):
