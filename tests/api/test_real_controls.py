@@ -48,6 +48,7 @@ def test_a_fire_alarm_stops_work_until_an_operator_ends_the_evacuation(serve):
             task = team.submit('inspect', ['west'], duration_s=1000)
             wait_for(lambda: team.task(task.id).state is TaskState.EXECUTING, 'its start')
             assert not team.status().is_evacuating
+            wait_for(lambda: team.now() > team.task(task.id).started_at + 5.0, 'a second forecast')
             with Client() as late:
                 end = wait_for(late.expected_ends, 'a forecast')[task.id]
             assert end - team.task(task.id).started_at == pytest.approx(1000, rel=0.1)

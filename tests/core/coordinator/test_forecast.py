@@ -26,7 +26,7 @@ def expected_ends(team: Team) -> dict[str, float | None]:
 
 @pytest.fixture
 def bodies() -> Bodies:
-    """Of one robot, halfway through the first of two tasks: a walk and 100 s of work."""
+    """Of one robot with two tasks of 100 s, whose skill reports half of its progress at once."""
     bodies = Bodies(team_at_work(1))
     bodies.works = lambda shift: False
     for name in ('first', 'second'):
@@ -37,7 +37,7 @@ def bodies() -> Bodies:
 
 def test_a_queued_task_ends_after_the_running_one(bodies: Bodies) -> None:
     ends = expected_ends(bodies.team)
-    assert ends['task_0001'] == pytest.approx(55, abs=10)
+    assert ends['task_0001'] == pytest.approx(116, abs=5)
     assert ends['task_0002'] == pytest.approx(ends['task_0001'] + 100, abs=5)
 
 
@@ -51,7 +51,7 @@ def test_a_task_with_a_start_time_ends_after_it() -> None:
 def test_a_delay_moves_the_end_with_few_events(bodies: Bodies) -> None:
     robot = bodies.team[bodies.team.leader]
     before = len(robot.reports(ENDS_EXPECTED))
-    bodies.run(40.0)
+    bodies.run(90.0)
     assert expected_ends(bodies.team)['task_0001'] == pytest.approx(55, abs=10)
     assert len(robot.reports(ENDS_EXPECTED)) - before <= 40 / 5
 
@@ -61,5 +61,5 @@ def test_a_cancelled_task_has_no_end_and_the_next_moves_up(bodies: Bodies) -> No
     bodies.run(3.0)
     assert expected_ends(bodies.team) == {
         'task_0001': None,
-        'task_0002': pytest.approx(55, abs=10),
+        'task_0002': pytest.approx(116, abs=5),
     }

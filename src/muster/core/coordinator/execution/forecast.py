@@ -32,6 +32,8 @@ class Forecast:
         self._state = state
         self._outbox = outbox
         self._running: Running | None = None
+        self._first_end: float | None = None
+        """Of the running task, as it was estimated at its start."""
         self._due = -math.inf
         self._published: dict[TaskId, float] = {}
 
@@ -45,6 +47,7 @@ class Forecast:
         running = self._state.running
         is_start = running is not self._running and running is not None and not running.errand
         self._running = running
+        self._first_end = None if is_start else self._first_end
         if now.steady < self._due and not is_start:
             return
         self._due = now.steady + PERIOD_S
@@ -62,6 +65,9 @@ class Forecast:
         pose, end = outlook.pose, at + outlook.free_in_s / margin
         ends = {}
         if running is not None and not running.errand and not running.stopping_because:
+            # Progress is not proportional to time: a short walk may count for most of it.
+            self._first_end = self._first_end or end
+            end = max(end, self._first_end)
             ends[running.task_id] = round(end, 1)
         # As in `Backlog.choose`, a higher priority goes first.
         for task in sorted(state.schedule, key=lambda one: -one.spec.priority):
