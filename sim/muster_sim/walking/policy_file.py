@@ -38,7 +38,7 @@ class PolicyFile:
 
     @classmethod
     def of(cls, model: RobotModel, gait: GaitFile | None = None) -> PolicyFile:
-        """That of a robot model. With a user's gait, the joints that it leaves out are rigid.
+        """A robot model's policy. With a user's gait, the joints that it leaves out are rigid.
 
         Raises ConfigurationError if the gait lists a joint that the model lacks.
         """

@@ -123,7 +123,7 @@ class SetHome(msgspec.Struct, frozen=True, tag='home'):
 
 
 class PauseRobot(msgspec.Struct, frozen=True, tag='pause_robot'):
-    """An operator's request of that name."""
+    """Pause one robot, or let it resume."""
 
     request_id: RequestId
     robot: RobotId
@@ -132,7 +132,7 @@ class PauseRobot(msgspec.Struct, frozen=True, tag='pause_robot'):
 
 
 class SetEvacuation(msgspec.Struct, frozen=True, tag='evacuation'):
-    """An operator's request of that name, or a fire alarm."""
+    """Start or end an evacuation, for an operator or a fire alarm."""
 
     request_id: RequestId
     is_evacuating: bool
@@ -140,7 +140,7 @@ class SetEvacuation(msgspec.Struct, frozen=True, tag='evacuation'):
 
 
 class AcknowledgeAlert(msgspec.Struct, frozen=True, tag='acknowledge'):
-    """An operator's request of that name."""
+    """Record that an operator has seen an alert."""
 
     request_id: RequestId
     robot: RobotId
@@ -149,7 +149,7 @@ class AcknowledgeAlert(msgspec.Struct, frozen=True, tag='acknowledge'):
 
 
 class NoteDelivery(msgspec.Struct, frozen=True, tag='delivery'):
-    """A server's request of that name."""
+    """Record how far a server has delivered a webhook's events."""
 
     request_id: RequestId
     delivery: Delivery

@@ -31,7 +31,7 @@ class Webhook(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     url: str
     secret: Annotated[str, msgspec.Meta(pattern=_SECRET)]
     kinds: tuple[str, ...] = ()
-    """Of the events that it gets; empty: all."""
+    """The kinds of event that it receives; all kinds if empty."""
 
     def __post_init__(self) -> None:
         try:

@@ -16,7 +16,7 @@ from muster.runtime.files.world_file import World
 from muster.skills.policy.player import PolicyPlayer
 
 WALK_SHARE = 0.5
-"""Of the progress."""
+"""The share of the progress that the walk to the stops counts for."""
 
 
 class PolicySkill:

@@ -220,7 +220,7 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     deliveries: tuple[Delivery, ...] = ()
 
     def acknowledgement(self, robot: RobotId, code: str, at: float) -> Acknowledgement | None:
-        """That of an alert which was raised at team time `at`, if it has one."""
+        """Find the acknowledgement of an alert that was raised at team time `at`."""
         found = (one for one in self.acknowledgements if (one.robot, one.code) == (robot, code))
         return next((one for one in found if one.at >= at), None)
 

@@ -25,7 +25,7 @@ LEAST_SHIFT_S, SHIFT_SHARE = 5.0, 0.1
 
 
 class Forecast:
-    """Of one robot."""
+    """Estimates when one robot will end its tasks."""
 
     def __init__(self, ledger: Ledger, state: WorkState, outbox: Outbox) -> None:
         self._ledger = ledger
@@ -33,7 +33,7 @@ class Forecast:
         self._outbox = outbox
         self._running: Running | None = None
         self._first_end: float | None = None
-        """Of the running task, as it was estimated at its start."""
+        """The running task's end, as it was estimated at its start."""
         self._due = -math.inf
         self._published: dict[TaskId, float] = {}
 

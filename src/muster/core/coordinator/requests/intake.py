@@ -55,7 +55,7 @@ from muster.core.types import (
 
 MAX_REQUEST_BYTES = 16 * 1024
 MAX_NOTE_BYTES = 640
-"""Of the requests whose content every snapshot and every status repeats."""
+"""The size limit for requests whose content every snapshot and every status repeats."""
 MAX_ID_LENGTH = 128
 SECONDS_AND_JOULES = (
     'duration_s',
