@@ -42,11 +42,12 @@ def _answer(
     loaded = replace(model.loaded(), memory_bytes=psutil.Process().memory_full_info().uss)
     if load.priority:
         take_priority(load.priority)  # the robot's process warns when that is not allowed
+    # The parent may move this process to the background as soon as it has the next packet.
+    pauses = BackgroundPauses(load.model.suffix != '.py' and not load.providers)
     packets.send(pickle.dumps(loaded))
     question: tuple[Values, ...] = ()
     layout: Layout | None = None
     is_bound = False
-    pauses = BackgroundPauses(load.model.suffix != '.py' and not load.providers)
     while packet := packets.recv(PACKET_BYTES):
         if packet != SAME:
             question, is_bound = questions.read(pickle.loads(packet)), False
