@@ -46,6 +46,8 @@ MODELS: dict[str, type[BaseModel]] = {
     'levels': site_entries.Level,
     'lifts': site_entries.Lift,
     'speed_limits': site_entries.SpeedLimit,
+    'areas': site_entries.Area,
+    'restrictions': site_entries.Restriction,
     'maps': site_entries.OccupancyMap,
     'zones': world_file.ZoneEntry,
     'walls': world_file.Wall,

@@ -13,6 +13,8 @@ MAX_ITEMS = {'places': 60_000, 'tasks': 100_000}
 """By the name of a top-level field."""
 MAX_EXTENT_M = 20_000.0
 """[m] across a site; a larger one has a wrong unit or a stray point."""
+MAX_CORNERS = 256
+"""Of an area's polygon."""
 ALIAS_FACTOR, MIN_ALIAS_CHARACTERS, MAX_ALIAS_CHARACTERS = 20, 1_000_000, 20_000_000
 MAX_MISTAKES = 50
 """That are listed for one file."""

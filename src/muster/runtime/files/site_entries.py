@@ -1,12 +1,19 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The entries of a world file that describe a building: levels, lifts, speed limits and maps."""
+"""The entries of a world file that describe a building: levels, lifts, rules and maps."""
 
 from __future__ import annotations
 
-from pydantic import ConfigDict, Field
+import math
+from datetime import datetime
+from typing import Literal
 
+from pydantic import ConfigDict, Field, field_validator, model_validator
+
+from muster.runtime.cron import next_cron
+from muster.runtime.files.limits import MAX_CORNERS
+from muster.runtime.files.moments import parse_time
 from muster.runtime.files.yaml_file import Strict
 from muster.runtime.files.yaml_values import Angle
 
@@ -68,6 +75,89 @@ class SpeedLimit(Strict):
     lanes: tuple[tuple[str, str], ...] = Field(min_length=1)
     directed: bool = False
     """The limit holds only from the first place of each lane to its second."""
+
+
+class Area(Strict):
+    """A polygon that robots keep out of, or cross slowly: always, until a time, or by schedule."""
+
+    model_config = ConfigDict(allow_inf_nan=False)
+
+    kind: Literal['keep_out', 'slow']
+    polygon: tuple[Point, ...] = Field(min_length=3, max_length=MAX_CORNERS)
+    """Its corners in turn."""
+    level: str = ''
+    speed: float | None = Field(default=None, ge=0.05)
+    """[m/s] in a slow area."""
+    until: str = ''
+    """The moment at which it ends for good, with its offset from UTC."""
+    cron: str = ''
+    """When it begins, each time for `duration_s`."""
+    duration_s: float | None = Field(default=None, gt=0, le=366 * 86400)
+    time_zone: str = 'UTC'
+    """Of `cron`: an IANA name."""
+
+    @field_validator('until')
+    @classmethod
+    def _is_a_moment(cls, until: str) -> str:
+        _seconds_since_1970(until)
+        return until
+
+    @model_validator(mode='after')
+    def _is_complete(self) -> Area:
+        if self.kind == 'slow' and self.speed is None:
+            raise ValueError('it is slow, but has no speed: give one in m/s')
+        if self.kind == 'keep_out' and self.speed is not None:
+            raise ValueError('it has a speed, but robots keep out: remove it, or use kind: slow')
+        if bool(self.cron) != (self.duration_s is not None):
+            raise ValueError('a schedule needs both cron and duration_s: give the other, too')
+        if self.cron:
+            next_cron(self.cron, self.time_zone, 0.0)
+        elif self.time_zone != 'UTC':
+            raise ValueError('time_zone applies only to cron: remove it, and give until an offset')
+        return self
+
+    @property
+    def ends_at(self) -> float:
+        """[s] team time of `until`; inf without one."""
+        return _seconds_since_1970(self.until)
+
+
+def _seconds_since_1970(text: str) -> float:
+    """Every robot must read the same moment, whatever its time zone and whenever it starts."""
+    if not text:
+        return math.inf
+    try:
+        moment = parse_time(text, needs_offset=True)
+    except ValueError:
+        moment = math.nan
+    if not isinstance(moment, datetime) or ':' not in text:
+        raise ValueError(
+            f'is {text[:40]!r}, but must be a date with a time and an offset, such as '
+            '2027-03-01T17:00+01:00'
+        )
+    return moment.timestamp()
+
+
+class Restriction(Strict):
+    """Lanes, lifts and stairs that only some robots may use."""
+
+    model_config = ConfigDict(allow_inf_nan=False)
+
+    lanes: tuple[tuple[str, str], ...] = ()
+    lifts: tuple[str, ...] = ()
+    stairs: tuple[str, ...] = ()
+    requires: tuple[str, ...] = ()
+    """The capabilities that a robot needs, all of them."""
+    max_width_m: float | None = Field(default=None, gt=0)
+    """Of the widest robot that may pass."""
+
+    @model_validator(mode='after')
+    def _is_complete(self) -> Restriction:
+        if not (self.lanes or self.lifts or self.stairs):
+            raise ValueError('it applies to nothing: give its lanes, lifts or stairs')
+        if not self.requires and self.max_width_m is None:
+            raise ValueError('it admits every robot: give requires, max_width_m or both')
+        return self
 
 
 class OccupancyMap(Strict):

@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterator
 from typing import Any
 
+from muster.core.floor.geometry import between, to_segment
 from muster.runtime.files.limits import MAX_EXTENT_M
 
 
@@ -18,6 +20,8 @@ def site_mistakes(world: Any) -> Iterator[str]:
     yield from _unknown_levels(world)
     yield from _lane_mistakes(world)
     yield from _lift_mistakes(world)
+    yield from _area_mistakes(world)
+    yield from _restriction_mistakes(world)
 
 
 def _too_large(world: Any) -> Iterator[str]:
@@ -51,9 +55,10 @@ def _unknown_levels(world: Any) -> Iterator[str]:
     remedy = f'levels are {", ".join(world.levels)}' if world.levels else 'add it to levels'
     if '' in world.levels:
         yield 'levels: one has an empty name; name it'
-    for name, place in world.places.items():
-        if place.level and place.level not in world.levels:
-            yield f'places.{name}.level is {place.level!r}, which is no level: {remedy}'
+    for field in ('places', 'areas'):
+        for name, entry in getattr(world, field).items():
+            if entry.level and entry.level not in world.levels:
+                yield f'{field}.{name}.level is {entry.level!r}, which is no level: {remedy}'
     for field in ('walls', 'boxes', 'stairs', 'doors', 'maps'):
         for index, entry in enumerate(getattr(world, field)):
             if entry.level and entry.level not in world.levels:
@@ -100,3 +105,47 @@ def _lift_mistakes(world: Any) -> Iterator[str]:
                     'place its level'
                 )
             served[level] = stop
+
+
+def _area_mistakes(world: Any) -> Iterator[str]:
+    x_min, y_min, x_max, y_max = world.bounds
+    for name, area in world.areas.items():
+        if not name:
+            yield 'areas: one has an empty name; name it'
+        xs, ys = zip(*area.polygon, strict=True)
+        is_outside = min(xs) > x_max or max(xs) < x_min or min(ys) > y_max or max(ys) < y_min
+        if is_outside or max(max(xs) - min(xs), max(ys) - min(ys)) > MAX_EXTENT_M:
+            yield f'areas.{name}.polygon lies outside bounds: give its corners in metres'
+        elif flaw := _polygon_flaw([complex(*corner) for corner in area.polygon]):
+            yield f'areas.{name}.polygon {flaw}'
+
+
+def _polygon_flaw(corners: list[complex]) -> str:
+    """A repeated corner, such as the first one again at the end, is no flaw."""
+    sides = [(a, b) for a, b in itertools.pairwise((*corners, corners[0])) if a != b]
+    longest = max(((corners[0], at) for at in corners), key=lambda ends: abs(ends[1] - ends[0]))
+    if all(to_segment(at, 2 * longest[0] - longest[1], longest[1]) < 1e-6 for at in corners):
+        return 'encloses no floor: give at least three corners that are not on one line'
+    for (first, one), (second, other) in itertools.combinations(enumerate(sides), 2):
+        if 1 < second - first < len(sides) - 1 and between(*one, *other) == 0.0:
+            return 'crosses itself: list its corners in the order of a walk around it'
+    return ''
+
+
+def _restriction_mistakes(world: Any) -> Iterator[str]:
+    lanes = {frozenset(ends) for ends in world.lanes} if world.restrictions else set()
+    known = {'lifts': list(world.lifts), 'stairs': [one.name for one in world.stairs]}
+    for name, restriction in world.restrictions.items():
+        if not name:
+            yield 'restrictions: one has an empty name; name it'
+        if name in world.areas:
+            yield f'restrictions.{name}: an area has the same name; rename one of them'
+        for a, b in restriction.lanes:
+            if frozenset((a, b)) not in lanes:
+                yield f'restrictions.{name}.lanes: there is no lane between {a} and {b}; add it'
+        for field, names in known.items():
+            for unknown in (one for one in getattr(restriction, field) if one not in names):
+                yield (
+                    f'restrictions.{name}.{field} names {unknown!r}, which is not in {field}; '
+                    f'there are: {", ".join(names) or "none"}'
+                )

@@ -20,8 +20,15 @@ from muster.core.site.rules import LiftShaft, SiteRules
 from muster.core.site.zones import Narrows, Zones
 from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.floor import floor_of
+from muster.runtime.files.site_entries import (
+    Area,
+    Level,
+    Lift,
+    OccupancyMap,
+    Restriction,
+    SpeedLimit,
+)
 from muster.runtime.files.site_entries import Box as Box
-from muster.runtime.files.site_entries import Level, Lift, OccupancyMap, SpeedLimit
 from muster.runtime.files.site_entries import Point as Point
 from muster.runtime.files.site_entries import Wall as Wall
 from muster.runtime.files.site_validation import site_mistakes
@@ -240,6 +247,10 @@ class World(Strict):
     one_way: tuple[tuple[str, str], ...] = ()
     """Lanes that lead only from their first place to their second; `lanes` may omit them."""
     speed_limits: tuple[SpeedLimit, ...] = ()
+    areas: dict[str, Area] = Field(default_factory=dict)
+    """Keep-out and slow areas, by name."""
+    restrictions: dict[str, Restriction] = Field(default_factory=dict)
+    """By name."""
     maps: tuple[OccupancyMap, ...] = ()
     planning_speed: float = Field(default=0.55, gt=0, allow_inf_nan=False)
     """[m/s] by which routes weigh speed limits and lifts against distance. A team replaces it
