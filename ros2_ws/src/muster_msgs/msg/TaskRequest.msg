@@ -31,6 +31,8 @@ uint8 EVACUATE=26             # robots leave their work and go to the marked pla
 uint8 END_EVACUATION=27       # robots work again
 uint8 ACKNOWLEDGE=28          # an operator has seen the alert of robot whose code is task_id
 uint8 NOTE_DELIVERY=29        # for the API's servers: task_id is a webhook's progress, as JSON
+uint8 ANSWER_HELP=30          # answer the request for help of robot. See docs/operations.md
+uint8 APPLY_SITE=31           # switch to the world file that task_id describes, as JSON. See docs/sites.md
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
 uint8 operation               # one of the constants
