@@ -25,6 +25,7 @@ from muster.execution.itinerary import Itinerary, ItineraryReader
 from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import RouteObstacles
+from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 STOPS_S = 1.0
@@ -42,7 +43,13 @@ NARROW_M = 1.0
 class FloorGuard:
     """Of one body. Call `begin_step`, `steer` and `limit` once in each step, in that order."""
 
-    def __init__(self, config: FloorConfig, zones: Zones, permit: GrantFloor | None) -> None:
+    def __init__(
+        self,
+        config: FloorConfig,
+        zones: Zones,
+        permit: GrantFloor | None,
+        rules: RuleKeeper | None = None,
+    ) -> None:
         self.request: FloorRequest | None = None
         """For the coordinator. Replaced as a whole, so any thread may read it."""
         self.is_led = False
@@ -52,6 +59,7 @@ class FloorGuard:
         self.held: HeldFloor | None = None
         self._config = config
         self._zones = zones
+        self._rules = rules
         self._reader = ItineraryReader(zones)
         self._permit = permit
         self._number = permit.grant.number if permit and permit.grant else 0
@@ -110,7 +118,7 @@ class FloorGuard:
             return step if met is None else replace(step, obstacle=step.obstacle or met)
         if before and goals != before[-len(goals) :] and not held.is_wide:
             held.shorten(self._config.stopping_m(view.top_speed))
-        if self._leads_into_awaited_zone(zone[0]):
+        if self._cannot_follow(zone[0]):
             return replace(step, command=STANDING)
         if held.is_wide:
             ahead = geometry.prefix(self._itinerary.path, NARROW_M)
@@ -158,7 +166,7 @@ class FloorGuard:
             self._walked_at = now
         path = self._path(view, wish)
         is_shut_in = zone[1] != zone[0] and bool(self._zones.at(here))
-        must_narrow = self.is_led and (held.is_wide or self._leads_into_awaited_zone(zone[0]))
+        must_narrow = self.is_led and (held.is_wide or self._cannot_follow(zone[0]))
         if wish != STANDING or self.holds_skill or not path:
             self._wished_at = now
         is_pausing = now - self._wished_at > STOPS_S  # for a zone, a door or a reason of its own
@@ -189,6 +197,7 @@ class FloorGuard:
             senses_others=view.senses_others,
             obstacles=self._obstacles.points(view, self.is_led, now),
             shut_in=zone[1] if is_shut_in else '',
+            rules=self._rules.packed if self._rules is not None else b'',
         )
         if not (self.is_waiting and spec is not None):
             return step if share == 1.0 else replace(step, command=self._command)
@@ -198,10 +207,13 @@ class FloorGuard:
         activity = step.activity if is_said else f'waiting for floor from {awaited}'
         return replace(step, command=self._command, activity=activity)
 
-    def _leads_into_awaited_zone(self, own_zone: str) -> bool:
-        """Whether the floor enters a zone that the body queues for. The body could not follow it
-        to its end, so it would never reach a route that goes on from there."""
-        if not self._itinerary.waits or self.held is None:
+    def _cannot_follow(self, own_zone: str) -> bool:
+        """Whether the floor enters a zone that the body queues for, or an area that has begun. The
+        body could not follow it to its end, so it would never reach a route that goes on."""
+        assert self.held is not None
+        if self._rules is not None and not self.held.is_wide and self._rules.bars(self.held.line):
+            return True
+        if not self._itinerary.waits:
             return False
         line = [Pose2D(at.real, at.imag, 0.0, self.held.level) for at in self.held.line]
         return bool(self._zones.ahead(line, math.inf, besides=own_zone)[0])

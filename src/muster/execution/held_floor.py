@@ -26,6 +26,16 @@ SHARES = (1.0, 0.85, 0.7, 0.55, 0.4, 0.25)
 """Of a command's speed, tried in turn."""
 
 
+def stopping_point(config: FloorConfig, here: Pose2D, command: Twist2D) -> complex:
+    """Where a body comes to rest if a command is its last."""
+    velocity = complex(command.vx, command.vy)
+    if not velocity:
+        return complex(here.x, here.y)
+    turn = command.wz * config.reaction_s / 2
+    heading = velocity / abs(velocity) * cmath.rect(1.0, here.yaw + turn)
+    return complex(here.x, here.y) + heading * config.stopping_m(abs(velocity))
+
+
 class HeldFloor:
     """A line that begins at the body, and the room around it."""
 
@@ -102,12 +112,7 @@ class HeldFloor:
 
     def stops_at(self, here: Pose2D, command: Twist2D) -> complex:
         """Where the body comes to rest if a command is its last."""
-        velocity = complex(command.vx, command.vy)
-        if not velocity:
-            return complex(here.x, here.y)
-        turn = command.wz * self._config.reaction_s / 2
-        heading = velocity / abs(velocity) * cmath.rect(1.0, here.yaw + turn)
-        return complex(here.x, here.y) + heading * self._config.stopping_m(abs(velocity))
+        return stopping_point(self._config, here, command)
 
     def allowed_share(self, here: Pose2D, command: Twist2D) -> float:
         """The share of a command's speed from which the body can still stop on its floor.

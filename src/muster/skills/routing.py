@@ -9,6 +9,8 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 
+from msgspec import structs
+
 from muster.core.site.rules import Penalty, RouteConditions, lane
 from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
@@ -58,11 +60,9 @@ class Router:
         return Router(self._world, doors)
 
     def heed(self, conditions: RouteConditions) -> None:
-        """Honour these closed and blocked lanes from now on."""
+        """Honour these closed and blocked lanes, areas and restrictions from now on."""
         closed = conditions.closed | self._behind_doors
-        self._roadmap.set_conditions(
-            RouteConditions(closed, conditions.blockers, conditions.delays)
-        )
+        self._roadmap.set_conditions(structs.replace(conditions, closed=closed))
 
     def floor_at(self, pose: Pose2D) -> Floor:
         """Of the pose's level."""
@@ -118,6 +118,7 @@ class Router:
                 penalties.append(Penalty(middle, ends, metres))
         route = roadmap.variant(penalties).route(start, goal)
         is_open_floor = not self._world.lanes and gap(start, goal) <= self._world.access_m
+        is_open_floor = is_open_floor and roadmap.allows(start, goal) and not roadmap.forbids(goal)
         if not route and is_open_floor and self._solid.is_clear(start, goal, 0.0):
             return (goal,)
         # A robot that was pushed off the roadmap, or must stand off it, walks there in a line.
@@ -126,7 +127,7 @@ class Router:
 
     def can_cut(self, here: Pose2D, corner: Pose2D, beyond: Pose2D) -> bool:
         """Whether the straight line past a corner is free, and enters no other zone."""
-        if not self.floor_at(here).is_clear(here, beyond):
+        if not (self.floor_at(here).is_clear(here, beyond) and self._roadmap.allows(here, beyond)):
             return False
         entered = self._first_zone(here, beyond)
         return not entered or entered == self._first_zone(here, corner, beyond)

@@ -26,8 +26,11 @@ from muster.core.allocation.messages import Bid, RobotModel, in_cents
 from muster.core.allocation.priority import interrupted, may_interrupt, with_room
 from muster.core.allocation.search import Quote, quotes
 from muster.core.allocation.tables import LATEST
+from muster.core.site.local_rules import in_words
 from muster.core.types import TaskId, TaskSpec
 
+BARRED = 'its way is barred by '
+"""Begins the refusal of a robot to which areas or restrictions leave no way."""
 REFUSALS: dict[Reason, str] = {
     Reason.INELIGIBLE: 'may not do it',
     Reason.UNREACHABLE: 'there is no way to it on the roadmap',
@@ -128,7 +131,12 @@ def shortcomings(team: TeamProfile, me: RobotModel, lot: Work) -> list[str]:
     """What keeps the robot from each role; empty words where nothing does."""
     if any(team.roadmap.pose_of(stop) is None for stop in lot.spec.stops):
         return ['it goes to a place that the roadmap does not have']
-    return [shortcoming(team, me, lot.spec, role) for role in range(lot.size)]
+    lacks = [shortcoming(team, me, lot.spec, role) for role in range(lot.size)]
+    if team.roadmap.rules.local and not all(lacks):
+        stops = filter(None, map(team.roadmap.pose_of, lot.spec.stops))
+        if rules := team.roadmap_for(me).rules_against((me.outlook.pose, *stops)):
+            return [words or f'{BARRED}{in_words(rules)}' for words in lacks]
+    return lacks
 
 
 def without_the_lost(stated: Formulation, robot: int = 0) -> tuple[int, ...]:

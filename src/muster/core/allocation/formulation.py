@@ -11,7 +11,7 @@ task for k robots becomes k slots of one group, one for each role.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from operator import attrgetter
@@ -21,6 +21,7 @@ import numpy as np
 
 from muster.core.allocation.capabilities import in_words, shortfall
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
+from muster.core.allocation.detours import detours
 from muster.core.allocation.messages import RobotModel
 from muster.core.allocation.mission_profile import kinds_of, missing_skill, skill_of
 from muster.core.allocation.outline import Outlines
@@ -56,6 +57,22 @@ class TeamProfile:
     """Whether robots walk there before it is time to begin, and wait."""
     learned: Callable[[], Corrections] = lambda: STATED
     """Gives what the team has learned by now."""
+    radius_m: float = 0.25
+    """Of robots that state no width."""
+
+    def roadmap_of(self, has: RobotProfile, lost: Collection[str] = ()) -> Roadmap:
+        """The roadmap with the restrictions that refuse a robot which has lost some capabilities;
+        `roadmap` itself if it has them already."""
+        book, rules = self.roadmap.rules.local, self.roadmap.conditions.rules
+        if not book.restrictions:
+            return self.roadmap
+        capabilities = set(has.capabilities).difference(lost)
+        names = rules.names | book.refusing(capabilities, has.quantities, self.radius_m)
+        return self.roadmap.with_rules(msgspec.structs.replace(rules, names=names))
+
+    def roadmap_for(self, model: RobotModel) -> Roadmap:
+        """`roadmap_of` a robot in its present mode."""
+        return self.roadmap_of(self.robots[model.robot], model.report.lost_capabilities)
 
     def motion_of(self, robot: RobotId) -> MotionProfile:
         """How one robot moves, and what it costs it."""
@@ -244,6 +261,13 @@ def formulate(
     holder = fields['holder'].astype(np.int64)  # type: ignore[attr-defined]
     private, eligible = _of_pairs(team, robots, works, slots, holder, now)
     eligible[:, (np.asarray(fields.pop('is_known')) == 0.0) & (holder < 0)] = False
+    if team.roadmap.rules.local.restrictions:
+        roadmaps, starts = list(map(team.roadmap_for, robots)), [x.outlook.pose for x in robots]
+        specs = [works[task_id].spec for task_id, _ in slots]
+        detour_m = detours(team.roadmap, roadmaps, starts, specs)
+        eligible &= np.isfinite(detour_m) | (holder == np.arange(len(robots))[:, None])
+        detour_s = np.nan_to_num(detour_m, posinf=0.0) / np.asarray(fields['speed'])[:, None]
+        private += team.auction.weight_sum * detour_s
     fields['private'], fields['eligible'] = private, eligible
     auction = team.auction
     problem = make_problem(

@@ -323,8 +323,8 @@ def _is_news(report: FloorReport, sent: FloorReport) -> bool:
     new, old = report.request, sent.request
     return (
         report.can_make_room != sent.can_make_room
-        or (new.number, new.goals, new.zone, new.waits)
-        != (old.number, old.goals, old.zone, old.waits)
+        or (new.number, new.goals, new.zone, new.waits, new.rules)
+        != (old.number, old.goals, old.zone, old.waits, old.rules)
         or new.needs_floor > old.needs_floor
         or new.held.room_cm != old.held.room_cm
     )

@@ -121,7 +121,12 @@ class TrafficController:
         # A robot that queues returns floor which enters the zone, and needs another route.
         held = request.held.line
         has_refused = request.waits and len(held) == 1 and held[0] != before.held.line[-1]
-        if request.obstacles != before.obstacles or has_lost_zone or has_refused:
+        if request.rules and len(held) == 1 and request.held != before.held:
+            # Likewise, it returns floor that it was granted before a rule came into force.
+            allows, plan = self.dispatcher.rules.allows, self._table.plans[robot]
+            has_refused |= not all(allows(request, step.a, step.b) for step in plan)
+        is_hindered = (request.obstacles, request.rules) != (before.obstacles, before.rules)
+        if is_hindered or has_lost_zone or has_refused:
             self.dispatcher.drop_plan(walker)
 
     def forget(self, robot: RobotId) -> None:
@@ -342,8 +347,8 @@ class TrafficController:
     # Grants
 
     def _choose_who_steers(self, walker: Walker, now: float) -> None:
-        """A skill steers as long as its whole path is clear of all other robots and their
-        routes."""
+        """A skill steers as long as its whole path is clear of all other robots, of their
+        routes, and of the floor that a rule forbids to it."""
         if walker.can_make_room:
             walker.is_led = True
         elif walker.request.is_working or not walker.goals or now < walker.must_steer_until:
@@ -351,6 +356,8 @@ class TrafficController:
         elif now >= walker.checks_at or (walker.request.needs_floor and not walker.is_led):
             walker.checks_at = now + (CHECK_S if walker.is_led else OWN_GRANT_S)
             met = self._met_on_path(walker)
+            if met is None and self.dispatcher.rules.is_near(walker.request, walker.path, WIDE_M):
+                met = walker
             if met is None:
                 if walker.is_led:
                     self.dispatcher.drop_plan(walker)

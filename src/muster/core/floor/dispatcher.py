@@ -13,6 +13,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 
 import numpy as np
 
@@ -20,6 +21,8 @@ from muster.core.floor.config import TRACK_M
 from muster.core.floor.geometry import Floats, Segment, is_near, segments
 from muster.core.floor.graph import ANY_ZONE, NEVER_S, ON_LANE_S, FloorGraph
 from muster.core.floor.long_waits import PULL, waiting_query, with_waits_beside_lanes
+from muster.core.floor.messages import FloorRequest
+from muster.core.floor.rule_costs import RuleCosts
 from muster.core.floor.search import MOST_VISITS, Query, Search
 from muster.core.floor.timetable import Step, Timetable
 from muster.core.floor.walker import Walker
@@ -69,8 +72,9 @@ class Dispatcher:
         self.visits = 0
         """The effort of all searches so far."""
         self._graph, self._table, self._walkers = graph, table, walkers
+        self.rules = RuleCosts(graph)
         self._conditions = RouteConditions()
-        self._metres: dict[tuple[str, float], Floats] = {}
+        self._metres: dict[tuple[str, float, bytes], Floats] = {}
         self._timed_at = self._now = -math.inf
 
     def heed(self, conditions: RouteConditions) -> None:
@@ -99,6 +103,9 @@ class Dispatcher:
             self._drop_needless(walker)
         while name := next(self._table.stranded(), ''):
             self._mend(self._walkers[name], may_search=self.visits < budget)
+        for walker in self._walkers.values():
+            if walker.request.rules and self.visits < budget:
+                self._leave_forbidden_floor(walker)
         led = [one for one in self._walkers.values() if one.goals and one.can_be_led]
         served = {walker: self.serves_goals(walker) for walker in led}
         due = [one for one in led if now >= one.plans_at]
@@ -328,6 +335,20 @@ class Dispatcher:
 
     # Making room
 
+    def _leave_forbidden_floor(self, walker: Walker) -> None:
+        """Send an idle robot out of an area that has begun around it."""
+        if not (walker.can_make_room and walker.can_be_led) or self._now < walker.plans_at:
+            return
+        walker.plans_at, end = self._now + REVIEW_S, self._table.plans[walker.name][-1].b
+        if not self.rules.is_near(walker.request, [end], -TRACK_M / 2):
+            return
+        self._retime(walker.name)
+        if self._step_aside(walker, ()):
+            walker.fails_since = math.inf
+        else:
+            walker.fails_since = min(walker.fails_since, self._now)
+            self._clear_lanes(walker, ())
+
     def _is_movable(self, walker: Walker) -> bool:
         """Whether the end of its plan is where it merely waits."""
         end = self._table.plans[walker.name][-1]
@@ -386,7 +407,7 @@ class Dispatcher:
         query = replace(self._rest_query(walker, kept), rest_s=cost)
         steps = self._search(query)
         if steps is None and walker.can_make_room:  # its errand will queue for the zone
-            steps = self._search(replace(query, metres=self._arc_metres(ANY_ZONE, query.speed)))
+            steps = self._search(replace(query, metres=self._arc_metres(ANY_ZONE, walker.request)))
         if steps is not None:
             self._table.replace(walker.name, kept, steps)
             walker.makes_room = walker.can_make_room
@@ -432,7 +453,7 @@ class Dispatcher:
         """The search for a spot to stay on, from the end of some steps or of the held ones."""
         graph, request = self._graph, walker.request
         last = self._table.plans[walker.name][(kept or self._table.held(walker.name)) - 1]
-        metres = self._arc_metres(request.zone, request.speed)
+        metres = self._arc_metres(request.zone, request)
         obstacles = graph.line(request.obstacles) if request.obstacles else []
         if obstacles:
             metres = metres.copy()
@@ -452,6 +473,8 @@ class Dispatcher:
             rest_s,
             graph.to_rest_s,
             obstacles=obstacles,
+            forbidden=self.rules.spots(request.rules),
+            allows=partial(self.rules.allows, request),
         )
 
     def _query(self, walker: Walker) -> Query | None:
@@ -499,15 +522,17 @@ class Dispatcher:
                 fixed.append(plan[-1])
         return fixed
 
-    def _arc_metres(self, zone: str, speed: float) -> Floats:
-        if (zone, speed) not in self._metres:
+    def _arc_metres(self, zone: str, request: FloorRequest) -> Floats:
+        speed, rules = request.speed, request.rules
+        if (zone, speed, rules) not in self._metres:
             if len(self._metres) > 64:
                 self._metres.clear()
             metres = self._graph.metres(self._conditions.closed, zone, speed)
             for blocker in self._conditions.blockers:
                 metres[self._graph.arcs_meeting(self._graph.point(blocker.at))] += BLOCKER_M
-            self._metres[zone, speed] = metres
-        return self._metres[zone, speed]
+            self.rules.add_to(metres, rules, speed)
+            self._metres[zone, speed, rules] = metres
+        return self._metres[zone, speed, rules]
 
     def _to(self, goal: complex, query: Query) -> list[float]:
         """The metres from every spot to a goal."""

@@ -93,7 +93,8 @@ class FloorGraph:
         self._levels = sorted({at.level for at in poses.values()})
         ys = [at.y for at in poses.values()] or [0.0]
         self._level_gap = 1j * round(max(ys) - min(ys) + 1e4)
-        self._lanes = sorted(roadmap.lanes)
+        self.lanes = sorted(roadmap.lanes)
+        self.rulebook = roadmap.rules.local
         self.spots: list[complex] = []
         self._ends: list[tuple[int, int]] = []
         self._follows: list[tuple[int, int, float]] = []
@@ -101,8 +102,11 @@ class FloorGraph:
         self._lane_m: list[float] = []
         """From each spot to the nearest lane."""
         self._zone_moves: dict[str, list[int]] = {}
+        self._spots_by_level: dict[str, range] = {}
         for level in self._levels:
+            first = len(self.spots)
             self._lay_level(level, {name: at for name, at in poses.items() if at.level == level})
+            self._spots_by_level[level] = range(first, len(self.spots))
         self.moves = len(self._ends)
         self.spot_at = {point: number for number, point in enumerate(self.spots)}
         points = np.array(self.spots, dtype=np.complex128)
@@ -149,6 +153,16 @@ class FloorGraph:
         at = self.strip(level, [point], 0.0).line[0]
         return Pose2D(at.real, at.imag, 0.0, level)
 
+    def local(self, level: str, line: Iterable[complex]) -> tuple[str, list[complex]]:
+        """The full name of a level, and points of the graph's plane in the map frame."""
+        shift = self._shift(level)
+        return level or self._roadmap.rules.first_level, [point - shift for point in line]
+
+    def spots_on(self, level: str) -> tuple[Ints, Points]:
+        """The numbers of the spots of a level, and their points in the map frame."""
+        numbers = np.array(self._spots_by_level.get(level, ()), dtype=np.intp)
+        return numbers, self._a[self.moves + numbers] - self._shift(level)
+
     def other_cabins(self, line: list[complex]) -> list[complex]:
         """A body in a lift occupies its cabin on every level: the points of those on others."""
         for cabins, half_m in self._cabins.values():
@@ -188,7 +202,7 @@ class FloorGraph:
         metres = np.repeat(np.maximum(lengths, 0.01), 2)
         is_ruled = closed or rules.one_way or rules.speed_limits
         for move, number, cosine in self._follows if is_ruled else ():
-            ends = self._lanes[number]
+            ends = self.lanes[number]
             for arc, along in ((2 * move, cosine), (2 * move + 1, -cosine)):
                 way = ends if along > 0 else ends[::-1]
                 if ends in closed or (abs(along) > 0.05 and way[::-1] in rules.one_way):
@@ -291,6 +305,16 @@ class FloorGraph:
         """By arc, the spot that it leaves and the spot that it leads to."""
         return self._tails, self._heads
 
+    @cached_property
+    def arcs_by_lane(self) -> tuple[Ints, Ints, tuple[Points, Points]]:
+        """One row for each arc and each lane whose rules it obeys: the arc, the number of the
+        lane, and the ends of the lane in the map frame."""
+        moves, lanes = np.array([x[:2] for x in self._follows], dtype=np.intp).reshape(-1, 2).T
+        places = (self._roadmap.places[name] for ends in self.lanes for name in ends)
+        ends = np.array([complex(at.x, at.y) for at in places], dtype=np.complex128).reshape(-1, 2)
+        lanes = np.tile(lanes, 2)
+        return np.concatenate((2 * moves, 2 * moves + 1)), lanes, (ends[lanes, 0], ends[lanes, 1])
+
     def zone_spots(self, zone: str) -> set[int]:
         """The spots at the ends of the moves that touch a zone."""
         return {spot for move in self._zone_moves.get(zone, ()) for spot in self._ends[move]}
@@ -314,8 +338,8 @@ class FloorGraph:
 
     def _lay_level(self, level: str, poses: dict[str, Pose2D]) -> None:
         numbers = {name: number for number, name in enumerate(poses)}
-        own = [n for n, (a, b) in enumerate(self._lanes) if a in numbers and b in numbers]
-        lanes = [(numbers[a], numbers[b]) for a, b in map(self._lanes.__getitem__, own)]
+        own = [n for n, (a, b) in enumerate(self.lanes) if a in numbers and b in numbers]
+        lanes = [(numbers[a], numbers[b]) for a, b in map(self.lanes.__getitem__, own)]
         pieces = LanePieces.of([complex(at.x, at.y) for at in poses.values()], lanes)
         points, first, first_move = pieces.points, len(self.spots), len(self._ends)
         ends = [(a, b) for a, b in pieces.ends.tolist()]

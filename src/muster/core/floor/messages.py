@@ -88,6 +88,8 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     """Points that it cannot get past."""
     shut_in: str = ''
     """A zone that it is in and does not hold. It stands until it gets that zone."""
+    rules: Annotated[bytes, msgspec.Meta(max_length=4096)] = b''
+    """The areas and restrictions that apply to it, as `Rulebook.packed` gives them."""
 
 
 class FloorReport(msgspec.Struct, frozen=True, array_like=True):

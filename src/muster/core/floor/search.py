@@ -60,6 +60,10 @@ class Query:
     """Points to keep away from. `metres` already excludes the arcs that pass them."""
     ends_at_goal: bool = False
     """The plan ends at the last goal, unless another robot is to pass there after the stay."""
+    forbidden: Container[int] = ()
+    """Spots at which the plan may not end."""
+    allows: Callable[[complex, complex], bool] = lambda a, b: True
+    """Whether the site's rules allow a walk off the graph. For arcs, `metres` says so."""
 
 
 class _Windows(NamedTuple):
@@ -210,7 +214,7 @@ class Search:
         return GREED * query.to_goals[stage][spot] / query.speed + self._later[stage]
 
     def _rest_s(self, state: _State) -> float:
-        if state.must_leave < math.inf:
+        if state.must_leave < math.inf or state.spot in self._query.forbidden:
             return math.inf
         return self._query.rest_s(state.spot) + self._at_spot(state.spot).toll_s
 
@@ -287,10 +291,12 @@ class Search:
         number = -1 - len(self._extra)
         self._extra[number], self._extra_arcs[number] = point, []
         for spot in self._graph.links(point, self._query.level):
-            heading = (self._graph.spots[spot] - point) / abs(self._graph.spots[spot] - point)
-            if not any(meets(point, self._graph.spots[spot], at) for at in self._query.obstacles):
+            there, query = self._graph.spots[spot], self._query
+            heading = (there - point) / abs(there - point)
+            is_free = not any(meets(point, there, at) for at in query.obstacles)
+            if is_free and query.allows(point, there):
                 self._extra_arcs[number].append(Arc(spot, -1, -1, heading))
-            if not is_start:
+            if not is_start and query.allows(there, point):
                 self._extra_arcs.setdefault(spot, []).append(Arc(number, -1, -1, -heading))
         return number
 

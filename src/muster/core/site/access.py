@@ -5,18 +5,20 @@
 
 A pose joins at the nearest lanes that no wall hides from it, anywhere along them. From there it
 may go to either end of the lane that the lane's direction allows. A robot on a closed lane leaves
-by the nearer end; one that faces a blocker may back out against the direction.
+by the nearer end; one that faces a blocker may back out against the direction. Areas and
+restrictions apply exactly where they are, so the rest of a lane stays in use.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
 import numpy as np
 
 from muster.core.site.graph import SAME_M, LaneGraph, Projection
+from muster.core.site.local_rules import Obeyed
 from muster.core.site.rules import IsClear, Penalty, RouteConditions, lane
 from muster.core.types import Pose2D
 
@@ -33,6 +35,8 @@ BLOCKED_M = float(2**20)
 BESIDE_GOAL_M = 1.0
 """[m] from a goal within which a blocker does not count: it may be why the robot goes there."""
 CACHED_POSES = 4096
+CORNER_M = 0.35
+"""[m] of clearance without which a route does not cut the corner between a pose and its lane."""
 
 
 class Link(NamedTuple):
@@ -66,7 +70,11 @@ class Access:
         self._graph = graph
         self._access_m = access_m
         self._is_clear = is_clear
-        self._closed = {graph.segment_of[one] for one in conditions.closed}
+        in_force = conditions.rules
+        rules = graph.rules.local.named(in_force.names)
+        self.obeyed = Obeyed(rules, in_force.body_m, graph.rules.speed)
+        closed = conditions.closed.union(*(rule.lanes for rule in rules))
+        self._closed = {graph.segment_of[one] for one in closed if one in graph.segment_of}
         self.factors = graph.factors.copy() if conditions.delays else graph.factors
         """As `LaneGraph.factors`, with each delay spread over its lane."""
         for delay in conditions.delays:
@@ -74,6 +82,14 @@ class Access:
             if segment is not None:
                 towards = int(delay.start < delay.end)
                 self.factors[segment, towards] += delay.metres / graph.lengths[segment]
+        self.lane_factors = sum(
+            (graph.rule_factors(x, in_force.body_m) for x in rules), self.factors
+        )
+        """As `factors`, with the areas and restrictions, for walks along whole lanes."""
+        stops = (name for lift in graph.rules.lifts.values() for name in lift.stops if rules)
+        cabins = map(graph.numbers.__getitem__, stops)
+        self.cabins = frozenset(n for n in cabins if self.forbids(graph.poses[n]))
+        """The places to which no lift ride may lead."""
         self._tolls: dict[int, list[tuple[Projection, float]]] = {}
         """By segment: where passing costs extra, and how much."""
         blocked = (
@@ -94,6 +110,17 @@ class Access:
         }
         return tolls | dict.fromkeys(self._closed, math.inf)
 
+    def forbids(self, goal: Pose2D) -> bool:
+        """Whether a rule forbids a robot to go to a pose."""
+        level = self._graph.level_of(goal)
+        return bool(self.obeyed and self.obeyed.near(level, [complex(goal.x, goal.y)]))
+
+    def rules_m(self, *way: Pose2D) -> float:
+        """[m] that the rules add to a walk through poses of one level; inf if one forbids it."""
+        if not self.obeyed:
+            return 0.0
+        return self.obeyed.extra_m(self._graph.level_of(way[0]), [complex(x.x, x.y) for x in way])
+
     def spots(self, pose: Pose2D) -> list[Projection]:
         """Where a pose joins, nearest first; none for a pose that is off the roadmap."""
         key = self._graph.key(pose)
@@ -112,7 +139,8 @@ class Access:
             return [Link(place, 0.0)]
         if (key, is_start) not in self._links:
             best: dict[int, Link] = {}
-            for link in self._find_links(pose, is_start):
+            found = self._find_links(pose, is_start)
+            for link in self._within_rules(found, pose, is_start) if self.obeyed else found:
                 if link.place not in best or link.cost < best[link.place].cost:
                     best[link.place] = link
             self._links[key, is_start] = list(best.values())
@@ -130,7 +158,8 @@ class Access:
             return best
         is_off_lane = max(here[0].offset, there[0].offset) > ON_LANE_M
         is_shortcut = is_off_lane and gap <= self._access_m and self._is_clear(start, goal, 0.4)
-        if is_shortcut and not any(map(self._is_restricted, (*here, *there))):
+        rules_m = self.rules_m(start, goal)
+        if is_shortcut and not (rules_m or any(map(self._is_restricted, (*here, *there)))):
             return gap, ()
         for a, b in ((a, b) for a in here for b in there if a.segment == b.segment):
             walked = abs(b.along - a.along)
@@ -142,11 +171,11 @@ class Access:
                 factor = 1.0
             cost = self._toll(a.segment, a.along, b.along, goal)
             is_open_floor = a.segment >= len(graph.lanes)
-            if (is_shortcut or is_open_floor or not is_off_lane) and self._is_clear(
-                start, goal, 0.2
-            ):
-                option = (cost + gap * factor, tuple[Pose2D, ...]())
+            is_straight = (is_shortcut or is_open_floor or not is_off_lane) and rules_m < math.inf
+            if is_straight and self._is_clear(start, goal, 0.2):
+                option = (cost + gap * factor + rules_m, tuple[Pose2D, ...]())
             else:
+                cost += self.rules_m(start, a.foot, b.foot, goal)
                 option = (cost + a.offset + walked * factor + b.offset, (a.foot, b.foot))
             best = option if option[0] < best[0] else best
         return best
@@ -194,6 +223,21 @@ class Access:
                 metres = straight * factor if is_straight else spot.offset + walked * factor
                 yield Link(place, metres + tolls[side], spot.foot, is_straight)
 
+    def _within_rules(self, links: Iterable[Link], pose: Pose2D, is_start: bool) -> Iterator[Link]:
+        """The links that the rules allow, straight or by their foot, at their cost."""
+        order = 1 if is_start else -1
+        for link in links:
+            place = self._graph.poses[link.place]
+            straight_m = self.rules_m(*(pose, place)[::order])
+            by_foot_m = self.rules_m(*(pose, link.foot or pose, place)[::order])
+            may_cut = straight_m < math.inf and (link.is_straight or math.isinf(by_foot_m))
+            if not (straight_m or by_foot_m):
+                yield link
+            elif may_cut and self._is_clear(pose, place, CORNER_M):
+                yield link._replace(cost=link.cost + straight_m, is_straight=True)
+            elif by_foot_m < math.inf:
+                yield link._replace(cost=link.cost + by_foot_m, is_straight=False)
+
     def _find_spots(self, pose: Pose2D) -> list[Projection]:
         near = self._graph.near(pose, min(ON_LANE_M, self._access_m))
         if near:
@@ -220,7 +264,10 @@ class Access:
                 len(others) >= MOST_LANES or spot.offset > others[0].offset + ON_LANE_M
             ):
                 continue
-            if seen_from is None or self._is_clear(seen_from, spot.foot, margin):
+            if seen_from is None or (
+                self._is_clear(seen_from, spot.foot, margin)
+                and self.rules_m(seen_from, spot.foot) < math.inf
+            ):
                 others.append(spot)
                 chosen.append(spot)
         return chosen

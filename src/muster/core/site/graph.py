@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import NamedTuple
 
 import numpy as np
 import scipy
 from numpy.typing import NDArray
 
+from muster.core.site.local_rules import Rule
 from muster.core.site.rules import Lane, SiteRules, lane
 from muster.core.types import Pose2D
 
@@ -74,6 +75,7 @@ class LaneGraph:
         self.factors = self._factors()
         """(segments, 2) cost per metre towards the first place and the second; inf: forbidden."""
         self._rides = self._lift_rides()
+        self._rule_factors: dict[tuple[Rule, float], Floats] = {}
         self.islands: Ints = self._components('weak')
         """(places,) equal where lanes and lifts join places, whatever their direction."""
         self.circuits: Ints = self._components('strong')
@@ -95,20 +97,39 @@ class LaneGraph:
         return math.sqrt(dx * dx + dy * dy)
 
     def arcs(
-        self, extra: Mapping[int, float], factors: Floats | None = None
+        self,
+        extra: Mapping[int, float],
+        factors: Floats | None = None,
+        cabins: Collection[int] = (),
     ) -> scipy.sparse.csr_array:
-        """(places, places) costs [m], with some added by segment; inf removes a lane."""
+        """(places, places) costs [m], with some added by segment; inf removes a lane. No lift ride
+        ends at one of `cabins`."""
         count = len(self.lanes)
         costs = self.lengths[:count, None] * (self.factors if factors is None else factors)[:count]
         for segment, metres in extra.items():
             costs[segment] += metres
         ride_from, ride_to, ride_costs = self._rides
+        if cabins:
+            ride_costs = np.where(np.isin(ride_to, list(cabins)), math.inf, ride_costs)
         tails = np.concatenate((self.ends[:count, ::-1].ravel(), ride_from))
         heads = np.concatenate((self.ends[:count].ravel(), ride_to))
         data = np.concatenate((costs.ravel(), ride_costs))
         usable = np.isfinite(data)
         shape = (len(self.names), len(self.names))
         return scipy.sparse.csr_array((data[usable], (tails[usable], heads[usable])), shape=shape)
+
+    def rule_factors(self, rule: Rule, body_m: float) -> Floats:
+        """(segments, 2) what a rule adds to `factors`."""
+        if (rule, body_m) not in self._rule_factors:
+            extra = np.zeros_like(self.factors)
+            x, y, dx, dy, _ = self._segments.T
+            for level in rule.regions.keys() & self._levels.keys():
+                own = self._level == self._levels[level]
+                a, b = (x + 1j * y)[own], (x + dx + 1j * (y + dy))[own]
+                extra[own, 0] = rule.extra_m(level, b, a, body_m, self.rules.speed)
+                extra[own, 1] = rule.extra_m(level, a, b, body_m, self.rules.speed)
+            self._rule_factors[rule, body_m] = extra / self.lengths[:, None]
+        return self._rule_factors[rule, body_m]
 
     def near(self, pose: Pose2D, reach_m: float) -> list[Projection]:
         """Projections on the segments of the pose's level within reach, nearest first."""

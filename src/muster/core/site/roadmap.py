@@ -6,7 +6,8 @@
 Distances are what bids are made of, so they must be cheap, and the same to the last bit on every
 robot, whatever it has seen before. They are in metres at full speed: a slow lane or a lift ride
 counts as the distance that a robot would walk in the same time. A closed lane is never used. A
-lane with a blocker is used only when no other route exists, however long that one is.
+lane with a blocker is used only when no other route exists, however long that one is. Areas and
+restrictions apply as far as the conditions name them.
 """
 
 from __future__ import annotations
@@ -18,8 +19,9 @@ from collections.abc import Iterable, Mapping, Sequence
 import msgspec
 import numpy as np
 
-from muster.core.site.access import BLOCKED_M, ON_LANE_M, Access, Link
+from muster.core.site.access import BLOCKED_M, CORNER_M, ON_LANE_M, Access, Link
 from muster.core.site.graph import SAME_M, Floats, LaneGraph
+from muster.core.site.local_rules import InForce, Rule
 from muster.core.site.rules import IsClear, Lane, Penalty, RouteConditions, SiteRules, lane
 from muster.core.site.shortest_paths import ShortestPaths
 from muster.core.types import Pose2D, Stop
@@ -28,8 +30,7 @@ __all__ = ['SAME_M', 'Lane', 'Roadmap', 'lane']
 
 SQUEEZE_M = 5.0
 """[m] that a distance gains for each blocker that cannot be avoided."""
-CORNER_M = 0.35
-"""[m] of clearance without which a route does not cut the corner between a pose and its lane."""
+MOST_VIEWS = 16
 
 
 def _open_floor(a: Pose2D, b: Pose2D, margin: float) -> bool:
@@ -73,6 +74,7 @@ class Roadmap:
         """Cost by segment, of closed lanes, blockers and penalties."""
         self._paths = self._open_paths = ShortestPaths(graph.arcs({}))
         self._access = self._open_access = Access(graph, access_m, is_clear, self.conditions)
+        self._views: dict[RouteConditions, Roadmap] = {}
 
     def copy(self) -> Roadmap:
         """A roadmap of the same world whose conditions change on their own.
@@ -90,6 +92,22 @@ class Roadmap:
             twin.access_m = self.access_m if access_m is None else access_m
             twin._apply(penalties)
         return twin
+
+    def under(self, conditions: RouteConditions) -> Roadmap:
+        """The same world under other conditions. The result is shared, so do not change it."""
+        if conditions == self.conditions:
+            return self
+        if conditions not in self._views:
+            if len(self._views) >= MOST_VIEWS:
+                self._views.clear()
+            view = self.copy()
+            view.set_conditions(conditions)
+            self._views[conditions] = view
+        return self._views[conditions]
+
+    def with_rules(self, rules: InForce) -> Roadmap:
+        """`under` the same closed and blocked lanes, but other areas and restrictions."""
+        return self.under(msgspec.structs.replace(self.conditions, rules=rules))
 
     # Conditions
 
@@ -159,6 +177,8 @@ class Roadmap:
                 found[a, b] = 0.0
             else:
                 found[a, b] = min(found[a, b], self._access.direct(poses[a], poses[b])[0])
+        if self._access.obeyed:
+            found[:, list(map(self.forbids, poses))] = math.inf
         np.fill_diagonal(found, 0.0)
         squeezed = (found >= BLOCKED_M) & np.isfinite(found)
         if squeezed.any():
@@ -181,8 +201,35 @@ class Roadmap:
         pairs = itertools.pairwise((*between, goal))
         return (*(a for a, b in pairs if self._graph.gap(a, b) >= SAME_M), goal)
 
+    def forbids(self, goal: Pose2D) -> bool:
+        """Whether an area or a restriction forbids a robot to go to a pose."""
+        return self._access.forbids(goal)
+
+    def allows(self, start: Pose2D, goal: Pose2D) -> bool:
+        """Whether areas and restrictions allow the straight walk from one pose to another."""
+        return self._access.rules_m(start, goal) < math.inf
+
+    def rules_against(self, poses: Sequence[Pose2D]) -> list[Rule]:
+        """The areas and restrictions that leave no way through some poses in turn: those on the
+        best route without them. Empty if there is a way, or if there is none without them."""
+        obeyed = self._access.obeyed
+        for start, goal in itertools.pairwise(poses) if obeyed.forbidding else ():
+            if found := obeyed.near(self._graph.level_of(goal), [complex(goal.x, goal.y)]):
+                return found
+            if math.isfinite(self.distance(start, goal)):
+                continue
+            route = self.with_rules(InForce()).route(start, goal)
+            for a, b in itertools.pairwise((start, *route)):
+                level, line = self._graph.level_of(b), [complex(a.x, a.y), complex(b.x, b.y)]
+                is_ride = level != self._graph.level_of(a)
+                found += obeyed.near(level, line[1:]) if is_ride else obeyed.against(level, line)
+            if route:
+                return list(dict.fromkeys(found)) or obeyed.forbidding
+        return []
+
     def is_connected(self, start: Pose2D, goal: Pose2D) -> bool:
-        """Whether a way leads from one pose to another when no lane is closed."""
+        """Whether a way leads from one pose to another when no lane is closed, and no area or
+        restriction applies."""
         access, circuits = self._open_access, self._graph.circuits
         starts, goals = access.links(start, is_start=True), access.links(goal, is_start=False)
         pairs = [(a.place, b.place) for a in starts for b in goals]
@@ -195,7 +242,8 @@ class Roadmap:
 
     def is_reachable(self, goal: Pose2D) -> bool:
         """Whether a pose is on the roadmap: within `access_m` of a lane or a place."""
-        return self._graph.key(goal) in self._graph.place_at or bool(self._access.spots(goal))
+        access = self._open_access if self._access.obeyed else self._access
+        return self._graph.key(goal) in self._graph.place_at or bool(access.spots(goal))
 
     def lanes_near(self, pose: Pose2D, reach_m: float) -> list[tuple[Lane, float]]:
         """The lanes within reach of a pose and their distances [m], nearest first."""
@@ -222,19 +270,18 @@ class Roadmap:
             raise ValueError(f'the roadmap has no lane between {a!r} and {b!r}')
 
     def _apply(self, penalties: Sequence[Penalty] = ()) -> None:
-        factors = self._access.factors
-        self._access = Access(
+        factors, cabins, self._views = self._access.lane_factors, self._access.cabins, {}
+        access = self._access = Access(
             self._graph, self.access_m, self.is_clear, self.conditions, penalties
         )
         extra = self._access.extra_costs()
         changed = sorted({segment for segment, _ in extra.items() ^ self._extra.items()})
-        if factors is not self._access.factors:
-            changed += np.flatnonzero((factors != self._access.factors).any(axis=1)).tolist()
-        if changed:
-            ends = set(self._graph.ends[changed].ravel().tolist())
-            self._paths = self._paths.with_arcs(
-                self._graph.arcs(extra, self._access.factors), ends
-            )
+        if factors is not access.lane_factors:
+            changed += np.flatnonzero((factors != access.lane_factors).any(axis=1)).tolist()
+        if changed or cabins != access.cabins:
+            ends = set(self._graph.ends[changed].ravel().tolist()) | (cabins ^ access.cabins)
+            arcs = self._graph.arcs(extra, access.lane_factors, access.cabins)
+            self._paths = self._paths.with_arcs(arcs, ends)
             self._extra = extra
 
     def _links_of(
@@ -259,6 +306,8 @@ class Roadmap:
     def _best(self, start: Pose2D, goal: Pose2D) -> tuple[float, Link | None, Link | None]:
         """The least cost, and the links by which that route joins and leaves the roadmap; none
         for a route that passes no place."""
+        if self._access.obeyed and self.forbids(goal):
+            return math.inf, None, None
         if self._graph.gap(start, goal) < SAME_M:
             return 0.0, None, None
         best: tuple[float, Link | None, Link | None]

@@ -11,6 +11,7 @@ from typing import NamedTuple, TypeAlias
 
 import msgspec
 
+from muster.core.site.local_rules import InForce, Rulebook
 from muster.core.types import Blocker, Delay, Pose2D
 
 Lane: TypeAlias = tuple[str, str]
@@ -54,6 +55,8 @@ class SiteRules:
     """The level of poses that name none."""
     speed: float = 0.55
     """[m/s] at which time lost to a limit or a lift is converted into metres."""
+    local: Rulebook = field(default_factory=Rulebook, compare=False)
+    """Areas and restrictions. They apply only while the conditions name them."""
 
     def __bool__(self) -> bool:
         return bool(self.one_way or self.speed_limits or self.lifts)
@@ -67,6 +70,8 @@ class RouteConditions(msgspec.Struct, frozen=True):
     blockers: tuple[Blocker, ...] = ()
     """Passed only when there is no other route."""
     delays: tuple[Delay, ...] = ()
+    rules: InForce = InForce()
+    """The areas and restrictions to obey."""
 
 
 class Penalty(NamedTuple):

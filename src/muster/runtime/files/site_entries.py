@@ -11,6 +11,7 @@ from typing import Literal
 
 from pydantic import ConfigDict, Field, field_validator, model_validator
 
+from muster.core.site.local_rules import Period
 from muster.runtime.cron import next_cron
 from muster.runtime.files.limits import MAX_CORNERS
 from muster.runtime.files.moments import parse_time
@@ -86,7 +87,7 @@ class Area(Strict):
     polygon: tuple[Point, ...] = Field(min_length=3, max_length=MAX_CORNERS)
     """Its corners in turn."""
     level: str = ''
-    speed: float | None = Field(default=None, ge=0.05)
+    speed: float | None = Field(default=None, ge=0.1)
     """[m/s] in a slow area."""
     until: str = ''
     """The moment at which it ends for good, with its offset from UTC."""
@@ -117,9 +118,14 @@ class Area(Strict):
         return self
 
     @property
-    def ends_at(self) -> float:
-        """[s] team time of `until`; inf without one."""
-        return _seconds_since_1970(self.until)
+    def period(self) -> Period:
+        """When it is in force."""
+        until = _seconds_since_1970(self.until)
+        return Period(until, self.cron, self.duration_s or 0.0, self.time_zone)
+
+    def is_in_force(self, now: float) -> bool:
+        """Whether it applies at a team time [s]."""
+        return self.period.at(now, next_cron)[0]
 
 
 def _seconds_since_1970(text: str) -> float:

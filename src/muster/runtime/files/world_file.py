@@ -10,11 +10,15 @@ routes. Lengths in metres, angles in radians, all in the `map` frame.
 from __future__ import annotations
 
 import math
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any, Literal
 
+import numpy as np
 from pydantic import Field, field_validator, model_validator
 
+from muster.core.site.regions import Floats, Points
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import LiftShaft, SiteRules
 from muster.core.site.zones import Narrows, Zones
@@ -34,6 +38,7 @@ from muster.runtime.files.site_entries import Wall as Wall
 from muster.runtime.files.site_validation import site_mistakes
 from muster.runtime.files.yaml_file import Strict, read_yaml
 from muster.runtime.files.yaml_values import Angle
+from muster.runtime.rulebook import rulebook_of
 
 MOST_KG = 4.0
 """That one robot carries."""
@@ -295,8 +300,9 @@ class World(Strict):
 
     def roadmap(self) -> Roadmap:
         """A new router for this world, with all lanes open."""
+        rules = replace(self._rules(), local=rulebook_of(self, partial(_clearance, self)))
         return Roadmap(
-            self._poses(), self.lanes, self.access_m, rules=self._rules(), is_clear=self.is_clear
+            self._poses(), self.lanes, self.access_m, rules=rules, is_clear=self.is_clear
         )
 
     def one_at_a_time(self) -> Zones:
@@ -366,6 +372,10 @@ class World(Strict):
     def docks(self) -> tuple[str, ...]:
         """Places where robots can charge, by name."""
         return tuple(sorted(name for name, place in self.places.items() if place.kind == DOCK))
+
+
+def _clearance(world: World, level: str, points: Points) -> Floats:
+    return floor_of(world, level).clearance(np.column_stack((points.real, points.imag)))
 
 
 def read_world(path: Path) -> World:

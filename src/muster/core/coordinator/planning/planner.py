@@ -35,6 +35,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.planning.own_costs import OwnCosts
+from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
@@ -71,6 +72,7 @@ class Planner:
             docks=config.docks if CHARGE in config.skills else (),
             can_wait_at=config.can_wait_at,
             learned=self._learned if config.learning else lambda: STATED,
+            radius_m=body_of(config).radius_m,
         )
         self._corrections = STATED
         self.team_alone = dataclasses.replace(self.team, can_wait_at=lambda pose: False)

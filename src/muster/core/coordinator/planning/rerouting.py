@@ -1,34 +1,72 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Makes a robot's bids and routes follow the lanes that the ledger closes or blocks."""
+"""Makes a robot's bids and routes follow the lanes that the ledger closes or blocks, and the areas
+and restrictions that are in force."""
 
 from __future__ import annotations
+
+import dataclasses
+import math
+
+from msgspec import structs
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Reroute
 from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.planning.site_rules import body_of
 from muster.core.ledger.ledger import Ledger
+from muster.core.site.local_rules import InForce
 from muster.core.site.rules import RouteConditions
+from muster.core.types import RobotReport
 
 
 class Rerouting:
-    """Changes the roadmap of the configuration, and tells the body."""
+    """Changes the roadmaps of the configurations, and tells the body."""
 
     def __init__(self, config: CoordinatorConfig, outbox: Outbox) -> None:
+        self._book = config.roadmap.rules.local
+        self.own_config = config
+        """For the robot's own work. Its roadmap also has the restrictions that refuse this robot,
+        whereas that of `config` serves to plan for all."""
+        if self._book.restrictions:
+            self.own_config = dataclasses.replace(config, roadmap=config.roadmap.copy())
         self._config = config
         self._outbox = outbox
         self._conditions = RouteConditions()
         self._basis: tuple[object, ...] = ()
+        self._areas = self._refusing = frozenset[str]()
+        self._areas_hold = (math.inf, -math.inf)
+        """[s] the span of team time in which exactly those areas are in force."""
+
+    def follow_rules(self, ledger: Ledger, report: RobotReport, now: float) -> None:
+        """Call before anything is planned, and then regularly, with the team time [s]."""
+        if not self._book:
+            return
+        config = self._config
+        if not self._areas_hold[0] <= now < self._areas_hold[1]:
+            self._areas, until = self._book.areas_at(now, config.next_cron)
+            self._areas_hold = (now, until)
+        has = Roster(config, ledger).get(config.me, config.profile)
+        capabilities = set(has.capabilities).difference(report.lost_capabilities)
+        self._refusing = self._book.refusing(
+            capabilities, has.quantities, body_of(config).radius_m
+        )
+        self.follow(ledger)
 
     def follow(self, ledger: Ledger) -> None:
         """Call when the ledger has changed."""
-        basis = (ledger.closed_lanes, ledger.blockers)
+        basis = (ledger.closed_lanes, ledger.blockers, self._areas, self._refusing)
         if basis == self._basis:
             return
         self._basis = basis
-        conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
+        body_m = body_of(self._config).apart_m / 2 if self._book else 0.0
+        own = InForce(self._areas | self._refusing, body_m)
+        conditions = RouteConditions(ledger.closed_lanes, ledger.blockers, rules=own)
         if conditions != self._conditions:
             self._conditions = conditions
-            self._config.roadmap.set_conditions(conditions)
+            for_all = structs.replace(conditions, rules=InForce(self._areas, body_m))
+            self._config.roadmap.set_conditions(for_all)
+            self.own_config.roadmap.set_conditions(conditions)
             self._outbox.reroute(Reroute(conditions))

@@ -17,7 +17,7 @@ from itertools import takewhile
 import msgspec
 
 from muster.core.allocation.account import FOR_URGENT, Account, Offer, on_record, with_auction
-from muster.core.allocation.bidder import REFUSALS
+from muster.core.allocation.bidder import BARRED, REFUSALS
 from muster.core.allocation.costs import Reason, Term
 from muster.core.coordinator.planning.unknown import DECLINED
 from muster.core.ledger.missions import awaits_confirmation
@@ -166,7 +166,11 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
         elif mate.state is TaskState.AWARDED and mate.sets_out_together:
             for robot in _without(mate.crew, mate.ready):
                 yield f'{robot} to stand ready for {mate.id}'
-    if REFUSALS[Reason.UNREACHABLE] in account.refusals.values():
+    barred = {why for why in account.refusals.values() if why.startswith(BARRED)}
+    for why in sorted(barred) if task.state is TaskState.PENDING else ():
+        robots = sorted(robot for robot, said in account.refusals.items() if said == why)
+        yield f'a way to it: {_all_of(robots)} may not pass {why.removeprefix(BARRED)}'
+    if REFUSALS[Reason.UNREACHABLE] in account.refusals.values() or (barred and not task.crew):
         for a, b in sorted(ledger.closed_lanes):
             yield f'a way to it: the lane between {a} and {b} is closed'
 

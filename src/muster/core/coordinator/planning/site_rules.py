@@ -1,0 +1,67 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tells whether the site's lasting rules leave any robot a way to do a task."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from muster.core.allocation.capabilities import shortfall, slots, unfilled
+from muster.core.allocation.mission_profile import skill_of
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.roster import Roster
+from muster.core.floor.config import FloorConfig
+from muster.core.ledger.ledger import Ledger
+from muster.core.site.local_rules import InForce, Rule, in_words
+from muster.core.site.rules import RouteConditions
+from muster.core.types import Pose2D, RobotProfile, TaskSpec
+
+
+def body_of(config: CoordinatorConfig) -> FloorConfig:
+    """The bounds on the team's bodies; the defaults for bodies that take up no room."""
+    return config.floor.config if config.floor is not None else FloorConfig()
+
+
+def objections_of_rules(
+    spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger, robots_at: Collection[Pose2D]
+) -> Iterator[str]:
+    """Why too few robots could ever do a task. Areas that end or recur only make it wait.
+
+    Parameters
+    ----------
+    robots_at : where the capable robots stand, if that is known. Each is taken to stand at the
+        best of these, because a refusal is final.
+    """
+    book, body, skill = config.roadmap.rules.local, body_of(config), skill_of(spec, config.skills)
+    stops = [at for at in map(config.roadmap.pose_of, spec.stops) if at is not None]
+    if not (book and stops) or skill is None:
+        return
+    known: dict[frozenset[str], list[Rule]] = {}
+
+    def against(has: RobotProfile) -> list[Rule]:
+        names = book.permanent | book.refusing(has.capabilities, has.quantities, body.radius_m)
+        if names not in known:
+            roadmap = config.roadmap.under(RouteConditions(rules=InForce(names, body.apart_m / 2)))
+            starts = [at for at in robots_at if roadmap.is_connected(at, stops[0])] or stops[:1]
+            known[names] = min((roadmap.rules_against((at, *stops)) for at in starts), key=len)
+        return known[names]
+
+    workers = Roster(config, ledger).workers()
+    robots = [has for name, has in workers.items() if spec.robot in ('', name)]
+    capable = [
+        [not shortfall(spec, skill, role, has.capabilities, has.quantities) for has in robots]
+        for role in slots(spec)
+    ]
+    able = [
+        [fits and not against(has) for fits, has in zip(row, robots, strict=True)]
+        for row in capable
+    ]
+    if unfilled(able) and any(known.values()):
+        rules = in_words(rule for found in known.values() for rule in found)
+        who = spec.robot or ('no robot' if spec.robots_needed <= 1 else 'too few robots')
+        verb = 'may not' if spec.robot else 'that can do it may'
+        yield (
+            f'stops: {who} {verb} go there, because of {rules}; choose another place, or change '
+            'the world file'
+        )

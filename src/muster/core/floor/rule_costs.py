@@ -1,0 +1,95 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What areas and restrictions mean for the spots and moves of the floor graph."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import lru_cache
+
+import numpy as np
+
+from muster.core.floor.geometry import Floats, feet
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import FloorRequest
+from muster.core.site.local_rules import Obeyed, Rule
+
+LEAVES_M = 1.5
+"""[m] from the floor of a restricted lane within which a robot may still follow that lane away."""
+
+
+class RuleCosts:
+    """Robots report the rules that apply to them, so the controller needs neither their profiles
+    nor the time, and always plans by the rules that their executors enforce."""
+
+    def __init__(self, graph: FloorGraph) -> None:
+        self._graph = graph
+        self._body_m = graph.config.apart_m / 2
+        self._obeyed = lru_cache(64)(self._unpack)
+        self._extra_m = lru_cache(256)(self._arc_extras)
+        self._spots = lru_cache(256)(self._spots_of)
+        self.spots = lru_cache(64)(self._forbidden_spots)
+        """The spots on which a robot with some packed rules may not wait."""
+
+    def add_to(self, metres: Floats, rules: bytes, speed: float) -> None:
+        """Add the cost of some packed rules to the lengths of all arcs."""
+        for rule in self._obeyed(rules).rules:
+            arcs, extra_m = self._extra_m(rule, speed if rule.speed else 0.0)
+            metres[arcs] += extra_m
+
+    def allows(self, request: FloorRequest, a: complex, b: complex) -> bool:
+        """Whether a robot may walk from one point of the graph's plane to another."""
+        level, line = self._graph.local(request.held.level, (a, b))
+        return not (request.rules and self._obeyed(request.rules).against(level, line))
+
+    def is_near(self, request: FloorRequest, line: Sequence[complex], more_m: float) -> bool:
+        """Whether a line comes nearer to forbidden floor than routes do, plus some metres."""
+        if not (request.rules and line):
+            return False
+        return bool(
+            self._obeyed(request.rules).near(*self._graph.local(request.held.level, line), more_m)
+        )
+
+    def _unpack(self, rules: bytes) -> Obeyed:
+        return Obeyed(self._graph.rulebook.unpacked(rules), self._body_m, 0.0)
+
+    def _forbidden_spots(self, rules: bytes) -> frozenset[int]:
+        return frozenset[int]().union(*map(self._spots, self._obeyed(rules).forbidding))
+
+    def _spots_of(self, rule: Rule) -> list[int]:
+        found: list[int] = []
+        for level in rule.regions:
+            numbers, points = self._graph.spots_on(level)
+            is_forbidden = (
+                rule.regions[level].walks(points, points + 1e-3, rule.margin_m(self._body_m))[0]
+                > 0
+            )
+            found += numbers[is_forbidden].tolist()
+        return found
+
+    def _arc_extras(self, rule: Rule, speed: float) -> tuple[np.ndarray, Floats]:
+        """The arcs to which a rule adds, and how many metres."""
+        graph = self._graph
+        tails, heads = graph.arc_ends
+        extra_m = np.zeros(len(tails))
+        arcs, lanes, lane_ends = graph.arcs_by_lane
+        is_closed = np.isin(lanes, [n for n, ends in enumerate(graph.lanes) if ends in rule.lanes])
+        for level, region in rule.regions.items():
+            numbers, points = graph.spots_on(level)
+            at = np.full(len(graph.spots), np.nan, dtype=np.complex128)
+            at[numbers] = points
+            a, b = at[tails], at[heads]
+            extra_m += rule.extra_m(level, a, b, self._body_m, speed)
+            if rule.speed:
+                continue
+            # A move beside a lane ends where the lane does, or it would open a way that bids lack.
+            ends = (feet(one[arcs], *lane_ends) for one in (a, b))
+            is_cut = np.isinf(rule.extra_m(level, *ends, self._body_m, speed))
+            # None of this may keep a robot from leaving forbidden floor.
+            rows = np.flatnonzero((is_cut | is_closed) & ~np.isnan(a[arcs]))
+            before, after = (region.distances(one[arcs[rows]]) for one in (a, b))
+            leaves = (before == 0.0) | ((before < LEAVES_M) & (after > before))
+            is_closed[rows] = ~leaves
+        extra_m[arcs[is_closed]] = np.inf
+        return np.flatnonzero(extra_m), extra_m[extra_m != 0.0]

@@ -1,0 +1,199 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Keep-out areas, slow areas and restrictions: when they apply, to whom, and what they cost.
+
+A restriction is a keep-out area for the robots that it does not admit, so routes, planned moves
+and the executor all judge a walk by `Rule.extra_m` or by the regions themselves.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+import msgspec
+import numpy as np
+
+from muster.core.site.regions import TOLERANCE_M, Floats, Points, Region
+
+WIDTH = 'width_m'
+"""The quantity that gives a robot's width."""
+CENTRE_M = 0.15
+"""[m] that a robot's centre keeps from the floor of a restriction. Its body may reach over it."""
+SLACK_M = 0.22
+"""[m] that routes keep besides, because a body may leave the line of its route."""
+ESCAPE_FACTOR = 3.0
+"""What a metre on forbidden floor adds to a route, so that a robot leaves it by a short way."""
+
+NextCron = Callable[[str, str, float], float]
+
+
+@dataclass(frozen=True)
+class Period:
+    """When a rule is in force, in team time [s]. The default is always."""
+
+    until: float = math.inf
+    cron: str = ''
+    duration_s: float = 0.0
+    time_zone: str = 'UTC'
+
+    def at(self, now: float, next_cron: NextCron) -> tuple[bool, float]:
+        """Whether it is in force, and a time before which that does not change."""
+        if now >= self.until:
+            return False, math.inf
+        if not self.cron:
+            return True, self.until
+        begins = next_cron(self.cron, self.time_zone, now - self.duration_s)
+        if begins > now:
+            return False, begins
+        return True, min(begins + self.duration_s, self.until)
+
+
+@dataclass(frozen=True, eq=False)
+class Rule:
+    """An area or a restriction."""
+
+    name: str
+    regions: Mapping[str, Region]
+    """By level."""
+    speed: float = 0.0
+    """[m/s] on its floor; 0 where that is forbidden."""
+    period: Period = Period()
+    lanes: frozenset[tuple[str, str]] = frozenset()
+    """Those of a restriction, which are closed to the robots that it does not admit."""
+    requires: tuple[str, ...] = ()
+    max_width_m: float = math.inf
+
+    @property
+    def is_restriction(self) -> bool:
+        """It applies to some robots only."""
+        return bool(self.requires) or self.max_width_m < math.inf
+
+    @property
+    def words(self) -> str:
+        """The rule as operators are told of it."""
+        if not self.is_restriction:
+            return f'the {"slow" if self.speed else "keep-out"} area {self.name}'
+        demands = [*self.requires]
+        if self.max_width_m < math.inf:
+            demands.append(f'a width of at most {self.max_width_m:g} m')
+        return f'the restriction {self.name} (robots with {" and ".join(demands)})'
+
+    def admits(self, capabilities: Collection[str], width_m: float) -> bool:
+        """Whether a robot meets the conditions of a restriction."""
+        return width_m <= self.max_width_m and all(one in capabilities for one in self.requires)
+
+    def keep_m(self, body_m: float) -> float:
+        """[m] from its regions within which it applies to the centre of a body."""
+        return CENTRE_M if self.is_restriction else body_m
+
+    def margin_m(self, body_m: float) -> float:
+        """The same for the line of a route."""
+        return self.keep_m(body_m) + (0.0 if self.speed else SLACK_M)
+
+    def extra_m(self, level: str, a: Points, b: Points, body_m: float, speed: float) -> Floats:
+        """[m] that it adds to straight walks at some speed [m/s]; inf where it forbids them."""
+        if level not in self.regions:
+            return np.zeros(len(a))
+        within_m, approaches = self.regions[level].walks(a, b, self.margin_m(body_m))
+        if self.speed:
+            return within_m * max(0.0, speed / self.speed - 1.0)
+        return np.where(approaches, np.inf, ESCAPE_FACTOR * within_m)
+
+
+def in_words(rules: Iterable[Rule]) -> str:
+    """Some rules as operators are told of them."""
+    return ' and '.join(dict.fromkeys(rule.words for rule in rules))
+
+
+class InForce(msgspec.Struct, frozen=True):
+    """The rules that apply at present, to one robot or to all."""
+
+    names: frozenset[str] = frozenset()
+    body_m: float = 0.0
+    """[m] from a robot's reported position within which its body lies."""
+
+
+class Rulebook:
+    """All areas and restrictions of a site."""
+
+    def __init__(self, rules: Sequence[Rule] = ()) -> None:
+        self._rules = tuple(sorted(rules, key=lambda rule: rule.name))
+        self.restrictions = tuple(rule for rule in self._rules if rule.is_restriction)
+        self.areas = tuple(rule for rule in self._rules if not rule.is_restriction)
+        self.permanent = frozenset(rule.name for rule in self.areas if rule.period == Period())
+        """The areas that are always in force."""
+
+    def __bool__(self) -> bool:
+        return bool(self._rules)
+
+    def named(self, names: Collection[str]) -> list[Rule]:
+        """The rules of some names. Unknown ones may be of another version of the site."""
+        return [rule for rule in self._rules if rule.name in names] if names else []
+
+    def areas_at(self, now: float, next_cron: NextCron) -> tuple[frozenset[str], float]:
+        """The areas in force at a team time, and a time before which they do not change."""
+        states = {rule.name: rule.period.at(now, next_cron) for rule in self.areas}
+        names = frozenset(name for name, (is_on, _) in states.items() if is_on)
+        return names, min((until for _, until in states.values()), default=math.inf)
+
+    def refusing(
+        self, capabilities: Collection[str], quantities: Mapping[str, float], radius_m: float
+    ) -> frozenset[str]:
+        """The restrictions that do not admit a robot. One that states no width is a circle."""
+        width_m = quantities.get(WIDTH, 2 * radius_m)
+        return frozenset(x.name for x in self.restrictions if not x.admits(capabilities, width_m))
+
+    def packed(self, names: Collection[str]) -> bytes:
+        """Names as one bit for each rule, for messages; empty for none."""
+        bits = sum(1 << n for n, rule in enumerate(self._rules) if rule.name in names)
+        return bits.to_bytes((bits.bit_length() + 7) // 8, 'little')
+
+    def unpacked(self, packed: bytes) -> list[Rule]:
+        """The rules that `packed` stands for."""
+        bits = int.from_bytes(packed, 'little')
+        return [rule for n, rule in enumerate(self._rules) if bits >> n & 1]
+
+
+class Obeyed:
+    """Judges points and walks by some rules, for a body of one size [m] and speed [m/s]."""
+
+    def __init__(self, rules: Sequence[Rule], body_m: float, speed: float) -> None:
+        self.rules = rules
+        self.forbidding = [rule for rule in rules if not rule.speed]
+        self._body_m, self._speed = body_m, speed
+
+    def __bool__(self) -> bool:
+        return bool(self.rules)
+
+    def extra_m(self, level: str, line: Sequence[complex]) -> float:
+        """[m] that the rules add to a walk along a polyline; inf if one forbids it."""
+        return sum(metres for _, metres in self._extras(self.rules, level, line))
+
+    def against(self, level: str, line: Sequence[complex]) -> list[Rule]:
+        """The rules that forbid a walk along a polyline."""
+        extras = self._extras(self.forbidding, level, line)
+        return [rule for rule, metres in extras if math.isinf(metres)]
+
+    def near(self, level: str, line: Sequence[complex], more_m: float = 0.0) -> list[Rule]:
+        """The rules whose forbidden floor, with its margin and some more, a polyline touches."""
+        return [
+            rule
+            for rule in self.forbidding
+            for reach_m in (rule.margin_m(self._body_m) + more_m - TOLERANCE_M,)
+            if level in rule.regions
+            and rule.regions[level].may_be_near(line, reach_m)
+            and rule.regions[level].least_distance(line) < reach_m
+        ]
+
+    def _extras(
+        self, rules: Sequence[Rule], level: str, line: Sequence[complex]
+    ) -> Iterator[tuple[Rule, float]]:
+        for rule in rules:
+            region = rule.regions.get(level)
+            if region is not None and region.may_be_near(line, rule.margin_m(self._body_m)):
+                points = np.array(line, dtype=np.complex128)
+                extra = rule.extra_m(level, points[:-1], points[1:], self._body_m, self._speed)
+                yield rule, float(extra.sum())

@@ -1,0 +1,140 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Holds a body to the site's areas and restrictions, whatever commands it.
+
+A body that is on forbidden floor when a rule begins, or is put there, may walk freely until it has
+left that floor. Walls may bar the nearest way out, so no direction is prescribed.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from msgspec import structs
+
+from muster.core.coordinator.execution.right_of_way import way_out_of
+from muster.core.floor.config import FloorConfig
+from muster.core.site.local_rules import InForce, Rule, in_words
+from muster.core.site.regions import TOLERANCE_M, Region
+from muster.core.site.rules import RouteConditions
+from muster.core.types import Outcome, Pose2D, TaskId, TaskSpec, separation
+from muster.execution.held_floor import SHARES, stopping_point
+from muster.execution.skills import SkillStep, Trouble, Twist2D
+from muster.execution.speed_limit import no_faster_than
+from muster.runtime.files.world_file import World
+
+SURPRISED_S = 2.0
+"""[s] after a rule has begun in which a body may still be braking."""
+CAUGHT_M, LEFT_M = 0.1, 0.15
+"""[m] beyond a rule's limit within which it has caught a body, and at which the body has left."""
+AT_STOP_M = 1.0
+"""[m] from a stop of its task within which a body that does not walk works there."""
+OF_THE_WAY = (Trouble.NO_WAY, Trouble.WAY_BLOCKED, Trouble.OFF_PLACE)
+
+
+class RuleKeeper:
+    """Of one body. Call `heed` first in each step."""
+
+    def __init__(self, world: World, body: FloorConfig) -> None:
+        self.packed = b''
+        """The rules in force, for the traffic controller."""
+        self._world, self._body = world, body
+        self._roadmap = world.roadmap() if world.areas or world.restrictions else None
+        self._conditions = RouteConditions()
+        self._rules: list[Rule] = []
+        self._began_at: dict[str, float] = {}
+        self._leaving: set[str] = set()
+        """The rules on whose floor the body has been caught."""
+        self._level = ''
+        self._has_changed = False
+
+    def heed(self, conditions: RouteConditions, here: Pose2D, now: float) -> None:
+        """Take the rules that the coordinator has told, and note which have caught the body."""
+        if self._roadmap is None or not math.isfinite(here.x + here.y):
+            return
+        self._has_changed = conditions.rules != self._conditions.rules
+        self._conditions, self._level = conditions, self._world.level_of(here.level)
+        if self._has_changed:
+            book, names = self._roadmap.rules.local, conditions.rules.names
+            self._rules, self.packed = book.named(names), book.packed(names)
+            self._began_at = {name: self._began_at.get(name, now) for name in names}
+        at, leaving = complex(here.x, here.y), set()
+        for rule, region, keep_m in self._near([at], LEFT_M):
+            metres, is_new = region.distance(at), now - self._began_at[rule.name] < SURPRISED_S
+            is_caught = metres == 0.0 or (is_new and metres < keep_m + CAUGHT_M)
+            if is_caught or (rule.name in self._leaving and metres < keep_m + LEFT_M):
+                leaving.add(rule.name)
+        self._leaving = leaving
+
+    def for_skill(self, conditions: RouteConditions, task: TaskId) -> RouteConditions:
+        """The conditions under which a skill looks for its route. A robot that makes way is led
+        along the controller's route, which may end where the roadmap has none under the rules."""
+        if self._rules and task.startswith(way_out_of('')):
+            return structs.replace(conditions, rules=InForce())
+        return conditions
+
+    def bars(self, line: Sequence[complex]) -> bool:
+        """Whether a polyline leads onto forbidden floor."""
+        return bool(self._rules) and self._against(line, TOLERANCE_M) is not None
+
+    def limit(self, step: SkillStep, here: Pose2D) -> SkillStep:
+        """Slow a command to the speed of the areas that the body is in or is about to enter, and
+        so that the body can stop before forbidden floor."""
+        if not (self._rules and (step.command.vx or step.command.vy)):
+            return step
+        at = complex(here.x, here.y)
+        ahead = [at, stopping_point(self._body, here, step.command)]
+        for slow, region, keep_m in self._near(ahead):
+            if slow.speed and region.least_distance(ahead) <= keep_m:
+                step = no_faster_than(step, slow.speed)
+        wish = step.command
+        for share in SHARES:
+            command = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
+            rule = self._against([at, stopping_point(self._body, here, command)], 0.0)
+            if rule is None:
+                return replace(step, command=command)
+        assert rule is not None
+        return replace(step, command=Twist2D(wz=wish.wz), activity=f'waiting before {rule.words}')
+
+    def judge(self, step: SkillStep, spec: TaskSpec, here: Pose2D, task: TaskId) -> SkillStep:
+        """End an attempt that the rules leave no way for. It uses no retry, so its task waits."""
+        if self._roadmap is None or not self._rules:
+            return step
+        has_failed = step.outcome is Outcome.TASK_FAILED and step.trouble in OF_THE_WAY
+        stops = [at for at in map(self._roadmap.pose_of, spec.stops) if at is not None]
+        if step.outcome is None and not step.path:
+            here = self._roadmap.on_level(here)
+            stops = [at for at in stops if self._leaving and separation(at, here) < AT_STOP_M]
+        elif step.outcome is None:
+            stops = list(step.stops) if self._has_changed else []
+        elif not has_failed:
+            return step
+        if not stops:
+            return step
+        self._roadmap.set_conditions(self.for_skill(self._conditions, task))
+        rules = self._roadmap.rules_against((here, *stops))
+        if not rules:
+            return step
+        detail = f'its way is barred by {in_words(rules)}'
+        return SkillStep(outcome=Outcome.STOPPED, progress=step.progress, detail=detail)
+
+    def _near(
+        self, line: Sequence[complex], more_m: float = 0.0
+    ) -> Iterator[tuple[Rule, Region, float]]:
+        """The rules that may apply on a polyline, each with its region and its limit [m]."""
+        for rule in self._rules:
+            region, keep_m = rule.regions.get(self._level), rule.keep_m(self._body.apart_m / 2)
+            if region is not None and region.may_be_near(line, keep_m + more_m):
+                yield rule, region, keep_m
+
+    def _against(self, line: Sequence[complex], tolerance_m: float) -> Rule | None:
+        """A rule whose limit a walk crosses. A body that is beyond it may not come nearer."""
+        for rule, region, keep_m in self._near(line):
+            if not rule.speed and rule.name not in self._leaving:
+                least_m = min(keep_m, region.distance(line[0])) - tolerance_m
+                if region.least_distance(line) < least_m - 1e-9:
+                    return rule
+        return None

@@ -1,0 +1,77 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Turns the areas and restrictions of a world file into the rules that robots obey."""
+
+from __future__ import annotations
+
+import cmath
+import math
+from collections import defaultdict
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+import numpy as np
+
+from muster.core.site.lane_floor import lane_floor
+from muster.core.site.local_rules import Rule, Rulebook
+from muster.core.site.regions import Floats, Points, Region
+from muster.core.site.rules import Lane, lane
+
+Clearance = Callable[[str, Points], Floats]
+"""[m] from points of a level to the nearest solid thing."""
+CABIN_SHARE = 0.7
+"""Of a lift's width: the side of a square that lies in its cabin, however that is turned."""
+
+
+def rulebook_of(world: Any, clearance: Clearance) -> Rulebook:
+    """The areas and restrictions of a `World`, with the floor that each covers."""
+    areas = (
+        Rule(
+            name,
+            {world.level_of(area.level): Region([[complex(*at) for at in area.polygon]])},
+            area.speed or 0.0,
+            area.period,
+        )
+        for name, area in world.areas.items()
+    )
+    return Rulebook(
+        [*areas, *(_restriction(world, name, clearance) for name in world.restrictions)]
+    )
+
+
+def _restriction(world: Any, name: str, clearance: Clearance) -> Rule:
+    entry = world.restrictions[name]
+    lanes = frozenset(lane(*ends) for ends in entry.lanes)
+    polygons: dict[str, list[list[complex]]] = defaultdict(list)
+    for stairs in (one for one in world.stairs if one.name in entry.stairs):
+        outline = _rectangle(complex(*stairs.center), *stairs.size, stairs.yaw)
+        polygons[world.level_of(stairs.level)].append(outline)
+    for lift in map(world.lifts.__getitem__, entry.lifts):
+        for at in map(world.pose_of, lift.places):
+            side = lift.width * CABIN_SHARE
+            polygons[at.level].append(_rectangle(complex(at.x, at.y), side, side, at.yaw))
+    for level in sorted({world.pose_of(a).level for a, _ in lanes}):
+        polygons[level] += _floor_of_lanes(world, lanes, level, clearance)
+    regions = {level: Region(found) for level, found in polygons.items() if found}
+    width_m = entry.max_width_m or math.inf
+    return Rule(name, regions, lanes=lanes, requires=entry.requires, max_width_m=width_m)
+
+
+def _floor_of_lanes(
+    world: Any, lanes: frozenset[Lane], level: str, clearance: Clearance
+) -> list[list[complex]]:
+    poses = {name: world.pose_of(name) for name in world.places}
+    at = {name: complex(x.x, x.y) for name, x in poses.items() if x.level == level}
+    others = [(at[a], at[b]) for a, b in world.lanes if a in at and lane(a, b) not in lanes]
+    starts, ends = np.array(others, dtype=np.complex128).reshape(-1, 2).T
+    own = ((at[a], at[b]) for a, b in sorted(lanes) if a in at)
+    return [
+        one for a, b in own for one in lane_floor(a, b, (starts, ends), partial(clearance, level))
+    ]
+
+
+def _rectangle(center: complex, length: float, width: float, yaw: float) -> list[complex]:
+    corners = (complex(x * length, y * width) / 2 for x, y in ((1, 1), (-1, 1), (-1, -1), (1, -1)))
+    return [center + cmath.rect(1.0, yaw) * corner for corner in corners]
