@@ -9,7 +9,6 @@ left that floor. Walls may bar the nearest way out, so no direction is prescribe
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -53,10 +52,13 @@ class RuleKeeper:
 
     def heed(self, conditions: RouteConditions, here: Pose2D, now: float) -> None:
         """Take the rules that the coordinator has told, and note which have caught the body."""
-        if self._roadmap is None or not math.isfinite(here.x + here.y):
+        before, self._conditions = self._conditions.rules, conditions
+        if self._roadmap is None:
             return
-        self._has_changed = conditions.rules != self._conditions.rules
-        self._conditions, self._level = conditions, self._world.level_of(here.level)
+        self._has_changed, self._level = (
+            conditions.rules != before,
+            self._world.level_of(here.level),
+        )
         if self._has_changed:
             book, names = self._roadmap.rules.local, conditions.rules.names
             self._rules, self.packed = book.named(names), book.packed(names)
@@ -69,12 +71,12 @@ class RuleKeeper:
                 leaving.add(rule.name)
         self._leaving = leaving
 
-    def for_skill(self, conditions: RouteConditions, task: TaskId) -> RouteConditions:
+    def for_skill(self, task: TaskId) -> RouteConditions:
         """The conditions under which a skill looks for its route. A robot that makes way is led
         along the controller's route, which may end where the roadmap has none under the rules."""
         if self._rules and task.startswith(way_out_of('')):
-            return structs.replace(conditions, rules=InForce())
-        return conditions
+            return structs.replace(self._conditions, rules=InForce())
+        return self._conditions
 
     def bars(self, line: Sequence[complex]) -> bool:
         """Whether a polyline leads onto forbidden floor."""
@@ -114,7 +116,7 @@ class RuleKeeper:
             return step
         if not stops:
             return step
-        self._roadmap.set_conditions(self.for_skill(self._conditions, task))
+        self._roadmap.set_conditions(self.for_skill(task))
         rules = self._roadmap.rules_against((here, *stops))
         if not rules:
             return step

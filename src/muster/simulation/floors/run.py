@@ -17,13 +17,17 @@ from typing import Any
 
 import msgspec
 
-from muster.core.types import RobotId, Stop, Submit, TaskSpec, TaskState
+from muster.core.types import Pose2D, RobotId, Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
+from muster.runtime.files.world_file import World
 from muster.simulation import faults
 from muster.simulation.campaign import CampaignResult, sum_up
+from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.crew import results_of
 from muster.simulation.floors.generator import Site, draw_site
+from muster.simulation.floors.rule_generator import equipment, with_rules
+from muster.simulation.floors.rule_referee import RuleReferee
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import REAL_SKILLS, RunResult
 from muster.simulation.shrink import promise_of, shrink_schedule
@@ -53,12 +57,17 @@ class Case:
     """Each with its time of arrival [s]."""
     faults: tuple[faults.Fault, ...]
     has_neighbours: bool
+    has_rules: bool = False
 
 
-def draw_case(seed: int, robots: int | None, seconds: float, has_neighbours: bool) -> Case:
+def draw_case(
+    seed: int, robots: int | None, seconds: float, has_neighbours: bool, has_rules: bool = False
+) -> Case:
     """The case that a seed stands for. Tasks and faults come in the first 60 % of `seconds`."""
     count = robots or random.Random(f'{seed}/robots').randint(*ROBOTS)
     site = draw_site(random.Random(f'{seed}/site'), count)
+    if has_rules:
+        site = with_rules(random.Random(f'{seed}/rules'), site, seconds)
     rng, tasks = random.Random(f'{seed}/tasks'), []
     for number in range(count + 2):
         stops = tuple(Stop(place=one) for one in rng.sample(site.stations, 2))
@@ -70,12 +79,16 @@ def draw_case(seed: int, robots: int | None, seconds: float, has_neighbours: boo
         random.Random(f'{seed}/faults'), names, 0.6 * seconds, seconds, _squads(count)
     )
     drawn = tuple(one for one in schedule if type(one) in NEMESIS)
-    return Case(seed, seconds, site, tuple(range(count)), tuple(tasks), drawn, has_neighbours)
+    return Case(
+        seed, seconds, site, tuple(range(count)), tuple(tasks), drawn, has_neighbours, has_rules
+    )
 
 
 def run_case(case: Case) -> RunResult:
     """Play a case until its tasks have ended."""
-    run = GivenTeamRun(_team(case), case.seed, case.seconds + DRAIN_S, case.faults)
+    team = _team(case)
+    run = GivenTeamRun(_given(case, team), case.seed, case.seconds + DRAIN_S, case.faults)
+    referee = watch_rules(run, case.site.world, team) if case.has_rules else None
     features = ', '.join(sorted(case.site.features)) or 'open corridors'
     run.note(f'{len(case.robots)} robots and {len(case.tasks)} tasks on a site with {features}')
     for at, submit in case.tasks:
@@ -87,6 +100,8 @@ def run_case(case: Case) -> RunResult:
 
     run.is_over = is_over
     result = run.run()
+    if referee is not None:
+        run.note(f'bodies and rules: {dict(+referee.seen)}')
     undone = [task for task in run.ledger.tasks.values() if task.state is not TaskState.DONE]
     violation = result.violation
     if undone and not violation:
@@ -97,6 +112,15 @@ def run_case(case: Case) -> RunResult:
     return msgspec.structs.replace(
         result, violation=violation, trace=tuple(run.trace), seconds=case.seconds
     )
+
+
+def watch_rules(run: GivenTeamRun, world: World, team: Team) -> RuleReferee:
+    """Have the bodies of a run checked against the rules of its world."""
+
+    def poses() -> dict[RobotId, Pose2D]:
+        return {name: body.pose for name, body in run.terrain.bodies.items()}
+
+    return RuleReferee(run.agenda, world, team, poses, lambda: NODE_TIME_S + run.agenda.now)
 
 
 def shrink_case(case: Case, result: RunResult) -> RunResult:
@@ -130,17 +154,18 @@ def run_floors(
     jobs: int = 1,
     on_progress: Callable[[int, RunResult], None] = lambda done, result: None,
     scheduler: str = '',
+    has_rules: bool = False,
 ) -> CampaignResult:
     """Run one case for each seed, up to the first that fails, and shrink that one."""
-    wanted = ((seed, robots, seconds, has_neighbours) for seed in seeds)
+    wanted = ((seed, robots, seconds, has_neighbours, has_rules) for seed in seeds)
     result = sum_up(results_of(_run_one, wanted, jobs, scheduler), on_progress)
     if result.failure is None:
         return result
-    case = draw_case(result.failure.seed, robots, seconds, has_neighbours)
+    case = draw_case(result.failure.seed, robots, seconds, has_neighbours, has_rules)
     return msgspec.structs.replace(result, failure=shrink_case(case, result.failure))
 
 
-def _run_one(job: tuple[int, int | None, float, bool]) -> RunResult:
+def _run_one(job: tuple[int, int | None, float, bool, bool]) -> RunResult:
     return run_case(draw_case(*job))
 
 
@@ -152,18 +177,19 @@ def _squads(robots: int) -> int:
     return -(-robots // MOST_IN_SQUAD)
 
 
-def _team(case: Case) -> GivenTeam:
+def _team(case: Case) -> Team:
     world, count = case.site.world, len(case.robots)
-    starts = {_name(number): case.site.starts[number] for number in case.robots}
     entries = [
         {
-            'name': name,
+            'name': _name(number),
             'squad': f'squad_{rank * _squads(count) // count + 1}',
             'start': (at.x, at.y, at.yaw),
+            **(equipment(case.seed, number) if case.has_rules else {}),
         }
-        for rank, (name, at) in enumerate(starts.items())
+        for rank, number in enumerate(case.robots)
+        for at in (case.site.starts[number],)
     ]
-    team = Team.model_validate(
+    return Team.model_validate(
         {
             'team': 'simulated',
             'world': world.name,
@@ -172,6 +198,11 @@ def _team(case: Case) -> GivenTeam:
             'motion': {'battery_j': 5e5, 'charge_w': 1e4},
         }
     )
+
+
+def _given(case: Case, team: Team) -> GivenTeam:
+    world = case.site.world
+    starts = {_name(number): case.site.starts[number] for number in case.robots}
     return GivenTeam(
         {name: coordinator_config(team, world, name) for name in starts},
         upper_groups(team),

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Tells whether the site's lasting rules leave any robot a way to do a task."""
+"""Tells which of the site's rules leave no robot a way to do a task, for good or at present."""
 
 from __future__ import annotations
 
@@ -65,3 +65,16 @@ def objections_of_rules(
             f'stops: {who} {verb} go there, because of {rules}; choose another place, or change '
             'the world file'
         )
+
+
+def areas_in_the_way(spec: TaskSpec, config: CoordinatorConfig, now: float) -> str:
+    """The areas that bar a task's stops at a team time, for a robot that has held no auction of it
+    and so does not know where the others stand; empty if there are none."""
+    book = config.roadmap.rules.local
+    stops = [at for at in map(config.roadmap.pose_of, spec.stops) if at is not None]
+    if not (book.areas and stops):
+        return ''
+    names, _ = book.areas_at(now, config.next_cron)
+    roadmap = config.roadmap.with_rules(InForce(names, body_of(config).apart_m / 2))
+    ways = ((at, *stops) for at in config.starts.values() or stops[:1])
+    return in_words(min(map(roadmap.rules_against, ways), key=len))

@@ -74,6 +74,7 @@ def explain(
     now: float,
     unplaced: Account | None = None,
     missing: str = '',
+    barred: str = '',
 ) -> Explanation | None:
     """Explain a task; None when the ledger has no such task.
 
@@ -82,6 +83,7 @@ def explain(
     now : [s] node clock.
     unplaced : of the newest auction in which the task went to nobody, if this robot held it.
     missing : a skill, place, tool or capability of the task that this robot's files lack.
+    barred : the areas that bar its stops at present, in words.
     """
     task = ledger.tasks.get(task_id)
     if task is None:
@@ -93,7 +95,7 @@ def explain(
     crew = () if is_waiting else task.crew or ((task.robot,) if task.robot else ())
     waits_for = tuple(_awaited(ledger, task, now, account))
     if is_waiting:
-        waits_for += _missing_in_files(account, missing)
+        waits_for += (*_barring_rules(account, barred), *_missing_in_files(account, missing))
         words = _of_waiting(task, account, waits_for)
     else:
         words = _of_held(task, crew, account, auction if full != account else None, waits_for)
@@ -166,11 +168,7 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
         elif mate.state is TaskState.AWARDED and mate.sets_out_together:
             for robot in _without(mate.crew, mate.ready):
                 yield f'{robot} to stand ready for {mate.id}'
-    barred = {why for why in account.refusals.values() if why.startswith(BARRED)}
-    for why in sorted(barred) if task.state is TaskState.PENDING else ():
-        robots = sorted(robot for robot, said in account.refusals.items() if said == why)
-        yield f'a way to it: {_all_of(robots)} may not pass {why.removeprefix(BARRED)}'
-    if REFUSALS[Reason.UNREACHABLE] in account.refusals.values() or (barred and not task.crew):
+    if REFUSALS[Reason.UNREACHABLE] in account.refusals.values():
         for a, b in sorted(ledger.closed_lanes):
             yield f'a way to it: the lane between {a} and {b} is closed'
 
@@ -182,6 +180,17 @@ def _queues(ledger: LedgerState, task: Task) -> Iterator[str]:
         running = (one for one in held if one.state is TaskState.EXECUTING)
         if ahead := [*dict.fromkeys(one.id for one in (*running, *planned))]:
             yield f'its turn: {robot} has {_all_of(ahead)} before it'
+
+
+def _barring_rules(account: Account, barred: str) -> Iterator[str]:
+    robots: dict[str, list[RobotId]] = {}
+    for robot, why in sorted(account.refusals.items()):
+        if why.startswith(BARRED):
+            robots.setdefault(why.removeprefix(BARRED), []).append(robot)
+    for rules, names in robots.items():
+        yield f'a way to it: {_all_of(names)} may not pass {rules}'
+    if barred and not (robots or account.offers):
+        yield f'a way to it: no robot may pass {barred}'
 
 
 def _missing_in_files(account: Account, missing: str) -> tuple[str, ...]:
