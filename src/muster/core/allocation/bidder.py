@@ -132,11 +132,20 @@ def shortcomings(team: TeamProfile, me: RobotModel, lot: Work) -> list[str]:
     if any(team.roadmap.pose_of(stop) is None for stop in lot.spec.stops):
         return ['it goes to a place that the roadmap does not have']
     lacks = [shortcoming(team, me, lot.spec, role) for role in range(lot.size)]
-    if team.roadmap.rules.local and not all(lacks):
-        stops = filter(None, map(team.roadmap.pose_of, lot.spec.stops))
-        if rules := team.roadmap_for(me).rules_against((me.outlook.pose, *stops)):
-            return [words or f'{BARRED}{in_words(rules)}' for words in lacks]
-    return lacks
+    barred = _barred(team, me, lot.spec) if team.roadmap.rules.local and not all(lacks) else ''
+    return [words or barred for words in lacks]
+
+
+def _barred(team: TeamProfile, me: RobotModel, spec: TaskSpec) -> str:
+    """The refusal that names the rules in a robot's way, to the stops or on to any dock."""
+    roadmap = team.roadmap_for(me)
+    way = (me.outlook.pose, *filter(None, map(roadmap.pose_of, spec.stops)))
+    if rules := roadmap.rules_against(way):
+        return f'{BARRED}{in_words(rules)}'
+    docks = team.docks if team.motion_of(me.robot).charge_w else ()
+    onward = (roadmap.rules_against((way[-1], roadmap.places[dock])) for dock in docks)
+    rules = min(onward, key=len, default=[])
+    return f'{BARRED}{in_words(rules)} on the way back to a dock' if rules else ''
 
 
 def without_the_lost(stated: Formulation, robot: int = 0) -> tuple[int, ...]:
