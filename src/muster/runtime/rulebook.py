@@ -46,7 +46,7 @@ def _restriction(world: Any, name: str, clearance: Clearance) -> Rule:
     lanes = frozenset(lane(*ends) for ends in entry.lanes)
     polygons: dict[str, list[list[complex]]] = defaultdict(list)
     for stairs in (one for one in world.stairs if one.name in entry.stairs):
-        outline = _rectangle(complex(*stairs.center), *stairs.size, stairs.yaw)
+        outline = _rectangle(complex(*stairs.center), stairs.size[0], stairs.size[1], stairs.yaw)
         polygons[world.level_of(stairs.level)].append(outline)
     for lift in map(world.lifts.__getitem__, entry.lifts):
         for at in map(world.pose_of, lift.places):

@@ -84,8 +84,8 @@ class RuleCosts:
             if rule.speed:
                 continue
             # A move beside a lane ends where the lane does, or it would open a way that bids lack.
-            ends = (feet(one[arcs], *lane_ends) for one in (a, b))
-            is_cut = np.isinf(rule.extra_m(level, *ends, self._body_m, speed))
+            start, end = (feet(one[arcs], *lane_ends) for one in (a, b))
+            is_cut = np.isinf(rule.extra_m(level, start, end, self._body_m, speed))
             # None of this may keep a robot from leaving forbidden floor.
             rows = np.flatnonzero((is_cut | is_closed) & ~np.isnan(a[arcs]))
             before, after = (region.distances(one[arcs[rows]]) for one in (a, b))

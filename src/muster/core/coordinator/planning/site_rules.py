@@ -77,4 +77,5 @@ def areas_in_the_way(spec: TaskSpec, config: CoordinatorConfig, now: float) -> s
     names, _ = book.areas_at(now, config.next_cron)
     roadmap = config.roadmap.with_rules(InForce(names, body_of(config).apart_m / 2))
     ways = ((at, *stops) for at in config.starts.values() or stops[:1])
-    return in_words(min(map(roadmap.rules_against, ways), key=len))
+    fewest: list[Rule] = min(map(roadmap.rules_against, ways), key=len)
+    return in_words(fewest)
