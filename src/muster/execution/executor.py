@@ -11,8 +11,8 @@ A driver has these duties:
 4. Report `whereabouts`, `obstacles` and `cargo` to the coordinator.
 
 Each step applies, in this order: a stop, the lease, the body's fitness, the skill, collision
-monitoring, zones, doors and lifts, speed limits, the floor that the body holds, place keeping, and
-the range sensors.
+monitoring, zones, doors and lifts, speed limits, areas and restrictions, the floor that the body
+holds, place keeping, and the range sensors.
 """
 
 from __future__ import annotations
@@ -52,6 +52,7 @@ from muster.execution.pilot import STANDING
 from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
+from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.runtime.files.world_file import World
@@ -131,8 +132,9 @@ class SkillExecutor:
         self._obstacles = ObstacleMemory()
         self._owes_release = False
         self._zones = zones
-        self.guard = FloorGuard(floor, zones, authority.floor) if floor is not None else None
         self._body = floor or FloorConfig()
+        self._rules = RuleKeeper(world, self._body)
+        self.guard = FloorGuard(floor, zones, authority.floor, self._rules) if floor else None
         self._keeper = PlaceKeeper()
         self.pose_check = PoseCheck(self._body.pose_error_m)
         """While it has a problem, the robot is unfit."""
@@ -241,6 +243,7 @@ class SkillExecutor:
         if level := self._access.arrival():
             here = Pose2D(here.x, here.y, here.yaw, level)
         self._access.heed(self._authority.floor, here, now)
+        self._rules.heed(self._authority.conditions, here, site_now)
         guard = self.guard if math.isfinite(view.sensed_age_s + here.x + here.y) else None
         if guard is not None:
             view = replace(view, pose=here) if level else view
@@ -259,7 +262,7 @@ class SkillExecutor:
             view,
             pose=here,
             wait_at=self._gate.wait_at,
-            conditions=self._gate.conditions(self._authority.conditions, here),
+            conditions=self._gate.conditions(self._rules.for_skill(execution.task_id), here),
             is_held=is_paused or self._access.is_held or (guard is not None and guard.holds_skill),
             is_led=guard is not None and guard.is_led,
             is_goal_taken=guard is not None and guard.is_beside,
@@ -268,6 +271,7 @@ class SkillExecutor:
             top_speed=min(view.top_speed, self._max_speed),
         )
         step = self._access.lead_out(execution.step(view, now, self.pose_check.problem), view)
+        step = self._rules.judge(step, execution.spec, here, execution.task_id)
         if is_paused and (step.path or step.command != STANDING):
             step = replace(step, command=STANDING, path=(), stops=(), activity=PAUSED)
         if guard is not None:
@@ -299,7 +303,7 @@ class SkillExecutor:
         step = self._keep_lift_clear(self._use_building(step, here, cleared.zone, now), view)
         if self._limited_roadmap is not None:
             step = within_speed_limit(step, here, self._limited_roadmap)
-        step = no_faster_than(step, self._max_speed)
+        step = self._rules.limit(no_faster_than(step, self._max_speed), here)
         return step if step.path is path else replace(step, path=path)
 
     def _use_building(self, step: SkillStep, here: Pose2D, zone: str, now: float) -> SkillStep:

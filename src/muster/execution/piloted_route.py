@@ -120,6 +120,7 @@ class PilotedRoute:
             known.closed.union(self._shut_doors(body).values()),
             (*known.blockers, *self._blockers.values()),
             known.delays,
+            known.rules,
         )
         situation = (here.level, conditions, body.is_led)
         self._was_led |= body.is_led

@@ -360,7 +360,7 @@ class Navigator:
     def _find_way(self, body: BodyView) -> tuple[Pose2D, ...]:
         known = body.conditions
         blockers = (*known.blockers, *self._obstacles)
-        self._router.heed(RouteConditions(known.closed, blockers, known.delays))
+        self._router.heed(RouteConditions(known.closed, blockers, known.delays, known.rules))
         crowd = () if body.is_led else body.neighbours
         return self._router.route(body.pose, self.goal, crowd, self._detours)
 

@@ -55,6 +55,7 @@ class _Runs:
     squads: int
     seconds: float
     has_neighbours: bool
+    has_rules: bool = False
 
 
 @click.command()
@@ -108,6 +109,11 @@ class _Runs:
     is_flag=True,
     help='For --group floors: robots sense each other, instead of having only odometry.',
 )
+@click.option(
+    '--rules',
+    is_flag=True,
+    help='For --group floors: the site also has keep-out areas, slow areas and restrictions.',
+)
 @scheduler_option
 @click.option('--trace', is_flag=True, help='Print everything that happened; for a single seed.')
 @json_option
@@ -123,6 +129,7 @@ def simulate(
     as_json: bool,
     scheduler: str = '',
     neighbours: bool = False,
+    rules: bool = False,
 ) -> None:
     """Test coordinators or Raft groups under random faults, in virtual time.
 
@@ -148,8 +155,8 @@ def simulate(
     is_team = group != 'consensus'
     if squads and group != 'squads':
         raise click.UsageError('--squads is for --group squads')
-    if neighbours and group != 'floors':
-        raise click.UsageError('--neighbours is for --group floors')
+    if (neighbours or rules) and group != 'floors':
+        raise click.UsageError(f'--{"rules" if rules else "neighbours"} is for --group floors')
     squads = (squads or SQUADS) if group == 'squads' else 1
     if is_team and group != 'floors':
         robots = robots or (TEAM_ROBOTS if squads == 1 else SQUAD_ROBOTS * squads)
@@ -158,7 +165,7 @@ def simulate(
     seconds = seconds or (TEAM_SECONDS if is_team else GROUP_SECONDS)
     if is_team and (trace or not scheduler):
         prepare_kernels()
-    runs = _Runs(group, robots, squads, seconds, neighbours)
+    runs = _Runs(group, robots, squads, seconds, neighbours, rules)
     if trace:
         assert seeds is not None
         sys.exit(_trace(runs, seeds[0]))
@@ -193,7 +200,9 @@ def _trace(runs: _Runs, seed: int) -> ExitCode:
 
     run: RunResult | GroupResult
     if runs.group == 'floors':
-        run = run_case(draw_case(seed, runs.robots, runs.seconds, runs.has_neighbours))
+        run = run_case(
+            draw_case(seed, runs.robots, runs.seconds, runs.has_neighbours, runs.has_rules)
+        )
     elif runs.group != 'consensus' and runs.robots is not None:
         run = run_of(seed, runs.robots, runs.seconds, squads=runs.squads).run()
     else:
@@ -213,7 +222,14 @@ def _search(
     jobs = jobs or len(os.sched_getaffinity(0))
     if runs.group == 'floors':
         return run_floors(
-            seeds, robots, seconds, runs.has_neighbours, jobs, shown.after, scheduler
+            seeds,
+            robots,
+            seconds,
+            runs.has_neighbours,
+            jobs,
+            shown.after,
+            scheduler,
+            runs.has_rules,
         )
     if runs.group != 'consensus' and robots is not None:
         return run_campaign(seeds, robots, seconds, jobs, shown.after, runs.squads, scheduler)
@@ -233,7 +249,7 @@ def _failure(failure: RunResult | GroupResult, runs: _Runs) -> str:
 
     if runs.group == 'floors':
         which = '--group floors' + f' --robots {runs.robots}' * bool(runs.robots)
-        which += ' --neighbours' * runs.has_neighbours
+        which += ' --neighbours' * runs.has_neighbours + ' --rules' * runs.has_rules
     elif isinstance(failure, RunResult):
         which = f'--robots {failure.robots}'
         if failure.squads > 1:

@@ -74,6 +74,7 @@ from muster.core.coordinator.peers.release_alert import ReleaseAlert
 from muster.core.coordinator.peers.terms import terms_of
 from muster.core.coordinator.planning.file_check import FileCheck
 from muster.core.coordinator.planning.rerouting import Rerouting
+from muster.core.coordinator.planning.site_rules import areas_in_the_way
 from muster.core.coordinator.planning.unknown import missing_capability
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.learned import with_learned
@@ -192,7 +193,10 @@ class Coordinator:
         self._roster = Roster(config, self.replica.ledger)
         self._accord = Accord(terms, self.replica.ledger, self._outbox)
         self.file_check = FileCheck(config, self.replica.ledger, self._outbox)
-        self._performer = Performer(config, self.replica, self._outbox, now.steady, self._accord)
+        mine = self._rerouting.own_config
+        self.own_roadmap = mine.roadmap
+        """With the restrictions that refuse this robot; for invariant checkers."""
+        self._performer = Performer(mine, self.replica, self._outbox, now.steady, self._accord)
         self._name_watch = NameWatch(config.me, now.steady, self.replica, self._outbox)
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)
         parts = (config, self.replica, self._outbox)
@@ -201,9 +205,7 @@ class Coordinator:
         self.release_alert = ReleaseAlert(self._outbox)
         self._models = RolloutAgent(config.me, config.profile.squad)
         self._forecast = Forecast(self.ledger, self._performer.state, self._outbox)
-        self._learning = (
-            OwnLearning(config, self.ledger, self._outbox) if config.learning else None
-        )
+        self._learning = OwnLearning(mine, self.ledger, self._outbox) if config.learning else None
         self._position_alert = PositionAlert(roadmap, self._outbox)
         self._clock = ClockReporter(self._outbox, self.time)
         self._leader_in_way: dict[RobotId, Pose2D] = {}
@@ -341,6 +343,7 @@ class Coordinator:
     def start(self) -> tuple[Effect, ...]:
         """Call once, before anything else."""
         self.replica.boot()
+        self._rerouting.follow_rules(self.ledger, self.report, self.time.now.node)
         return self._outbox.drain(self.time.now.steady)
 
     def step(self, event: Event, now: Instant) -> tuple[Effect, ...]:
@@ -373,6 +376,7 @@ class Coordinator:
         """Let time pass. Early and repeated calls do no harm."""
         now = self.time.read(now)
         self._tick_due = now.steady + TICK_S
+        self._rerouting.follow_rules(self.ledger, self.report, now.node)
         self.replica.tick(now.steady)
         self._role.forward_due(self._leader, self.replica, now)
         self._lookout.tick(self.watch, self.slowdown, now.steady)
@@ -455,7 +459,9 @@ class Coordinator:
         if task is not None:
             missing = self.file_check.unknown.of(task)
             missing = missing or missing_capability(task.spec, self.config, self.ledger)
-        found = explain(self.ledger, task_id, self.time.now.node, unplaced, missing)
+        now = self.time.now.node
+        barred = areas_in_the_way(task.spec, self.config, now) if task is not None else ''
+        found = explain(self.ledger, task_id, now, unplaced, missing, barred)
         if found is None or task is None or not self.config.learning:
             return found
         return with_learned(found, task.spec, self.config.skills, self.ledger.learned)

@@ -114,7 +114,7 @@ class Guide:
             )
         if not self.delays and blockers == known.blockers:
             return known
-        return RouteConditions(known.closed, blockers, (*known.delays, *self.delays))
+        return RouteConditions(known.closed, blockers, (*known.delays, *self.delays), known.rules)
 
     def stand(self, here: Pose2D, permit: Permit | None) -> Demand:
         """The body is idle. Inside, it keeps the exit that it holds, and asks for none."""

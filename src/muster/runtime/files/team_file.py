@@ -467,7 +467,7 @@ def read_team(path: Path) -> tuple[Team, World]:
             f'{team.world}: lanes: there are none, so nobody gets from one place to another; '
             '`muster sim world roadmap` finds some'
         )
-    if world.speed_limits or world.lifts:
+    if world.speed_limits or world.lifts or world.areas:
         world = world.model_copy(update={'planning_speed': team.motion.speed})
     if mistakes := list(blocked_places(world)):
         raise file_error(world_file, mistakes)

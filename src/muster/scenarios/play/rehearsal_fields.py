@@ -34,7 +34,7 @@ HONOURED: Mapping[str, str] = {
     'Allocation': 'weight_sum weight_max weight_latency duration_quantile stability_s '
     'trade_budget_s',
     'World': 'name bounds walls boxes doors places lanes zones access_m room_m levels lifts '
-    'one_way speed_limits maps planning_speed passing_m parcels people',
+    'one_way speed_limits maps planning_speed passing_m parcels people areas restrictions',
     'Wall': 'start end thickness level',
     'Box': 'name center size yaw level',
     'Door': 'name lane width is_open posts level automatic',
@@ -45,6 +45,8 @@ HONOURED: Mapping[str, str] = {
     'Level': 'elevation',
     'Lift': 'places wait_s travel_s width',
     'SpeedLimit': 'speed lanes directed',
+    'Area': 'kind polygon level speed until cron duration_s time_zone',
+    'Restriction': 'lanes lifts stairs requires max_width_m',
     'OccupancyMap': 'level resolution origin png',
     'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies',
     'BodyEntry': 'speed battery_j idle_w walking_w charge_w',

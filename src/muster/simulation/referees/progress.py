@@ -184,6 +184,7 @@ class ProgressReferee:
         able = [
             [
                 mate.spec.robot in ('', robot)
+                and not _is_barred(self._shared.robots[robot], mate)
                 and not shortfall(
                     mate.spec,
                     skill_of(mate.spec, config.skills) or UNKNOWN_SKILL,
@@ -218,6 +219,21 @@ def _has_brought_its_clock(robot: SimulatedRobot) -> bool:
         and machine.replica.is_leader
         and machine.time.of(robot.now()) == robot.now()
     )
+
+
+def _is_barred(robot: SimulatedRobot, task: Task) -> bool:
+    """An area or a restriction leaves it no way from where it is, or will be free, or
+    none to a dock afterwards."""
+    machine = robot.coordinator
+    if machine is None or not robot.config.roadmap.rules.local:
+        return False
+    roadmap, ledger = machine.own_roadmap, machine.ledger
+    ends = (stop for one in ledger.held_by(robot.name) for stop in one.spec.stops[-1:])
+    stops = list(filter(None, map(roadmap.pose_of, task.spec.stops)))
+    starts = filter(None, (robot.body.pose, *map(roadmap.pose_of, ends)))
+    docks = [roadmap.places[name] for name in robot.config.docks]
+    has_no_dock = docks and all(roadmap.rules_against((*stops[-1:], dock)) for dock in docks)
+    return bool(has_no_dock) or any(roadmap.rules_against((at, *stops)) for at in starts)
 
 
 def _is_held_up(robot: SimulatedRobot) -> bool:

@@ -25,6 +25,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.execution.tools import tools_for
 from muster.core.coordinator.planning.planner import CHARGE
+from muster.core.coordinator.planning.site_rules import objections_of_rules
 from muster.core.coordinator.requests.company import objections_to_company
 from muster.core.coordinator.requests.job_checks import (
     label_flaws,
@@ -161,6 +162,7 @@ def _objections(
     yield from _amounts(spec)
     yield from objections_to_company(spec, config, ledger)
     yield from _places(spec, config, robots_at)
+    yield from objections_of_rules(spec, config, ledger, robots_at)
     yield from _predecessors(spec, ledger)
 
 

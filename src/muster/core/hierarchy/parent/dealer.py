@@ -108,6 +108,9 @@ class Dealer:
         one.asked.discard(prices.unit)
         for task_id, cost in zip(one.lots[prices.unit], prices.costs, strict=False):
             one.costs[task_id][prices.unit] = cost if cost >= 0 else math.inf
+            if self._config.roadmap.rules.local.restrictions and not 0 <= cost < math.inf:
+                # Summaries do not show which unit has a robot that may go there: ask others next.
+                self._given_back[task_id, prices.unit] = one.closes_at + REST_S
 
     def tick(self, now: Instant) -> None:
         if self._round is not None:

@@ -23,6 +23,7 @@ from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.base.wire import PeerMessage, RaftMessage, RequestForwarded
 from muster.core.coordinator.leader.leader_role import LeaderRole
+from muster.core.coordinator.planning.site_rules import areas_in_the_way
 from muster.core.coordinator.planning.unknown import UnknownWork
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.hierarchy.base.plan import UpperGroup
@@ -171,7 +172,8 @@ class Station:
         """
         task = self.ledger.tasks.get(task_id)
         missing = UnknownWork(self._config).of(task) if task is not None else ''
-        return explain(self.ledger, task_id, at, None, missing)
+        barred = areas_in_the_way(task.spec, self._config, at) if task is not None else ''
+        return explain(self.ledger, task_id, at, None, missing, barred)
 
     def _note_leader(self, now: Instant) -> None:
         if self._role.follow(self.replica, now):

@@ -22,6 +22,7 @@ from numpy.typing import NDArray
 
 from muster.core.allocation import search
 from muster.core.allocation.capabilities import shortfall
+from muster.core.allocation.detours import detours
 from muster.core.allocation.formulation import TeamProfile
 from muster.core.allocation.kernel import is_compiled
 from muster.core.allocation.mission_profile import kinds_of, skill_of
@@ -245,6 +246,9 @@ class TeamPlan:
         is_trade = is_held & (np.array([[one.squad] for one in robots]) != holders)
         is_predictable = np.array([[one.schedule.is_predictable] for one in robots])
         eligible = self._abilities(robots, tasks) & (is_predictable | ~is_held)
+        own = [team.roadmap_of(one.profile) for one in robots]
+        detour_m = detours(team.roadmap, own, poses[: len(robots)], [task.spec for task in tasks])
+        eligible &= np.isfinite(detour_m)
         for row, route in zip(eligible, routes, strict=True):
             row[route] = True
         priorities = [task.spec.priority for task in tasks]
