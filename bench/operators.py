@@ -26,6 +26,7 @@ from expected_ends import eta_figures
 from playwright.sync_api import sync_playwright
 from site_controls import control_figures
 from team_topics import bytes_per_second
+from teleoperation import teleoperation_figures
 from tests.dashboard.invented_team import InventedTeam
 from tests.dashboard.page_stage import PageStage
 
@@ -43,9 +44,10 @@ ESTOP_ROUNDS = 10
 CHROMIUM = shutil.which('chromium')
 ETA_S, QUICK_ETA_S = 420.0, 90.0
 """[s] of virtual time."""
-EVACUATIONS, WEBHOOK_KILLS = 10, 20
+EVACUATIONS, WEBHOOK_KILLS, LINK_CUTS = 10, 20, 20
 AIMS = {
     'evacuation_start_s': 1.0,
+    'teleop_stop_s': 0.5,
     'webhooks_lost': 0.0,
     'eta_error': 0.15,
     'page_ms_per_frame': 16.0,
@@ -81,6 +83,7 @@ def main() -> None:
             report.figures |= estop_figures(lambda address: open_page(tools, address), rounds)
     if not chosen.quick:
         report.figures |= control_figures(EVACUATIONS, WEBHOOK_KILLS)
+        report.figures |= teleoperation_figures(LINK_CUTS)
     report.figures |= recording_figures(seconds)
     report.figures |= eta_figures(QUICK_ETA_S if chosen.quick else ETA_S)
     for name, tasks in (('', 0), ('_500_tasks', 500), ('_5000_tasks', 5000)):

@@ -15,16 +15,30 @@ from aiohttp import web
 
 from muster.api.server import add_api
 from muster.api.tokens import Tokens
-from muster.client import EventsLostError, InvalidRequestError, NoTeamError, NotFoundError
-from muster.client.transport import Closure, EventPage, Status, StopReport
+from muster.client import (
+    EventsLostError,
+    InvalidRequestError,
+    NoTeamError,
+    NotFoundError,
+    RefusedError,
+)
+from muster.client.transport import (
+    CameraPicture,
+    Closure,
+    DriveState,
+    EventPage,
+    Status,
+    StopReport,
+)
 from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.requests.reception import _command_for
 from muster.core.coordinator.status.explanation import explain
+from muster.core.ledger.commands import Award, AwardTasks, BeginTask, JoinRobot, NoteHelp
 from muster.core.ledger.history import HistoryRecorder, position_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import refusal_of_reuse, work_digest
 from muster.core.rollout.status import Models, summaries_of
-from muster.core.types import Check, Instant, Response, ScheduleStatus, SetSchedule
+from muster.core.types import Check, HelpRequest, Instant, Response, ScheduleStatus, SetSchedule
 from muster.runtime.access.house_key import house_key
 from muster.runtime.access.operators import OperatorsFile, Right
 from muster.runtime.files.share import find_config
@@ -43,6 +57,7 @@ class LedgerTeam:
         self.time = NOW
         self.lost_before = 0
         self.stops = []
+        self.driven = []
         self._history = HistoryRecorder()
         self._events, self._actions, self._schedules = [], [], {}
         self._entry = 0
@@ -64,6 +79,19 @@ class LedgerTeam:
             return known[0] if known[1] == work_digest(command) else refusal_of_reuse(known[0])
         if _is_malformed(request):
             return Response(request.request_id, False, reason='parameters: not a JSON object')
+        return self._apply(command).response
+
+    def ask_for_help(self, task_id, robot='r1', reason='the door is locked', step=0):
+        """Have a robot begin a task that is pending, and ask for a person."""
+        self._apply(JoinRobot(robot, 1, self.time))
+        self._apply(AwardTasks((Award(task_id, 1, robot, 0.0, 'only offer'),), self.time))
+        self._apply(BeginTask(task_id, 1, robot, self.time))
+        how = {'attempt': 1, 'number': 1, 'cause': 'asked', 'reason': reason, 'step': step}
+        request = HelpRequest(id=f'{task_id}.1.1', robot=robot, task_id=task_id, **how)
+        assert self._apply(NoteHelp(request, self.time)).changes
+        return request.id
+
+    def _apply(self, command):
         self._entry += 1
         result = msgspec.structs.replace(
             self.ledger.apply(command), entry=self._entry, command=command
@@ -71,7 +99,7 @@ class LedgerTeam:
         archive = self._history.record(self.ledger, result, self._entry, True)
         self._events += archive.events
         self._actions += archive.actions
-        return result.response
+        return result
 
     async def tasks(self, wanted, limit, is_archived):
         return wanted.select(self.ledger.tasks.values())[-limit:]
@@ -125,6 +153,7 @@ class LedgerTeam:
             alerts=(),
             is_evacuating=duty.is_evacuating,
             paused=duty.paused,
+            help=duty.inbox,
             closed_lanes=tuple(Closure(*lane) for lane in closed),
         )
 
@@ -142,6 +171,18 @@ class LedgerTeam:
 
     async def deliveries(self):
         return list(self.ledger.deliveries)
+
+    async def drive(self, robot, command, by):
+        if (robot, by) not in {(one.robot, one.helper) for one in self.ledger.duty.inbox}:
+            raise RefusedError(f'{robot}: it cannot be driven now')
+        is_obeyed = command.ticket == str(len(self.driven))
+        self.driven.append(command)
+        return DriveState(str(len(self.driven)), is_obeyed, f'driven by {by}')
+
+    async def help_picture(self, robot):
+        if not any(one.robot == robot for one in self.ledger.duty.inbox):
+            raise NotFoundError(f'there is no request for help from {robot!r}')
+        return CameraPicture('image/jpeg', b'\xff\xd8\xff\xd9', 0.1)
 
     async def estop(self, robots, is_stopped, by):
         self.stops.append((is_stopped, by))

@@ -41,6 +41,15 @@ lanes: [[west, middle], [middle, east], [east, far], [west, shelf_a_north]]
 """
 
 
+ASKS_FOR_HELP = """
+from muster.execution.skills import ask_for_help
+from muster.skills.inspect import Inspect
+ends, inspect = [ask_for_help('the door is locked')], Inspect.step
+Inspect.step = lambda self, body: ends.pop() if ends else inspect(self, body)
+"""
+"""A prelude with which each robot asks for a person at its first `inspect`."""
+
+
 def wait_for(condition: Callable[[], Any], what: str) -> Any:
     """The first true value of a condition."""
     deadline = time.monotonic() + PATIENCE_S

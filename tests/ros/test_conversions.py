@@ -31,6 +31,7 @@ from muster.core.ledger.task import Task
 from muster.core.types import (
     AcknowledgeAlert,
     Amend,
+    AnswerHelp,
     Cancel,
     ClearFloor,
     Delivery,
@@ -138,6 +139,7 @@ REQUESTS = st.one_of(
     st.builds(ClearFloor, TEXT, TEXT),
     st.builds(SetTime, TEXT, st.floats(allow_nan=False)),
     st.builds(PauseRobot, TEXT, TEXT, st.booleans()),
+    st.builds(AnswerHelp, TEXT, TEXT, st.sampled_from(('take', 'retry', 'give_up')), TEXT),
     st.builds(SetEvacuation, TEXT, st.booleans()),
     st.builds(AcknowledgeAlert, TEXT, TEXT, TEXT),
     st.builds(NoteDelivery, TEXT, st.builds(Delivery, TEXT, U8, TEXT, TEXT, TEXT)),

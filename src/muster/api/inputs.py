@@ -14,7 +14,7 @@ from pydantic import BeforeValidator, ConfigDict, Field, field_validator
 from muster.client import wire
 from muster.client.models import Model, Moment, Name, PeriodModel, Text
 from muster.client.transport import ANSWER_S
-from muster.core.types import Request
+from muster.core.types import HelpAction, Request
 from muster.runtime.storage.archive import MOST_ROWS
 
 MOST_ACTIONS = 10_000
@@ -122,6 +122,30 @@ class RobotPauseModel(Model):
     """A paused robot does not walk, keeps its tasks, and gets no more."""
 
     is_paused: bool
+
+
+class HelpModel(Model):
+    """What a person does about a robot's request for help."""
+
+    action: HelpAction
+    id: Text = ''
+    """Of the request. The answer is refused if the robot has made another since."""
+
+
+Velocity = Annotated[float, Field(ge=-100, le=100, allow_inf_nan=False)]
+
+
+class DriveModel(Model):
+    """A velocity in the robot's own frame. The robot applies its limits."""
+
+    vx: Velocity = 0.0
+    """[m/s] ahead."""
+    vy: Velocity = 0.0
+    """[m/s] to the left."""
+    wz: Velocity = 0.0
+    """[rad/s] counter-clockwise."""
+    ticket: Annotated[str, Field(pattern=r'^[0-9a-f]{0,64}$')] = ''
+    """From the last answer. A command without that ticket stops the robot."""
 
 
 class TimeModel(Model):

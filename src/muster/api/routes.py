@@ -17,7 +17,15 @@ from muster.api import inputs
 from muster.api.problems import ProblemError
 from muster.client import models, wire
 from muster.client.patching import send_all
-from muster.client.transport import EventPage, Status, StopReport, Transport
+from muster.client.transport import (
+    CameraPicture,
+    DriveCommand,
+    DriveState,
+    EventPage,
+    Status,
+    StopReport,
+    Transport,
+)
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.receipts import REUSED, task_number
@@ -32,7 +40,12 @@ KEY_HEADER = 'Idempotency-Key'
 MATCH_HEADER = 'If-Match'
 KEY_PATTERN = r'^[!#-~][ !#-~]{0,63}$|^"[ !#-~]{1,64}"$'
 """Printable ASCII, bare or in the quotes of a structured field."""
-_NOT_FOUND = ('there is no task', 'there is no schedule', 'there is no roll-out')
+_NOT_FOUND = (
+    'there is no task',
+    'there is no schedule',
+    'there is no roll-out',
+    'there is no request for help',
+)
 
 
 @dataclass(frozen=True)
@@ -417,6 +430,34 @@ async def stop_robots(call: Call) -> StopReport:
 async def release_robots(call: Call) -> StopReport:
     """Let stopped robots go on."""
     return await call.team.estop(call.body.robots, False, call.operator)
+
+
+# Help
+
+
+@_route('GET', '/help', wire.HelpRequests)
+async def list_help_requests(call: Call) -> wire.HelpRequests:
+    """List the robots' open requests for help, oldest first."""
+    return wire.HelpRequests((await call.team.status()).help)
+
+
+@_request('POST', '/robots/{robot}/help', inputs.HelpModel)
+async def answer_help(call: Call, key: str) -> Request:
+    """Take or release a robot's request for help, or say how its task goes on."""
+    return types.AnswerHelp(key, call.path['robot'], call.body.action, call.body.id)
+
+
+@_route('GET', '/robots/{robot}/help/picture', CameraPicture)
+async def get_help_picture(call: Call) -> CameraPicture:
+    """Read what the camera of a robot that asks for help shows now."""
+    return await call.team.help_picture(call.path['robot'])
+
+
+@_route('POST', '/robots/{robot}/drive', DriveState, body=inputs.DriveModel, right=Right.OPERATOR)
+async def drive_robot(call: Call) -> DriveState:
+    """Drive a robot whose request you have taken, until 0.4 s after its last answer."""
+    command = DriveCommand(**call.body.model_dump())
+    return await call.team.drive(call.path['robot'], command, call.operator)
 
 
 # The site

@@ -39,7 +39,7 @@ GROUPS = {
     ),
     'Control the team': (
         *('pause', 'resume', 'estop', 'evacuate', 'locate', 'get-up', 'home', 'lane', 'floor'),
-        *('squads', 'leave'),
+        *('assist', 'squads', 'leave'),
     ),
     'Watch the team': ('status', 'alerts', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
     'Record and report': ('record', 'replay', 'report'),

@@ -27,7 +27,10 @@ from muster.client.patching import send_all
 from muster.client.transport import (
     ANSWER_S,
     Alert,
+    CameraPicture,
     Closure,
+    DriveCommand,
+    DriveState,
     EventPage,
     OnAnswer,
     Status,
@@ -358,6 +361,35 @@ class AsyncClient:
         """Tell the other operators that an alert has been seen."""
         return await self.request(types.AcknowledgeAlert(_id(request_id), robot, code))
 
+    async def answer_help(
+        self,
+        robot: RobotId,
+        action: types.HelpAction,
+        help_id: str = '',
+        *,
+        request_id: str | None = None,
+    ) -> Response:
+        """Take, release or answer a robot's request for help.
+
+        With `help_id`, the team refuses if the robot has made another request meanwhile.
+        """
+        if action not in get_args(types.HelpAction):
+            actions = ', '.join(get_args(types.HelpAction))
+            raise InvalidRequestError(f'action: {action!r}, but must be one of {actions}')
+        return await self.request(types.AnswerHelp(_id(request_id), robot, action, help_id))
+
+    async def drive(
+        self, robot: RobotId, vx: float = 0.0, vy: float = 0.0, wz: float = 0.0, ticket: str = ''
+    ) -> DriveState:
+        """Send one velocity [m/s, m/s, rad/s] to a robot whose request for help you have taken.
+
+        The robot moves only if `ticket` is that of its last answer, and only until 0.4 s after
+        that answer. Call this about ten times a second, and once without a ticket to stop.
+        """
+        if not math.isfinite(vx + vy + wz):
+            raise InvalidRequestError(f'the velocity is ({vx}, {vy}, {wz}), but must be finite')
+        return await self._transport.drive(robot, DriveCommand(vx, vy, wz, ticket), account())
+
     async def send_home(self, robot: RobotId, *, request_id: str | None = None) -> Response:
         """Have a robot finish its task, go home and take no work."""
         return await self.request(types.SetHome(_id(request_id), robot, True))
@@ -470,6 +502,14 @@ class AsyncClient:
     async def alerts(self) -> list[Alert]:
         """The active alerts, and who has acknowledged each."""
         return list((await self.status()).alerts)
+
+    async def help_requests(self) -> list[types.HelpRequest]:
+        """The open requests for help, oldest first."""
+        return list((await self.status()).help)
+
+    async def help_picture(self, robot: RobotId) -> CameraPicture:
+        """What the camera of a robot that asks for help shows now, as a JPEG."""
+        return await self._transport.help_picture(robot)
 
     async def closures(self) -> list[Closure]:
         """The lanes that operators have closed."""

@@ -22,7 +22,15 @@ from yarl import URL
 
 from muster.client import errors, wire
 from muster.client.identity import account
-from muster.client.transport import EventPage, OnAnswer, Status, StopReport
+from muster.client.transport import (
+    CameraPicture,
+    DriveCommand,
+    DriveState,
+    EventPage,
+    OnAnswer,
+    Status,
+    StopReport,
+)
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action
 from muster.core.ledger.receipts import task_number
@@ -244,6 +252,18 @@ class HttpTransport:
         refusals = (one for one in results if isinstance(one, MusterError))
         raise next(refusals, errors.NoTeamError(f'{results[-1]}; nothing was sent'))
 
+    async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
+        """After a failure, the next command goes to the next server."""
+        url, path = self._urls[0], f'{_path_of_robot(robot)}/drive'
+        try:
+            return await self._call(url, path, DriveState, (), ATTEMPT_S, wire.encode(command))
+        except _UnavailableError as error:
+            await self._move_on(url, error)
+            raise errors.NoTeamError(str(error)) from None
+
+    async def help_picture(self, robot: RobotId) -> CameraPicture:
+        return await self._read(f'{_path_of_robot(robot)}/help/picture', CameraPicture)
+
     async def _read(
         self, path: str, kind: type[Value], query: Query = (), wait_s: float = 0.0
     ) -> Value:
@@ -334,6 +354,10 @@ def _path_of(task_id: TaskId) -> str:
     if not task_number(task_id):
         raise errors.NotFoundError(f'there is no task {task_id!r}; ids look like task_0007')
     return f'/tasks/{quote(task_id)}'
+
+
+def _path_of_robot(robot: RobotId) -> str:
+    return f'/robots/{quote(robot, safe="", errors="replace")}'
 
 
 def _encoded(request: Request) -> bytes:

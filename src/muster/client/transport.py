@@ -15,7 +15,15 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
 from muster.core.rollout.status import Models
-from muster.core.types import Delivery, Request, Response, RobotId, ScheduleStatus, TaskId
+from muster.core.types import (
+    Delivery,
+    HelpRequest,
+    Request,
+    Response,
+    RobotId,
+    ScheduleStatus,
+    TaskId,
+)
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 
@@ -55,6 +63,40 @@ class Status(msgspec.Struct, frozen=True, kw_only=True):
     paused: tuple[RobotId, ...] = ()
     """Robots that an operator has paused one by one."""
     closed_lanes: tuple[Closure, ...] = ()
+    help: tuple[HelpRequest, ...] = ()
+    """The open requests for help, oldest first."""
+
+
+class DriveCommand(msgspec.Struct, frozen=True):
+    """A person's wish for the next moment, in the robot's own frame."""
+
+    vx: float = 0.0
+    """[m/s] ahead."""
+    vy: float = 0.0
+    """[m/s] to the left."""
+    wz: float = 0.0
+    """[rad/s] counter-clockwise."""
+    ticket: str = ''
+    """From the robot's last answer. A command without that ticket stops the robot."""
+
+
+class DriveState(msgspec.Struct, frozen=True):
+    """A robot's answer to a command."""
+
+    ticket: str
+    """For the next command, which counts until 0.4 s after the robot gave this answer."""
+    is_obeyed: bool
+    """The command had a valid ticket. The robot's limits still apply."""
+    activity: str
+    """What the robot does, or waits for."""
+
+
+class CameraPicture(msgspec.Struct, frozen=True):
+    """What the camera of a robot that asks for help shows."""
+
+    media_type: str
+    data: bytes
+    age_s: float
 
 
 class StopReport(msgspec.Struct, frozen=True, kw_only=True):
@@ -127,3 +169,9 @@ class Transport(Protocol):
 
     async def estop(self, robots: Sequence[RobotId], is_stopped: bool, by: str) -> StopReport:
         """Stop or release robots; all, if none is named."""
+
+    async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
+        """Send one command, once. RefusedError unless this person may drive the robot now."""
+
+    async def help_picture(self, robot: RobotId) -> CameraPicture:
+        """NotFoundError if the robot does not ask for help, or has no picture."""

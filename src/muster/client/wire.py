@@ -23,6 +23,7 @@ from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
 from muster.core.types import (
     Delivery,
+    HelpRequest,
     Progress,
     RequestId,
     Response,
@@ -150,6 +151,12 @@ class Closures(msgspec.Struct, frozen=True):
     """The lanes that operators have closed."""
 
     closures: tuple[Closure, ...]
+
+
+class HelpRequests(msgspec.Struct, frozen=True):
+    """The open requests for help, oldest first."""
+
+    requests: tuple[HelpRequest, ...]
 
 
 class Alerts(msgspec.Struct, frozen=True):

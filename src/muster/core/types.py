@@ -170,6 +170,8 @@ class Cargo(_Sparse, frozen=True):
     """Where the attempt set it down short of its goal, in words; empty while it is carried."""
     step: int = 0
     """Of a mission: the index of the step that took it up."""
+    repeat: int = 0
+    """Grows when a person has the robot try again within the attempt."""
 
     def __str__(self) -> str:
         where = f' was left at {self.left_at}' if self.left_at else f'{CARRIED}{self.robot}'
@@ -435,6 +437,46 @@ class SetEvacuation(msgspec.Struct, frozen=True, tag='set_evacuation'):
     is_evacuating: bool
 
 
+ASKED, STUCK, OUT_OF_RETRIES = 'asked', 'stuck', 'out_of_retries'
+"""With `FALLEN`, the causes of a request for help."""
+HelpAction: TypeAlias = Literal['take', 'take_over', 'release', 'retry', 'skip', 'done', 'give_up']
+
+
+class HelpRequest(msgspec.Struct, frozen=True, kw_only=True):
+    """A robot keeps its task and waits for a person."""
+
+    id: str
+    robot: RobotId
+    task_id: TaskId
+    attempt: int
+    number: int
+    """Grows with each request of the robot during an attempt."""
+    cause: str
+    """`asked` by a skill, or the team's rule: `stuck`, `fallen` or `out_of_retries`."""
+    reason: str
+    step: int = 0
+    """The step of a mission, counted from 1; 0 for any other task."""
+    pose: Pose2D = Pose2D(0.0, 0.0)
+    driven_m: float = 0.0
+    """[m] that people have driven the robot since it asked."""
+    asked_at: float = 0.0
+    """[s] team time."""
+    helper: str = ''
+    """The person who has taken the request, or who has answered it."""
+    answer: str = ''
+    """Empty while the request is open."""
+
+
+class AnswerHelp(msgspec.Struct, frozen=True, tag='answer_help'):
+    """A person takes a robot's request for help, releases it, or says how the task goes on."""
+
+    request_id: RequestId
+    robot: RobotId
+    action: HelpAction
+    help_id: str = ''
+    """The answer is refused if the robot's open request has another id; empty: any."""
+
+
 class AcknowledgeAlert(msgspec.Struct, frozen=True, tag='acknowledge_alert'):
     """An operator has seen a robot's alert."""
 
@@ -567,6 +609,7 @@ Request: TypeAlias = (
     | SetEvacuation
     | AcknowledgeAlert
     | NoteDelivery
+    | AnswerHelp
 )
 
 
@@ -575,6 +618,11 @@ def asked_by(request_id: RequestId) -> str:
     nobody."""
     name, mark, _ = request_id.partition('//')
     return name if mark else request_id.rpartition('/')[0]
+
+
+def person_of(request_id: RequestId) -> str:
+    """Who asked, without the servers in between: a person may go on at another robot's page."""
+    return asked_by(request_id).rpartition('/')[2] or 'somebody'
 
 
 def request_id_of(operator: str, key: str) -> RequestId:
@@ -644,6 +692,18 @@ class Duty(_Sparse, frozen=True):
     paused: tuple[RobotId, ...] = ()
     """Robots that stand and keep their tasks, in the order of their names."""
     is_evacuating: bool = False
+    help: tuple[HelpRequest, ...] = ()
+    """Each robot's newest request, oldest first. One that is answered stays while its attempt
+    lasts, so that the robot learns the answer."""
+
+    @property
+    def inbox(self) -> tuple[HelpRequest, ...]:
+        """The open requests for help."""
+        return tuple(one for one in self.help if not one.answer)
+
+    def help_for(self, robot: RobotId) -> HelpRequest | None:
+        """A robot's newest request for help."""
+        return next((one for one in self.help if one.robot == robot), None)
 
     @property
     def team_pause(self) -> Pause:
@@ -654,6 +714,8 @@ class Duty(_Sparse, frozen=True):
         """Why a robot gets no further task; empty if it may."""
         if robot in self.at_home:
             return 'is sent home'
+        if self.help and any(one.robot == robot for one in self.inbox):
+            return 'waits for help'
         return 'is paused' if robot in self.paused else ''
 
 
@@ -735,6 +797,8 @@ class RobotReport(_Sparse, frozen=True, kw_only=True):
     """Added by the coordinator while a roll-out is under way."""
     pace: Pace | None = None
     """Added by the coordinator, so that its leader plans with the same values as the robot."""
+    help: HelpRequest | None = None
+    """Added by the coordinator while the robot waits for a person."""
 
     @property
     def mode(self) -> tuple[object, ...]:

@@ -37,6 +37,8 @@ class Authority:
         """Closed and blocked lanes, as the coordinator last told."""
         self.floor: GrantFloor | None = None
         """None unless the team controls its floor."""
+        self.asks_for_help = False
+        """The team has rules by which a failed step may be tried again."""
         self._word = Word()
         self._cleared = ClearZone('', 0)
 

@@ -18,6 +18,7 @@ from numbers import Real
 
 import msgspec
 
+from muster.core.coordinator.base.config import DRIVE
 from muster.core.types import (
     LEVEL_MARK,
     Cargo,
@@ -73,7 +74,8 @@ class Execution:
     def step(self, body: BodyView, now: float, pose_problem: str = '') -> SkillStep:
         """One period of work; `now` is steady time. The last step is the one with an outcome."""
         step = self._step(body, now, pose_problem)
-        if body.is_holding and step.outcome not in (None, Outcome.SUCCEEDED):
+        has_ended_early = step.outcome not in (None, Outcome.SUCCEEDED)
+        if body.is_holding and has_ended_early and not self._keeps_load(step):
             # Whoever takes the task over could not take the thing out of this robot's hands.
             step = dataclasses.replace(step, grip=False)
         self._follow_cargo(step, body)
@@ -89,6 +91,17 @@ class Execution:
     def running(self) -> str:
         """The name of what its skill has running outside its steps; empty for nothing."""
         return self._skill.running if isinstance(self._skill, BackgroundSkill) else ''
+
+    def _keeps_load(self, last: SkillStep) -> bool:
+        """A robot that may wait for help keeps what an earlier step of its mission has picked.
+        The coordinator has it set down if the mission ends."""
+        if last.trouble is Trouble.FELL:
+            return False
+        may_wait = self._authority.asks_for_help or last.trouble is Trouble.NEEDS_HELP
+        is_from_before = self.spec.first_step > 0 and self.cargo is None
+        return self.spec.kind == DRIVE or (
+            may_wait and is_from_before and last.outcome in FAILURES
+        )
 
     def _follow_cargo(self, step: SkillStep, body: BodyView) -> None:
         if step.carries and self.cargo is None:

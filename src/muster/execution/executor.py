@@ -23,6 +23,7 @@ from dataclasses import dataclass, field, replace
 
 from msgspec import structs
 
+from muster.core.coordinator.base.config import DRIVE
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.floor.config import FloorConfig
@@ -49,6 +50,7 @@ from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
+from muster.execution.safeguards.dead_man import DeadMan
 from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
@@ -117,6 +119,8 @@ class SkillExecutor:
     ) -> None:
         self.execution: Execution | None = None
         """The attempt under way."""
+        self.dead_man: DeadMan | None = None
+        """Takes a person's commands while they may drive the body."""
         self.cargo: tuple[TaskId, Cargo] | None = None
         """The newest parcel that was taken up."""
         self._world = world
@@ -172,9 +176,9 @@ class SkillExecutor:
         """The states of doors and lifts, which the driver updates; None if the site has none."""
         return self._access.status if self._access else None
 
-    def admit(self, task_id: TaskId, attempt: int, step: int = 0) -> bool:
+    def admit(self, task_id: TaskId, attempt: int, step: int = 0, repeat: int = 0) -> bool:
         """Check the fencing token: an attempt is admitted once, and never after a later one."""
-        return self.execution is None and self._fence.admit(task_id, attempt, step)
+        return self.execution is None and self._fence.admit(task_id, attempt, step, repeat)
 
     def begin(self, task_id: TaskId, attempt: int, spec: TaskSpec, limits: Limits) -> Execution:
         """Begin an admitted attempt.
@@ -186,7 +190,8 @@ class SkillExecutor:
         NotHereError
             if this robot cannot.
         """
-        skill = self._skill_for(spec)
+        self.dead_man = DeadMan(spec) if spec.kind == DRIVE else None
+        skill = self.dead_man or self._skill_for(spec)
         self.execution = Execution(
             task_id, attempt, spec, skill, self._authority, limits, self._places
         )
@@ -213,6 +218,8 @@ class SkillExecutor:
         pose = view.pose if self.guard is None else self.pose_check.update(view, site_now)
         if pose is not view.pose:
             view = replace(view, pose=pose)
+        if self.dead_man is not None:
+            self.dead_man.tick(now)
         output = self._advance(view, now, site_now)
         step = self._keep_place(output.step, view, site_now)
         is_keeping_place = step is not output.step
@@ -284,7 +291,8 @@ class SkillExecutor:
         if execution.cargo is not None:
             self.cargo = (execution.task_id, execution.cargo)
         if step.outcome is not None:
-            self.execution, step = None, replace(step, command=STANDING, joints=None)
+            self.execution = self.dead_man = None
+            step = replace(step, command=STANDING, joints=None)
         return Output(step, execution, self._access.needs, level)
 
     def _obey_site(

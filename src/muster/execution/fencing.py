@@ -20,15 +20,15 @@ class Fence:
     """
 
     def __init__(self) -> None:
-        self._newest: dict[TaskId, tuple[int, int]] = {}
+        self._newest: dict[TaskId, tuple[int, int, int]] = {}
 
-    def admit(self, task_id: TaskId, attempt: int, step: int = 0) -> bool:
+    def admit(self, task_id: TaskId, attempt: int, step: int = 0, repeat: int = 0) -> bool:
         """Whether the attempt, or its step of a mission, is newer than any seen of its task; it
-        then counts as seen."""
-        if attempt <= 0 or (attempt, step) <= self._newest.get(task_id, (0, 0)):
+        then counts as seen. `repeat` grows when a person drives or asks for another try."""
+        if attempt <= 0 or (attempt, step, repeat) <= self._newest.get(task_id, (0, 0, 0)):
             return False
         self._newest.pop(task_id, None)
-        self._newest[task_id] = attempt, step
+        self._newest[task_id] = attempt, step, repeat
         if len(self._newest) > CAPACITY:
             del self._newest[next(iter(self._newest))]
         return True

@@ -173,6 +173,15 @@ class SkillStep:
     """[s] after which the skill wants its next step, if that is sooner than the next period."""
 
 
+def ask_for_help(reason: str) -> SkillStep:
+    """The last step of a skill that needs a person, who reads `reason`.
+
+    The robot keeps its task. If the person has it try again, the skill is built anew. Where a
+    robot cannot wait, as in a coalition, this is an ordinary failure of the task.
+    """
+    return SkillStep(outcome=Outcome.TASK_FAILED, detail=reason, trouble=Trouble.NEEDS_HELP)
+
+
 class Skill(Protocol):
     """One attempt at one task. Built anew for every attempt."""
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 import enum
 from dataclasses import dataclass
 
+from muster.core.types import ASKED, FALLEN, STUCK
+
 
 class Trouble(enum.IntEnum):
     """Why an attempt has failed: a number that stays the same, and what it means."""
@@ -23,6 +25,7 @@ class Trouble(enum.IntEnum):
     OTHER = 1, 'Another reason, which `detail` gives'
     NOT_POSSIBLE = 2, 'No robot could do the task as described'
     SKILL_BROKE = 3, 'The skill raised an error'
+    NEEDS_HELP = 4, 'The skill asks for a person'
     FELL = 10, 'The robot fell'
     NO_ODOMETRY = 11, 'The robot has no odometry'
     BLIND = 12, 'The camera shows nothing'
@@ -44,6 +47,15 @@ class Trouble(enum.IntEnum):
     NOT_SEEN = 37, 'The camera did not detect the object to find'
     POLICY_MISMATCH = 38, 'A policy refused its inputs, or gave actions that cannot be played'
     NOT_DONE = 39, 'The done signal of a policy did not come within the duration'
+
+
+HELP_CAUSES: dict[int, str] = {
+    Trouble.NEEDS_HELP: ASKED,
+    Trouble.FELL: FALLEN,
+    **dict.fromkeys((Trouble.NO_WAY, Trouble.WAY_BLOCKED, Trouble.OCCUPIED), STUCK),
+    **dict.fromkeys((Trouble.OFF_PLACE, Trouble.DOOR_JAMMED), STUCK),
+}
+"""The troubles that are a cause to ask for a person, by a skill or by a rule of the team."""
 
 
 @dataclass(frozen=True)

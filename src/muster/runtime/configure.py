@@ -11,7 +11,7 @@ from functools import partial
 
 from muster.core.allocation.config import AuctionConfig, MotionProfile, SkillProfile
 from muster.core.allocation.custom import Cost
-from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.config import CoordinatorConfig, HelpRules
 from muster.core.floor.config import FloorConfig
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, plan_groups
 from muster.core.membership.config import MembershipConfig
@@ -81,6 +81,7 @@ def coordinator_config(
             for kind in (EVACUATION, PARKING)
         ),
         tools=team.tools,
+        help=HelpRules(**team.help.model_dump()),
         next_cron=next_cron,
         zones=world.one_at_a_time(),
         levels=len(groups_above(robot, upper_groups(team))),

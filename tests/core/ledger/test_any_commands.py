@@ -24,6 +24,7 @@ from muster.core.ledger.commands import (
     AdmitRobot,
     AdvanceRollout,
     AmendTask,
+    AnswerHelp,
     Award,
     AwardTasks,
     BeginTask,
@@ -58,6 +59,7 @@ from muster.core.ledger.commands import (
     MergeUnit,
     NoteCargo,
     NoteDelivery,
+    NoteHelp,
     NoteStep,
     Order,
     PauseRobot,
@@ -100,6 +102,8 @@ from muster.core.types import (
     Cargo,
     Delivery,
     Duty,
+    HelpAction,
+    HelpRequest,
     Outcome,
     Pause,
     Pose2D,
@@ -150,6 +154,17 @@ class Dice:
         awards = tuple(self.award(one, number(1, 3)) for one in self._rng.sample(TASKS, 2))
         progress = Progress(step=number(-1, 3), attempt=attempt, robot=robot)
         schedule = Schedule(name=one(DOCKS), spec=TaskSpec(kind='go_to'), every_s=number(1, 2) / 2)
+        asked = HelpRequest(
+            id=f'{task}.{attempt}.1',
+            robot=robot,
+            task_id=task,
+            attempt=attempt,
+            number=1,
+            cause='asked',
+            reason=why,
+            step=attempt % 2,
+            driven_m=at,
+        )
         kinds: dict[type, Callable[[], Command]] = {
             SubmitTask: lambda: SubmitTask(request, self.spec(), at),
             CancelTask: lambda: CancelTask(request, task, at),
@@ -170,6 +185,10 @@ class Dice:
             AcknowledgeAlert: lambda: AcknowledgeAlert(request, robot, why, at),
             NoteDelivery: lambda: NoteDelivery(
                 f'note {request}', Delivery(one(DOCKS), number(1, 2), '7', robot), at
+            ),
+            NoteHelp: lambda: NoteHelp(asked, at, one((False, False, True))),
+            AnswerHelp: lambda: AnswerHelp(
+                request, robot, one(typing.get_args(HelpAction)), '', at
             ),
             SetHome: lambda: SetHome(request, robot, one((True, False)), at),
             FollowDuty: lambda: FollowDuty(Duty(one(tuple(Pause)), (robot,), number(0, 9)), at),

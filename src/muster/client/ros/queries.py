@@ -63,6 +63,7 @@ def status(link: TeamLink) -> Job[Status]:
         alerts=tuple(_alert(*key, one, told) for key, one in observer.alerts.items()),
         is_evacuating=told.is_evacuating,
         paused=told.paused,
+        help=told.help,
         closed_lanes=tuple(Closure(*lane) for lane in told.closed_lanes),
     )
 

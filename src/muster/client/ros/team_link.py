@@ -16,6 +16,7 @@ from functools import cached_property
 from types import TracebackType
 from typing import Any, TypeAlias, TypeVar
 
+from muster_msgs.srv import OperateBody
 from rcl_interfaces.srv import GetParameters
 
 from muster.client.errors import (
@@ -34,7 +35,7 @@ from muster.core.coordinator.base.views import TeamView
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import Request, RequestId, Response, RobotId
-from muster.ros.base.names import READ_ARCHIVE, TEAM_STATUS, of_team, team_namespace
+from muster.ros.base.names import OPERATE_BODY, READ_ARCHIVE, TEAM_STATUS, of_team, team_namespace
 
 FIND_S = 6.0
 """[s] in which a team that is there is heard: DDS discovery, one election, one status."""
@@ -78,13 +79,15 @@ class TeamLink:
         self.event_reads: dict[tuple[int, int], list[Any]] = {}
         """Reads under way by cursor, each with a place for its result."""
         self.stops_under_way = 0
+        self.signs_driving = False
+        """A robot has asked for a signature."""
         self._is_lean = is_lean
         self._is_woken = False
         self._tasks_read_at = -UNREAD_S
         self._answered_at = -UNREAD_S
         self._newest_task = 0
         """The highest task number in any answer that was heard."""
-        self._archives: dict[RobotId, tuple[Any, float]] = {}
+        self._clients: dict[str, tuple[Any, float]] = {}
         self._session = RosSession('muster_cli', environment)
         self.domain = environment.get('ROS_DOMAIN_ID') or os.environ.get('ROS_DOMAIN_ID', '0')
 
@@ -234,12 +237,17 @@ class TeamLink:
 
     def archive_client(self, robot: RobotId) -> tuple[Any, float]:
         """The client of a robot's archive, and the steady time at which it was made."""
-        if robot not in self._archives:
+        return self._client(GetParameters, f'/{robot}/{READ_ARCHIVE}')
+
+    def body_client(self, robot: RobotId) -> tuple[Any, float]:
+        """The same for operations on a robot's body."""
+        return self._client(OperateBody, f'/{robot}/{OPERATE_BODY}')
+
+    def _client(self, kind: Any, name: str) -> tuple[Any, float]:
+        if name not in self._clients:
             node = self._session.node
-            name = of_team(node, f'/{robot}/{READ_ARCHIVE}')
-            client: Any = node.create_client(GetParameters, name)
-            self._archives[robot] = client, time.monotonic()
-        return self._archives[robot]
+            self._clients[name] = node.create_client(kind, of_team(node, name)), time.monotonic()
+        return self._clients[name]
 
     def wake(self) -> None:
         """End `spin_until_woken`. Any thread."""

@@ -22,11 +22,19 @@ from functools import partial
 from typing import Any, Protocol, TypeVar
 
 from muster.client.errors import NoTeamError
-from muster.client.ros import queries
+from muster.client.ros import assistance, queries
 from muster.client.ros.live_runs import team_environment
 from muster.client.ros.request_window import Batch, RequestWindow
 from muster.client.ros.team_link import Job, TeamLink
-from muster.client.transport import EventPage, OnAnswer, Status, StopReport
+from muster.client.transport import (
+    CameraPicture,
+    DriveCommand,
+    DriveState,
+    EventPage,
+    OnAnswer,
+    Status,
+    StopReport,
+)
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
@@ -186,6 +194,12 @@ class RosTransport:
 
     async def estop(self, robots: Sequence[RobotId], is_stopped: bool, by: str) -> StopReport:
         return await self.run(lambda link: queries.estop(link, robots, is_stopped, by))
+
+    async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
+        return await self.run(lambda link: assistance.drive(link, robot, command, by))
+
+    async def help_picture(self, robot: RobotId) -> CameraPicture:
+        return await self.run(lambda link: assistance.picture(link, robot))
 
     # The node's thread
 

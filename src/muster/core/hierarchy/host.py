@@ -47,7 +47,7 @@ from muster.core.coordinator.base.views import (
     TalkView,
     TeamView,
 )
-from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
+from muster.core.coordinator.base.wire import HelpReport, PeerMessage, decode_message, unpack
 from muster.core.coordinator.floor_service import KINDS, FloorService
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.status.explanation import Explanation
@@ -82,7 +82,7 @@ from muster.core.types import (
     TaskId,
 )
 
-FROM_UNITS = (UnitReport, Prices, HomeAsked, ClockReport)
+FROM_UNITS = (UnitReport, Prices, HomeAsked, ClockReport, HelpReport)
 """What leaders of units say, and their robots: any of them, also one that joined later."""
 POLL_S = 0.05
 """After so long, any event lets the leader of a group above look at its timers."""
@@ -627,6 +627,7 @@ def _board(group: GroupId, view: TeamView, replica: Replica, config: Coordinator
         controls=Controls(
             is_evacuating=replica.ledger.duty.is_evacuating,
             paused=replica.ledger.duty.paused,
+            help=replica.ledger.duty.inbox,
             closed_lanes=tuple(sorted(replica.ledger.closed_lanes)),
             acknowledgements=replica.ledger.acknowledgements,
             deliveries=replica.ledger.deliveries,

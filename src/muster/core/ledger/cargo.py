@@ -46,8 +46,8 @@ def is_handed_over(task: Task, cargo: Cargo) -> bool:
     return open_pick(task.spec.steps, progress.step) != cargo.step
 
 
-def _order(cargo: Cargo) -> tuple[int, int, bool]:
-    return cargo.attempt, cargo.step, bool(cargo.left_at)
+def _order(cargo: Cargo) -> tuple[int, int, int, bool]:
+    return cargo.attempt, cargo.step, cargo.repeat, bool(cargo.left_at)
 
 
 def note(state: LedgerState, command: NoteCargo) -> Applied:

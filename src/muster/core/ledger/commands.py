@@ -21,6 +21,8 @@ from muster.core.types import (
     Delivery,
     Duty,
     GroupId,
+    HelpAction,
+    HelpRequest,
     LearningAction,
     Outcome,
     Pause,
@@ -153,6 +155,24 @@ class NoteDelivery(msgspec.Struct, frozen=True, tag='delivery'):
 
     request_id: RequestId
     delivery: Delivery
+    at: float
+
+
+class NoteHelp(msgspec.Struct, frozen=True, tag='help'):
+    """Record a robot's request for help, how far it was driven, or that its attempt is over."""
+
+    request: HelpRequest
+    at: float
+    is_over: bool = False
+
+
+class AnswerHelp(msgspec.Struct, frozen=True, tag='answer_help'):
+    """Record what a person does about a request for help."""
+
+    request_id: RequestId
+    robot: RobotId
+    action: HelpAction
+    help_id: str
     at: float
 
 
@@ -718,6 +738,8 @@ Command: TypeAlias = (
     | SetEvacuation
     | AcknowledgeAlert
     | NoteDelivery
+    | NoteHelp
+    | AnswerHelp
     | ConfirmTask
     | InterruptTask
     | SetSchedule

@@ -65,6 +65,8 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.SetEvacuation: controls.set_evacuation,
     commands.AcknowledgeAlert: controls.acknowledge,
     commands.NoteDelivery: controls.note_delivery,
+    commands.NoteHelp: controls.note_help,
+    commands.AnswerHelp: controls.answer_help,
     commands.ConfirmTask: requests.confirm,
     commands.InterruptTask: requests.interrupt,
     commands.SetSchedule: schedules.set_schedule,

@@ -74,6 +74,8 @@ def in_words(duty: Duty) -> str:
         words.append('the site is being evacuated')
     if duty.paused:
         words.append(f'paused: {", ".join(duty.paused)}')
+    if duty.inbox:
+        words.append(f'waiting for help: {", ".join(one.robot for one in duty.inbox)}')
     if duty.at_home:
         words.append(f'at home: {", ".join(duty.at_home)}')
     return '; '.join(words) or 'all may work'

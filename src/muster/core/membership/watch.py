@@ -17,7 +17,7 @@ import msgspec
 from muster.core.membership.config import MembershipConfig
 from muster.core.membership.messages import Heartbeat
 from muster.core.model_versions import ModelReport
-from muster.core.types import Outlook, RobotId, RobotReport
+from muster.core.types import HelpRequest, Outlook, RobotId, RobotReport
 
 FRESH_REPORTS = 3
 """Heartbeats that may be due before the last one is too old to bid by."""
@@ -91,6 +91,11 @@ class Watch:
             for one in seen.report.models
             if one.robot == robot and self.is_alive(robot, now)
         )
+
+    def help_requests(self) -> list[HelpRequest]:
+        """The requests for help in the newest heartbeats."""
+        asked = ((robot, seen.report.help) for robot, seen in self._sightings.items())
+        return [one for robot, one in asked if one is not None and one.robot == robot]
 
     def silence(self, robot: RobotId, now: float) -> float:
         """[s] since the robot was heard, or since the watch began."""

@@ -12,6 +12,7 @@ int where a float belongs.
 from __future__ import annotations
 
 import math
+import typing
 from collections.abc import Iterable, Mapping
 
 import msgspec
@@ -34,11 +35,13 @@ from muster.core.types import (
     UNREADABLE,
     AcknowledgeAlert,
     Amend,
+    AnswerHelp,
     Cancel,
     Check,
     ClearFloor,
     Confirm,
     Delivery,
+    HelpAction,
     Interrupt,
     LearningAction,
     Leave,
@@ -80,6 +83,9 @@ from muster.ros.base.spec_extras import (
 )
 
 _U8, _U32, _U64 = 0xFF, 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
+ANSWER_HELP = 40
+"""An operation of muster_msgs/TaskRequest: `spec.kind` is the action, `robot` asks for help, and
+`task_id` is the id of its request, or empty."""
 _PAUSES = {
     Pause.NONE: ros.TaskRequest.RESUME,
     Pause.FINISHING: ros.TaskRequest.PAUSE,
@@ -170,6 +176,13 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
                 )
             except UNREADABLE as error:
                 return f"task_id: must be a webhook's progress as JSON: {error}"
+        case _ if message.operation == ANSWER_HELP:
+            try:
+                asked = msgspec.convert(message.spec.kind, HelpAction)
+            except UNREADABLE:
+                actions = ', '.join(typing.get_args(HelpAction))
+                return f'spec.kind: {message.spec.kind[:64]!r}, but must be one of {actions}'
+            return AnswerHelp(request_id, message.robot, asked, message.task_id)
         case ros.TaskRequest.LEAVE:
             return Leave(request_id, message.robot)
         case ros.TaskRequest.SEND_HOME:
@@ -182,7 +195,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none above 29'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none of that number'
 
 
 def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
@@ -243,6 +256,9 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
         case NoteDelivery(delivery=delivery):
             message.operation = ros.TaskRequest.NOTE_DELIVERY
             message.task_id = msgspec.json.encode(delivery).decode()
+        case AnswerHelp(robot=robot, action=asked, help_id=help_id):
+            message.operation, message.spec.kind = ANSWER_HELP, asked
+            message.robot, message.task_id = text_to_msg(robot), text_to_msg(help_id)
         case Leave(robot=robot):
             message.operation = ros.TaskRequest.LEAVE
             message.robot = text_to_msg(robot)

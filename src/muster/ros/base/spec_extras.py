@@ -54,6 +54,8 @@ class Extras(msgspec.Struct, frozen=True, omit_defaults=True, forbid_unknown_fie
     is_interrupted: bool = False
     schedule: Recurrence | None = None
     patch: Selection | None = None
+    repeat: int = 0
+    """`StartTask.repeat`, only in a goal for the robot's own skill server."""
     parameters: str | None = None
     """The skill's parameters as they were written, where they cannot share the object."""
 

@@ -25,9 +25,11 @@ from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.types import MusterError, Outcome
 from muster.execution.skills import Trouble
+from muster.execution.values import HELP_CAUSES
 from muster.ros.base import names
 from muster.ros.base.conversions import spec_to_msg
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.spec_extras import Extras
 from muster.ros.base.steady import steady_now
 
 DISCOVERY_S = 5.0
@@ -121,9 +123,8 @@ class SkillClient:
     def _offer(self) -> None:
         assert self._task is not None
         task = self._task
-        goal = ExecuteTask.Goal(
-            task_id=task.task_id, attempt=task.attempt, spec=spec_to_msg(task.spec)
-        )
+        spec = spec_to_msg(task.spec, Extras(repeat=task.repeat))
+        goal = ExecuteTask.Goal(task_id=task.task_id, attempt=task.attempt, spec=spec)
         self._enter(Phase.OFFERED, SILENCE_S)
         answer = self._client.send_goal_async(goal, self._fuse.guard(self._heard))
         answer.add_done_callback(self._fuse.guard(self._answered))
@@ -153,15 +154,16 @@ class SkillClient:
         if response is not None:
             result = response.result
             outcome = Outcome(min(result.outcome, max(Outcome)))
-            self._end(outcome, result.detail, result.trouble == Trouble.NOT_POSSIBLE)
+            self._end(outcome, result.detail, result.trouble)
 
     def _cancel(self) -> None:
         """Ask for the end; the attempt's own result tells when the body has come to it."""
         assert self._handle is not None
         self._handle.cancel_goal_async()
 
-    def _end(self, outcome: Outcome, detail: str, is_impossible: bool = False) -> None:
+    def _end(self, outcome: Outcome, detail: str, trouble: int = Trouble.NONE) -> None:
         assert self._task is not None
         task, self._task, self._handle = self._task, None, None
         self._phase = Phase.IDLE
-        self._on_event(SkillEnded(task.task_id, task.attempt, outcome, detail, is_impossible))
+        how = outcome, detail, trouble == Trouble.NOT_POSSIBLE, HELP_CAUSES.get(trouble, '')
+        self._on_event(SkillEnded(task.task_id, task.attempt, *how))

@@ -16,19 +16,10 @@ from rclpy.node import Node
 from sensor_msgs.msg import Image, JointState
 from std_msgs.msg import Bool
 
-from muster.core.types import ConfigurationError
 from muster.execution.policy_link import Readings
 from muster.ros.base import qos
+from muster.ros.base.images import decode
 from muster.runtime.files.policy_entry import PolicyEntry
-
-ENCODINGS = {
-    'rgb8': (3, [0, 1, 2]),
-    'bgr8': (3, [2, 1, 0]),
-    'rgba8': (4, [0, 1, 2]),
-    'bgra8': (4, [2, 1, 0]),
-    'mono8': (1, [0, 0, 0]),
-}
-"""The bytes of a pixel, and the places of red, green and blue among them."""
 
 
 class PolicySensors:
@@ -82,20 +73,3 @@ class PolicySensors:
     def _on_done(self, message: Bool) -> None:
         if message.data:
             self._done_at = self._clock()
-
-
-def decode(image: Image, topic: str) -> NDArray[np.uint8]:
-    """The pixels as (height, width, RGB). Raises ConfigurationError if they cannot be read."""
-    if image.encoding not in ENCODINGS:
-        raise ConfigurationError(
-            f'{topic} has the encoding {image.encoding!r}; publish one of {", ".join(ENCODINGS)}'
-        )
-    size, channels = ENCODINGS[image.encoding]
-    height, width, row = image.height, image.width, image.step
-    if not (height and 0 < width * size <= row and len(image.data) == height * row):
-        raise ConfigurationError(
-            f'{topic} has {len(image.data)} bytes in rows of {row}, which is no {image.encoding} '
-            f"image of {width} x {height}; check the camera's driver"
-        )
-    rows = np.frombuffer(image.data, np.uint8).reshape(height, row)
-    return rows[:, : width * size].reshape(height, width, size)[..., channels]

@@ -1,14 +1,17 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Serves what operators ask of one robot's body: to be located, and to get up.
+"""Serves what operators ask of one robot's body: to be located, to get up, to be driven, and to
+show its camera picture.
 
 A request needs no leader, and is carried out once however often it is repeated. In a team with
-`operators` it must be signed together with a challenge that is used only once.
+`operators` it must be signed together with a challenge that is used only once. For driving, that
+challenge is the ticket of the dead-man control.
 """
 
 from __future__ import annotations
 
+import base64
 import math
 import secrets
 from collections.abc import Callable
@@ -21,12 +24,14 @@ from rclpy.node import Node
 from std_srvs.srv import Trigger
 
 from muster.core.coordinator.base.effects import Report
-from muster.core.types import MusterError, Pose2D, RobotId, asked_by
+from muster.core.types import ConfigurationError, MusterError, Pose2D, RobotId, asked_by, person_of
 from muster.execution.executor import SkillExecutor
+from muster.execution.values import Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.body import Body
+from muster.ros.skills.camera import TOPIC, Camera
 from muster.ros.skills.localisation import pose_from_msg
 from muster.ros.skills.transform_tree import frame_name
 from muster.runtime.access.signers import UNSIGNED, Role, Verifier
@@ -60,6 +65,7 @@ class OperationServer:
     ----------
     executor : gives the robot's executor, or None while the node is not configured.
     verifier : None where requests need no signature.
+    camera_topic : of an Image or a CompressedImage.
     """
 
     def __init__(
@@ -73,6 +79,7 @@ class OperationServer:
         executor: Callable[[], SkillExecutor | None],
         verifier: Verifier | None,
         guard: Callable[[Any], Any],
+        camera_topic: str = TOPIC,
     ) -> None:
         self._node = node
         self._robot = robot
@@ -82,6 +89,7 @@ class OperationServer:
         self._event_log = event_log
         self._executor = executor
         self._verifier = verifier
+        self._camera = Camera(node, camera_topic, guard)
         self._challenge = secrets.token_hex(16)
         self._operations: dict[str, _Operation] = {}
         self._driver: Any = node.create_client(Trigger, names.GET_UP)
@@ -92,6 +100,7 @@ class OperationServer:
 
     def step(self) -> None:
         """Settle the operations that are open."""
+        self._camera.step()
         for one in self._operations.values():
             if one.outcome is not None:
                 continue
@@ -106,6 +115,14 @@ class OperationServer:
     def _on_request(
         self, request: OperateBody.Request, response: OperateBody.Response
     ) -> OperateBody.Response:
+        if request.operation in ('drive', 'picture'):
+            serve = self._drive if request.operation == 'drive' else self._show
+            try:
+                serve(request, response)
+                response.success = True
+            except (_RefusedError, ConfigurationError) as error:
+                response.message = str(error)
+            return response
         key = request.request_id[:ID_LENGTH] or secrets.token_hex(8)
         if key not in self._operations:
             if self._verifier is not None and not request.signature:
@@ -122,6 +139,37 @@ class OperationServer:
         response.is_pending = outcome is None
         response.success, response.message = outcome or (False, '')
         return response
+
+    def _drive(self, request: OperateBody.Request, response: OperateBody.Response) -> None:
+        """`x`, `y` and `yaw` are velocities. A command that does not count is `is_pending`."""
+        if self._verifier is not None:
+            if not request.signature:
+                raise _RefusedError(UNSIGNED)
+            self._check_signature(self._verifier, request)
+        executor, person = self._executor(), person_of(request.request_id[:ID_LENGTH])
+        if executor is None or executor.dead_man is None or executor.execution is None:
+            raise _RefusedError(
+                'it cannot be driven now: take its request for help first, and see that it is '
+                'upright, has a leader, and is neither stopped nor paused'
+            )
+        if executor.dead_man.person != person:
+            raise _RefusedError(f'{executor.dead_man.person} drives it; take its request over')
+        wish, response.challenge = (
+            Twist2D(request.x, request.y, request.yaw),
+            secrets.token_hex(16),
+        )
+        counts = executor.dead_man.command(
+            wish, request.challenge, response.challenge, steady_now()
+        )
+        response.is_pending, response.message = not counts, executor.execution.last.activity
+
+    def _show(self, request: OperateBody.Request, response: OperateBody.Response) -> None:
+        """The message is the picture's age [s], a space, and the JPEG in base64. It needs no
+        signature, since whoever can call this can also subscribe to the camera."""
+        found = self._camera.picture()
+        response.is_pending = found is None
+        if found is not None:
+            response.message = f'{found[1]:.2f} {base64.b64encode(found[0]).decode()}'
 
     def _on_pose(self, message: PoseWithCovarianceStamped) -> None:
         pose, locator = pose_from_msg(message.pose.pose), self._body.locator
@@ -149,10 +197,13 @@ class OperationServer:
             return
         if request.challenge != self._challenge:
             raise _RefusedError('the signature is out of date: ask again')
-        content, signature = operation_content(self._robot, request), bytes(request.signature)
-        if why := self._verifier.refusal(request.request_id, Role.OPERATOR, content, signature):
-            raise _RefusedError(why)
+        self._check_signature(self._verifier, request)
         self._challenge = secrets.token_hex(16)
+
+    def _check_signature(self, verifier: Verifier, request: OperateBody.Request) -> None:
+        content, signature = operation_content(self._robot, request), bytes(request.signature)
+        if why := verifier.refusal(request.request_id, Role.OPERATOR, content, signature):
+            raise _RefusedError(why)
 
     def _begin(self, request: OperateBody.Request, by: str) -> _Operation:
         if request.operation == 'locate':

@@ -23,8 +23,8 @@ from muster.execution.execution import Execution
 from muster.execution.executor import NotHereError, SkillExecutor, refusal
 from muster.execution.skills import SkillStep
 from muster.ros.base import names
-from muster.ros.base.conversions import spec_from_msg
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.spec_extras import split_extras
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 
@@ -93,8 +93,11 @@ class SkillServer:
     def _judge(self, goal: ExecuteTask.Goal) -> GoalResponse:
         if not self.is_open or self._is_taken:
             return GoalResponse.REJECT
-        step = spec_from_msg(goal.spec).first_step
-        if not self._executor.admit(goal.task_id, goal.attempt, step):
+        try:
+            extras = split_extras(goal.spec.parameters)[1]
+        except ValueError:
+            return GoalResponse.REJECT
+        if not self._executor.admit(goal.task_id, goal.attempt, extras.first_step, extras.repeat):
             return GoalResponse.REJECT
         self._is_taken = True
         return GoalResponse.ACCEPT

@@ -38,6 +38,7 @@ from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.skills.body import Body
+from muster.ros.skills.camera import TOPIC as CAMERA_TOPIC
 from muster.ros.skills.estop_server import EstopServer
 from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
 from muster.ros.skills.localisation import MAP, TIMEOUT_S
@@ -172,6 +173,9 @@ class SkillsNode(BaseLifecycleNode):
             lambda: self._host.executor if self._host is not None else None,
             verifier,
             fuse.guard,
+            self._declare_text(
+                'camera_topic', CAMERA_TOPIC, 'The picture for a person who helps.'
+            ),
         )
         devices = self._declare_text('hardware_ids', [''], "This robot's devices on /diagnostics.")
         self._health = HealthWatch(

@@ -21,6 +21,7 @@ from muster.core.formats import SIGNING
 from muster.core.types import (
     AcknowledgeAlert,
     Amend,
+    AnswerHelp,
     Cancel,
     Check,
     ClearFloor,
@@ -58,7 +59,7 @@ class Role(str, enum.Enum):
     """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
     OPERATOR = 'operator'
     """Pauses, resumes, closes lanes, clears floor, sends robots home, steers roll-outs, releases
-    stops, ends evacuations and acknowledges alerts."""
+    stops, ends evacuations, acknowledges alerts, and helps and drives robots."""
     ADMIN = 'admin'
     """Retires robots, pins them to squads, starts roll-outs and sets team time."""
 
@@ -70,6 +71,7 @@ _ROLES: dict[type, Role] = {
     **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout, SteerLearning), Role.OPERATOR),
     **dict.fromkeys((ClearFloor, PauseRobot, SetEvacuation, AcknowledgeAlert), Role.OPERATOR),
     NoteDelivery: Role.DISPATCHER,
+    AnswerHelp: Role.OPERATOR,
 }
 """Any other request needs an admin."""
 

@@ -293,6 +293,19 @@ class Retention(Strict):
     """For which each robot archives ended tasks and operators' actions; 0: no archive."""
 
 
+class Help(Strict):
+    """When robots ask for a person instead of failing."""
+
+    model_config = FINITE
+
+    when: tuple[Literal['stuck', 'fallen', 'out_of_retries'], ...] = ()
+    """A skill may ask whatever this says."""
+    timeout_s: float = Field(default=0.0, ge=0)
+    """[s] without a helper after which the attempt fails as it would have; 0: never."""
+    drive_speed: float = Field(default=0.4, ge=0.1, le=2)
+    """[m/s] at most, while a person drives."""
+
+
 class Team(Strict):
     """A team file."""
 
@@ -313,6 +326,7 @@ class Team(Strict):
     between_squads: BetweenSquads = BetweenSquads()
     allocation: Allocation = Allocation()
     retention: Retention = Retention()
+    help: Help = Help()
     learning: bool = True
     """Whether robots learn durations and energy from their work, and plan with them."""
     trains: tuple[str, ...] = Field(default=(), max_length=MAX_MODELS)

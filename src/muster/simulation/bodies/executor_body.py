@@ -16,7 +16,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
 
-from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
 from muster.core.coordinator.base.effects import (
     ClearZone,
     GrantFloor,
@@ -37,6 +37,7 @@ from muster.execution.authority import Authority
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import IDLE, NotHereError, SkillExecutor, refusal
 from muster.execution.skills import BodyView, SkillFactory, SkillStep, Trouble
+from muster.execution.values import HELP_CAUSES
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import (
     COMMAND_TIMEOUT_S,
@@ -164,6 +165,7 @@ class ExecutorBody(SimulatedBody):
         config = self._config
         self._halt()
         self._link = link
+        self._authority.asks_for_help = bool(config.help.when)
         self.executor = SkillExecutor(
             self._terrain.world,
             self._skills(),
@@ -275,16 +277,18 @@ class ExecutorBody(SimulatedBody):
         if executor is None or executor is not self.executor:
             return  # the process has died meanwhile
         token = start.task_id, start.attempt
-        if self._work is not None or not executor.admit(*token, start.spec.first_step):
+        if self._work is not None or not executor.admit(
+            *token, start.spec.first_step, start.repeat
+        ):
             self.tell(SkillEnded(*token, Outcome.ROBOT_FAILED, 'refused'))
             return
-        self._work, self.last = start, IDLE
+        self._work, self.last, is_driven = start, IDLE, start.spec.kind == DRIVE
         try:
-            executor.begin(*token, self._prepare(start), LIMITS)
+            executor.begin(*token, start.spec if is_driven else self._prepare(start), LIMITS)
         except (ConfigurationError, NotHereError) as error:
             self._end(refusal(error))
             return
-        if not (is_charge(start) or is_errand(start)):
+        if not (is_charge(start) or is_errand(start) or is_driven):
             self._energy.work_began(self.robot, start, self.pose, self.battery.level)
             self._referee.count_execution(self.robot, start)
         self._occupy(start)
@@ -298,7 +302,8 @@ class ExecutorBody(SimulatedBody):
         self._setting.on_ended(work, last)
         self._report()
         is_impossible = last.trouble is Trouble.NOT_POSSIBLE
-        self.tell(SkillEnded(work.task_id, work.attempt, last.outcome, last.detail, is_impossible))
+        how = last.outcome, last.detail, is_impossible, HELP_CAUSES.get(last.trouble, '')
+        self.tell(SkillEnded(work.task_id, work.attempt, *how))
 
     def _report(self) -> None:
         executor = self.executor

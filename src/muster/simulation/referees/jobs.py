@@ -46,7 +46,7 @@ class JobReferee:
             return
         attempt, last = self._begun.get(task.id, (start.attempt, -1))
         following = _next_on_body(steps, last + 1)
-        allowed = {following}
+        allowed = {last if start.repeat else following}
         if attempt != start.attempt:
             # The earlier attempt may have got as far as the next step without beginning it.
             reached = range(last, min(following + 1, len(steps)))
@@ -60,7 +60,8 @@ class JobReferee:
         """Judge the missions that are done."""
         for task in self._newest().tasks.values():
             steps, last = task.spec.steps, self._begun.get(task.id, (0, -1))[1]
-            if steps and task.state is TaskState.DONE:
+            is_by_robot = task.robot in task.ended  # a person may mark it done at any step
+            if steps and task.state is TaskState.DONE and is_by_robot:
                 self._bites['missions done'] += 1
                 if _next_on_body(steps, last + 1) < len(steps):
                     self._fail('I11', f'{task.id} is done after step {last} of {len(steps)}')

@@ -147,6 +147,8 @@ class ProgressReferee:
             mates, ledger, group, fit - {task.robot}
         ):
             return True
+        if any(one.task_id == task.id and one.robot in group for one in ledger.duty.inbox):
+            return False  # it waits for a person, also on a robot that has fallen
         if task.is_held:
             return any(robot not in fit for robot in task.crew if task.is_at_work(robot))
         if task.is_interrupted:

@@ -281,5 +281,6 @@ def ledger_digest(ledger: Ledger) -> bytes:
         list(ledger.schedules.items()),
         ledger.rollouts,
         ledger.learned,
+        ledger.duty,
     )
     return hashlib.sha256(msgspec.msgpack.encode(state)).digest()

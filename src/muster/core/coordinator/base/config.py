@@ -34,6 +34,20 @@ WALK = 'go_to'
 """The kind of task by which bodies go where nobody has sent them: out of zones, home, ahead."""
 ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""
+DRIVE = 'muster.drive'
+"""The kind of work by which a person drives a body. It is no task, and needs no skill."""
+
+
+@dataclass(frozen=True)
+class HelpRules:
+    """When a robot asks for a person although its skill does not, and on what terms."""
+
+    when: tuple[str, ...] = ()
+    """Causes of `HelpRequest`."""
+    timeout_s: float = 0.0
+    """[s] without a helper after which the attempt fails as it would have; 0: never."""
+    drive_speed: float = 0.4
+    """[m/s] at most, while a person drives."""
 
 
 def _nothing(pose: Pose2D) -> str:
@@ -108,6 +122,7 @@ class CoordinatorConfig:
     """[m/s] to which this robot's skill executor limits every command."""
     evacuation_places: tuple[tuple[Pose2D, ...], ...] = ()
     """Where robots go in an evacuation: to the first of these groups that they can reach."""
+    help: HelpRules = HelpRules()
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -53,6 +53,8 @@ class StartTask(msgspec.Struct, frozen=True):
     task_id: TaskId
     attempt: int
     spec: TaskSpec
+    repeat: int = 0
+    """Part of the fencing token. It grows when a person drives the body or has it try again."""
 
 
 class StopTask(msgspec.Struct, frozen=True):

@@ -93,6 +93,8 @@ class SkillEnded(msgspec.Struct, frozen=True):
     detail: str
     is_impossible: bool = False
     """The task has failed, and would on any robot: it is not possible as it is described."""
+    help_cause: str = ''
+    """`ASKED`, `STUCK` or `FALLEN`, if the attempt has failed in one of these ways."""
 
 
 class ModelsSensed(msgspec.Struct, frozen=True):

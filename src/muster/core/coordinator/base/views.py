@@ -16,6 +16,7 @@ from muster.core.types import (
     Acknowledgement,
     Delivery,
     GroupId,
+    HelpRequest,
     Pause,
     Pose2D,
     RobotId,
@@ -218,6 +219,8 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     closed_lanes: tuple[tuple[str, str], ...] = ()
     acknowledgements: tuple[Acknowledgement, ...] = ()
     deliveries: tuple[Delivery, ...] = ()
+    help: tuple[HelpRequest, ...] = ()
+    """The open requests for help, oldest first."""
 
     def acknowledgement(self, robot: RobotId, code: str, at: float) -> Acknowledgement | None:
         """Find the acknowledgement of an alert that was raised at team time `at`."""

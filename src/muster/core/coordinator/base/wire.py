@@ -24,7 +24,7 @@ from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
 from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport
 from muster.core.learning.model import Update
-from muster.core.ledger.commands import Claim
+from muster.core.ledger.commands import Claim, NoteHelp
 from muster.core.membership.admission import Farewell, JoinAnswered, JoinAsked, RollCall
 from muster.core.membership.clocks import ClockReport, TimeTold
 from muster.core.membership.messages import Grant, Heartbeat, Namesake
@@ -61,6 +61,12 @@ class ClaimMade(msgspec.Struct, frozen=True):
     claim: Claim
 
 
+class HelpReport(msgspec.Struct, frozen=True):
+    """A unit's leader passes on requests for help, with each of its reports."""
+
+    notes: tuple[NoteHelp, ...]
+
+
 class RequestForwarded(msgspec.Struct, frozen=True):
     """A request that the leader may not have heard itself."""
 
@@ -81,6 +87,7 @@ PeerMessage: TypeAlias = (
     | ClaimMade
     | RequestForwarded
     | UnitReport
+    | HelpReport
     | UnitGrant
     | LearningReport
     | LearningGrant
@@ -135,6 +142,7 @@ KINDS: dict[str, type[PeerMessage]] = {
     'ledger.claim': ClaimMade,
     'request.forward': RequestForwarded,
     'unit.report': UnitReport,
+    'unit.help': HelpReport,
     'unit.grant': UnitGrant,
     'unit.learning_report': LearningReport,
     'unit.learning_grant': LearningGrant,

@@ -8,6 +8,8 @@ from __future__ import annotations
 import math
 from collections import deque
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
@@ -87,9 +89,10 @@ class Heartbeats:
         slowdown = self.congestion.slowdown
         period_s, raft = self._config.membership.report_when(slowdown), self._config.raft
         self._report_due = now.steady + period_s
+        report, asked = self._state.report, self._state.help.request
         beat = Heartbeat(
             sent_at=now.steady,
-            report=self._state.report,
+            report=report if asked is None else replace(report, help=asked),
             outlook=self._state.outlook(),
             slowdown=slowdown,
             is_predictable=self._is_predictable(now),

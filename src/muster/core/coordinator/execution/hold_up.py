@@ -18,6 +18,7 @@ from muster.core.ledger.state import Reservation
 
 BARRED = 'a silent robot bars its way'
 UNCONFIRMED = 'it waits for a confirmation'
+NEEDS_HELP = 'it waits for help'
 OVERRUNS = 'its work takes far longer than estimated'
 LACKS_TOOL = 'it waits for a tool for another task'
 LEAST_OVERRUN_S, MOST_OVERRUN_S = 20.0, 120.0
@@ -61,6 +62,7 @@ class HoldUp:
         is_barred: bool,
         is_unconfirmed: bool,
         is_paused: bool = False,
+        needs_help: bool = False,
     ) -> None:
         """Update `reason`.
 
@@ -71,8 +73,9 @@ class HoldUp:
         is_unconfirmed : a mission has waited for a confirmation for longer than was planned.
         is_paused : an operator has paused the robot. It keeps all tasks, and the estimate is taken
             again afterwards.
+        needs_help : the robot waits for a person. Here too the estimate is taken again.
         """
-        if is_paused:
+        if is_paused or needs_help:
             running, self.long_wait = None, None
         if running is not self._running:
             self._running, self._overruns_at = running, math.inf
@@ -81,7 +84,7 @@ class HoldUp:
                 allowance_s = min(max(planned_s, LEAST_OVERRUN_S), MOST_OVERRUN_S)
                 self._overruns_at = now + planned_s + allowance_s
         if running is None:
-            self.reason = ''
+            self.reason = NEEDS_HELP if needs_help else ''
         elif is_barred:
             self.reason = BARRED
         elif is_unconfirmed:

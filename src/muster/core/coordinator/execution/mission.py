@@ -64,16 +64,26 @@ class MissionRun:
         if known is not None and known.is_cleared and is_same_step(self._progress(), known):
             if step.kind == CONFIRM:
                 return self._advance('confirmed')
-            step = spec_for_attempt(self._ledger, task).steps[self._index]
-            self._is_body_busy = True
-            spec = step_spec(running.spec, step, self._index)
-            self._outbox.start(StartTask(running.task_id, running.attempt, spec))
+            self.start_step()
         elif step.kind == CONFIRM:
             self._waits_since = now if self._waits_since is None else self._waits_since
             if step.timeout_s and now - self._waits_since > step.timeout_s:
                 detail = f'{self._words()}: not confirmed within {step.timeout_s:g} s'
                 return self._end(Outcome.TASK_FAILED, detail, is_impossible=True)
         return None
+
+    @property
+    def step(self) -> int:
+        """The number of the current step, from 1."""
+        return self._index + 1
+
+    def start_step(self, repeat: int = 0) -> None:
+        """Give the body the current step."""
+        running, task = self.running, self._ledger.tasks[self.running.task_id]
+        step = spec_for_attempt(self._ledger, task).steps[self._index]
+        self._is_body_busy = True
+        spec = step_spec(running.spec, step, self._index)
+        self._outbox.start(StartTask(running.task_id, running.attempt, spec, repeat))
 
     def is_unconfirmed(self, now: float) -> bool:
         """Whether the mission has waited for a confirmation for longer than was planned."""

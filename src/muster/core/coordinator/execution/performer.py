@@ -125,14 +125,20 @@ class Performer:
     def carried(self, task_id: TaskId, cargo: Cargo) -> None:
         """The body has taken up a task's parcel, or has left it."""
         if (task_id, cargo) != self._cargo:
-            self._cargo, me = (task_id, cargo), self._config.me
-            self.state.claims.make(
-                NoteCargo(task_id, me, msgspec.structs.replace(cargo, robot=me))
-            )
+            self._cargo = (task_id, cargo)
+            self._note_cargo(task_id, cargo)
+
+    def _note_cargo(self, task_id: TaskId, cargo: Cargo) -> None:
+        me = self._config.me
+        cargo = msgspec.structs.replace(cargo, robot=me, repeat=self.state.help.repeat)
+        self.state.claims.make(NoteCargo(task_id, me, cargo))
 
     def progressed(self, event: SkillProgressed) -> bool:
         """Returns whether more may follow from it than another estimate of the task's end."""
         running = self.state.matching(event.task_id, event.attempt)
+        if running is not None and self.state.help.request is not None:
+            running.activity = event.activity
+            return False
         if running is not None and running.start is None:
             running.start = self.state.report.pose
         if running is not None and self._mission is not None:
@@ -152,6 +158,33 @@ class Performer:
         running = self.state.matching(event.task_id, event.attempt)
         if running is None:
             return
+        state, step = self.state, self._mission.step if self._mission is not None else 0
+        if state.help.request is not None:
+            state.help.drive_ended(now)
+        elif state.help.ask(running, event, step, state.report, now):
+            running.has_begun = True
+            state.claims.make(BeginTask(event.task_id, event.attempt, self._config.me))
+        else:
+            self._end_step(running, event, now)
+
+    def _see_to_help(self, running: Running, now: float) -> None:
+        """Wait for a person, and do what they say."""
+        state = self.state
+        may_move = state.has_lease and not (state.is_holding() or state.is_paused())
+        task_id, cargo = self._cargo or ('', None)
+        mission = self._mission if task_id == running.task_id else None
+        has_parcel = mission is not None and cargo is not None and mission.holds(cargo)
+        result = state.help.tick(running, state.report, may_move, has_parcel, now)
+        if isinstance(result, SkillEnded):
+            self._end_step(running, result, now)
+        elif result is not None and self._mission is not None:
+            self._mission.start_step(result)
+        elif result is not None:
+            ledger = self._replica.ledger
+            spec = spec_for_attempt(ledger, ledger.tasks[running.task_id])
+            self._outbox.start(StartTask(running.task_id, running.attempt, spec, result))
+
+    def _end_step(self, running: Running, event: SkillEnded, now: float) -> None:
         if self._mission is None:
             self._end(running, event, now)
         elif (end := self._mission.step_ended(event)) is not None:
@@ -165,8 +198,7 @@ class Performer:
         errand = None
         if is_early and cargo is not None and mission.holds(cargo):
             left, errand = let_go(task_id, cargo, self.state.report.pose)
-            me = self._config.me
-            self.state.claims.make(NoteCargo(task_id, me, msgspec.structs.replace(left, robot=me)))
+            self._note_cargo(task_id, left)
         self._end(mission.running, end, now)
         self._set_out(errand)
 
@@ -245,6 +277,8 @@ class Performer:
         self.alone.tick(now, is_willing=not leader and self._would_work_alone(now))
         self._note_hold_up(now.steady)
         self._see_to_the_body(now)
+        if self.state.running is not None and self.state.help.request is not None:
+            self._see_to_help(self.state.running, now.steady)
         if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
             self._end_mission(self._mission, end, now.steady)
         self._way.tick(
@@ -272,6 +306,7 @@ class Performer:
             and state.has_lease
             and bool(self._leader)
             and not (state.schedule or self._mission or self._replica.ledger.reservations)
+            and state.help.request is None
         )
 
     def _would_work_alone(self, now: Instant) -> bool:
@@ -305,6 +340,7 @@ class Performer:
             is_barred=state.is_barred,
             is_unconfirmed=self._mission is not None and self._mission.is_unconfirmed(now),
             is_paused=state.is_paused(),
+            needs_help=state.help.request is not None,
         )
         if state.hold_up.reason != before:
             self.heartbeats.hurry()
@@ -327,7 +363,8 @@ class Performer:
             if running.errand is Errand.MAKE_ROOM and chosen is not None and chosen.awaits_others:
                 prospect = Prospect(is_promised=prospect.is_promised)  # it can wait elsewhere
             reason = self._reason_to_stop(running, prospect, now)
-            reason = reason or self._backlog.reason_to_interrupt(running, chosen)
+            if self.state.help.request is None:
+                reason = reason or self._backlog.reason_to_interrupt(running, chosen)
             if reason:
                 running.stopping_because = reason
                 running.activity = f'stopping: {reason}'
@@ -454,13 +491,13 @@ class Performer:
         if running.errand is Errand.LET_GO:
             return ''
         is_docked = running.is_charging and self.state.charging.is_docked(self.state.report)
-        evacuation = self.state.evacuation
+        evacuation, is_waiting = self.state.evacuation, self.state.help.request is not None
         if evacuation.is_on or evacuation.must_stand:
             if not is_docked and running.errand not in EVACUATION_ERRANDS:
                 return EVACUATING
         elif running.errand is Errand.EVACUATE:
             return 'the evacuation has ended'
-        elif self.state.is_holding() and not is_docked:
+        elif self.state.is_holding() and not (is_docked or is_waiting):
             return PAUSED
         if running.is_alone:
             reason = self.alone.reason_to_stop(running.task_id, running.spec)
@@ -490,7 +527,7 @@ class Performer:
         if ledger.tasks[running.task_id].trouble:
             return ledger.tasks[running.task_id].trouble
         reason = self._reason_without_authority() if running.spec.exclusive else ''
-        reason = reason or self.state.reason_to_rest()
+        reason = '' if is_waiting else reason or self.state.reason_to_rest()
         return reason or self.state.charging.reason_to_break_off(self.state.report, running)
 
     def _reason_without_authority(self) -> str:

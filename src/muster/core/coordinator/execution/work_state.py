@@ -15,6 +15,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.execution.charging import Charging
 from muster.core.coordinator.execution.evacuation import Evacuation
+from muster.core.coordinator.execution.help import Help
 from muster.core.coordinator.execution.hold_up import LACKS_TOOL, HoldUp
 from muster.core.coordinator.execution.pledges import Pledges
 from muster.core.coordinator.execution.rest import Rest
@@ -58,6 +59,7 @@ class WorkState:
         self.charging = Charging(config, replica.ledger, self.claims, self.planner, outbox)
         self.way_home = WayHome(config, replica.ledger, replica.incarnation)
         self.evacuation = Evacuation(config, replica.ledger, replica.incarnation)
+        self.help = Help(config, replica.ledger, outbox)
         self.hold_up = HoldUp()
         self.pledges = Pledges()
         self.rest = Rest()
@@ -99,7 +101,8 @@ class WorkState:
             needed = set(tools_for(task.spec, self._config.skills))
             is_blocked = needed.isdisjoint(wait.names) and (needed or task.sets_out_together)
             return LACKS_TOOL if is_blocked else ''
-        if self.planner.would_interrupt(self.model(), task.spec.priority):
+        is_at_work = self.help.request is None
+        if is_at_work and self.planner.would_interrupt(self.model(), task.spec.priority):
             return ''
         return self.hold_up.reason
 

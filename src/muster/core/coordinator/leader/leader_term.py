@@ -15,6 +15,8 @@ import math
 from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
@@ -29,7 +31,14 @@ from muster.core.coordinator.status.occurrences import due_occurrences
 from muster.core.learning.model import MAX_ROBOTS, Update
 from muster.core.learning.own_models import StepResult, Training
 from muster.core.learning.rounds import ROUND_S, Aggregator
-from muster.core.ledger.commands import AdvanceRollout, EnableFeatures, SetBlockers, SetModel
+from muster.core.ledger.commands import (
+    AdvanceRollout,
+    EnableFeatures,
+    NoteHelp,
+    SetBlockers,
+    SetModel,
+)
+from muster.core.ledger.controls import is_help_news
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.model_versions import ModelReport
@@ -56,6 +65,7 @@ SEVERITIES = {
     'time_stepped': Severity.WARNING,
     'team_paused': Severity.WARNING,
     'robot_paused': Severity.WARNING,
+    'help_requested': Severity.WARNING,
     'evacuation_started': Severity.WARNING,
     'request_refused': Severity.WARNING,
     'robot_lost': Severity.WARNING,
@@ -185,6 +195,9 @@ class LeaderTerm(abc.ABC):
             standing = set(self._heard_robots(now)) - fallen.keys()
             for key, command in self._rescue.due(fallen, standing, now):
                 self._replica.propose(key, command)
+        for note in self.help_notes(now) if self._ledger.all_have(Feature.CONTROLS) else ():
+            if is_help_news(self._ledger, note):
+                self._replica.propose(f'help {note.request.robot}', replace(note, at=now.node))
         blockers = self.blockers(now)
         if blockers != self._ledger.blockers and self._ledger.all_have(Feature.BLOCKERS):
             self._replica.propose('blockers', SetBlockers(blockers, now.node))
@@ -227,6 +240,10 @@ class LeaderTerm(abc.ABC):
     @abc.abstractmethod
     def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
         """What the group's robots that are heard say of roll-outs."""
+
+    @abc.abstractmethod
+    def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
+        """The requests for help that the group's robots make, and those that are over."""
 
     @abc.abstractmethod
     def _heard_robots(self, now: Instant) -> Collection[RobotId]:

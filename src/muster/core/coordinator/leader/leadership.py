@@ -27,6 +27,7 @@ from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.auctioneer import Auctioneer
 from muster.core.coordinator.leader.blockers import BlockerSearch
+from muster.core.coordinator.leader.help_notes import help_notes
 from muster.core.coordinator.leader.leader_term import (
     MAX_DETAIL_LENGTH,
     REVIEW_S,
@@ -52,6 +53,7 @@ from muster.core.ledger.commands import (
     EndTask,
     FreeResources,
     NoteCargo,
+    NoteHelp,
     NoteStep,
     ReserveResources,
 )
@@ -248,6 +250,9 @@ class Leadership(LeaderTerm):
 
     def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
         return self.watch.model_reports(now.steady)
+
+    def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
+        return help_notes(self._ledger, self.watch.help_requests(), self._is_top, now.node)
 
     def _heard_robots(self, now: Instant) -> list[RobotId]:
         return [robot for robot in self._roster if self.watch.is_alive(robot, now.steady)]

@@ -15,6 +15,7 @@ from muster.core.types import (
     MISSION,
     AcknowledgeAlert,
     Amend,
+    AnswerHelp,
     Check,
     Confirm,
     Interrupt,
@@ -124,4 +125,6 @@ def needs_controls(request: Request) -> bool:
     """Whether a team without `Feature.CONTROLS` would misread a request."""
     if isinstance(request, SetSchedule):
         return request.schedule.skips_if_open
-    return isinstance(request, PauseRobot | SetEvacuation | AcknowledgeAlert | NoteDelivery)
+    return isinstance(
+        request, AnswerHelp | PauseRobot | SetEvacuation | AcknowledgeAlert | NoteDelivery
+    )

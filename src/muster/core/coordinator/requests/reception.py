@@ -26,6 +26,7 @@ from muster.core.cron_forms import plain_cron
 from muster.core.ledger.commands import (
     AcknowledgeAlert,
     AmendTask,
+    AnswerHelp,
     CancelTask,
     ClearFloor,
     Command,
@@ -316,6 +317,8 @@ def _command_for(request: Request, now: Instant) -> Command:
             return AcknowledgeAlert(request_id, robot, code, now.node)
         case types.NoteDelivery(request_id=request_id, delivery=delivery):
             return NoteDelivery(request_id, delivery, now.node)
+        case types.AnswerHelp(request_id=request_id, robot=robot):
+            return AnswerHelp(request_id, robot, request.action, request.help_id, now.node)
         case Pin(request_id=request_id, name=name, squad=squad, is_pinned=is_pinned):
             return PinMembership(request_id, name, squad, is_pinned, now.node)
         case types.SetLane(request_id=request_id, a=a, b=b, is_closed=is_closed):

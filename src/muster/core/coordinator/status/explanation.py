@@ -142,6 +142,9 @@ def _priced(offer: Offer, crew: Sequence[RobotId]) -> PricedOffer:
 def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> Iterator[str]:
     if awaits_confirmation(task):
         yield 'an operator to confirm it'
+    for asked in ledger.duty.inbox:
+        if asked.task_id == task.id:
+            yield f'{asked.helper or "a person"} to help {asked.robot}: {asked.reason}'
     if task.state not in (TaskState.PENDING, TaskState.AWARDED):
         return
     if task.trouble:

@@ -11,6 +11,7 @@ from typing import Protocol
 from muster.core.allocation.messages import Lot
 from muster.core.coordinator.base.replica import Replica
 from muster.core.learning.model import Update
+from muster.core.ledger.commands import NoteHelp
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import Headcount, Summary
 from muster.core.model_versions import ModelReport
@@ -47,6 +48,9 @@ class Unit(Protocol):
 
     def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
         """What the robots beneath that are heard say of roll-outs."""
+
+    def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
+        """The requests for help that robots beneath make, and those that are over."""
 
     def mean_update(self, now: Instant) -> Update | None:
         """The average of what the robots beneath have learned."""

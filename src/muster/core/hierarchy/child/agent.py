@@ -23,6 +23,7 @@ import msgspec
 from muster.core.allocation.messages import Offer, Prices
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.base.wire import HelpReport
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.peers.clock_reporter import ClockReporter
 from muster.core.hierarchy.base.plan import UpperGroup
@@ -343,6 +344,8 @@ class Agent:
         if ledger.all_have(Feature.LEARNING):
             report = self._with_learning(report, now)
         self._outbox.send(self.contact, report)
+        if notes := self.unit.help_notes(now):
+            self._outbox.send(self.contact, HelpReport(notes))
         self._clocks.tick(self.contact, ledger, self.unit.clock_readings)
 
     def _with_learning(self, report: UnitReport, now: Instant) -> LearningReport:

@@ -18,11 +18,13 @@ from muster.core.allocation.formulation import Circumstances, Work, formulate
 from muster.core.allocation.messages import Bid, Lot, RobotModel
 from muster.core.allocation.outline import planned_work
 from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.leader.help_notes import help_notes
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.planning.planner import Planner, work_of
 from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.base.summary import merge
 from muster.core.learning.model import Update
+from muster.core.ledger.commands import NoteHelp
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
 from muster.core.membership.clocks import Reading
@@ -121,6 +123,10 @@ class Squad:
     def model_reports(self, now: Instant) -> tuple[ModelReport, ...]:
         """What the robots beneath that are heard say of roll-outs."""
         return self._watch.model_reports(now.steady)
+
+    def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
+        """The requests for help that its robots make, and those that are over."""
+        return help_notes(self.replica.ledger, self._watch.help_requests(), False, now.node)
 
     def mean_update(self, now: Instant) -> Update | None:
         """The average of what the robots beneath have learned."""

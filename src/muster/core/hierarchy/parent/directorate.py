@@ -22,6 +22,7 @@ from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.leader.help_notes import help_notes
 from muster.core.coordinator.leader.leader_term import (
     MAX_DETAIL_LENGTH,
     REVIEW_S,
@@ -44,7 +45,7 @@ from muster.core.hierarchy.parent.team_plan import TeamPlan
 from muster.core.hierarchy.parent.turns import Turns
 from muster.core.ledger import missions
 from muster.core.ledger.cargo import is_news
-from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo, NoteStep
+from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo, NoteHelp, NoteStep
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
 from muster.core.ledger.state import Homes
@@ -87,6 +88,10 @@ TOLD = {
     'task_released': Change('task_given_back'),
 }
 """What becomes of units and their work, and what it is called."""
+OF_HELP = (
+    *('help_requested', 'help_taken', 'help_released', 'help_driven', 'help_answered'),
+    'help_ended',
+)
 TOLD_AT_THE_TOP = frozenset(
     {
         *('task_submitted', 'task_failed', 'task_cancelled', 'task_amended', 'task_taken_back'),
@@ -98,13 +103,15 @@ TOLD_AT_THE_TOP = frozenset(
         *('rollout_started', 'rollout_steered', 'rollout_advanced', 'rollout_rolled_back'),
         *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended'),
         *('alert_acknowledged', 'schedule_skipped'),
+        *OF_HELP,
         *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
     }
 )
-"""What concerns operators. That a task is done, its squad has told."""
+"""What concerns operators. That a task is done, its squad has told, unless a person did it."""
 OF_DUTY = (
     *('team_paused', 'team_resumed', 'robot_sent_home', 'robot_called_back', 'duty_followed'),
     *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended'),
+    *OF_HELP,
 )
 """Changes that all units are to hear of."""
 
@@ -150,6 +157,7 @@ class Directorate(LeaderTerm):
         self.adoption = Adoption(group, replica, self.attendance, outbox)
         self._books: dict[GroupId, OrderBook] = {}
         self._reports: dict[GroupId, UnitReport] = {}
+        self._help: dict[str, NoteHelp] = {}
         self._crews: dict[GroupId, dict[GroupId, dict[RobotId, RobotProfile]]] = {}
         """Of each unit's squads."""
         self._crews_heard = 0
@@ -224,6 +232,11 @@ class Directorate(LeaderTerm):
         """What the robots beneath that are heard say of roll-outs."""
         return tuple(one for unit in self._heard(now) for one in self._reports[unit].models)
 
+    def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
+        """Each note of a unit is passed on once, since the unit repeats it."""
+        heard, self._help = self._help, {}
+        return (*heard.values(), *help_notes(self._ledger, (), self._is_top, now.node))
+
     def clock_readings(self) -> tuple[Reading, ...]:
         return self.timekeeper.readings()
 
@@ -289,6 +302,10 @@ class Directorate(LeaderTerm):
             book.acknowledge(report.orders_seen)
         self._send(unit, now, self._lease_for(unit, now))
 
+    def heard_help(self, notes: Sequence[NoteHelp]) -> None:
+        """A unit has passed on requests for help."""
+        self._help |= {note.request.id: note for note in notes}
+
     def priced(self, prices: Prices) -> None:
         self._dealer.priced(prices)
 
@@ -317,14 +334,15 @@ class Directorate(LeaderTerm):
         kind = change.kind
         if kind in TOLD:
             kind, data = TOLD[kind].kind, {'entry': data['entry'], 'group': self._group.name}
-        elif not (self._is_top and kind in TOLD_AT_THE_TOP):
+        elif not (self._is_top and (kind in TOLD_AT_THE_TOP or 'by' in data)):
             return
+        names_robot = change.kind in TOLD or kind in OF_HELP or not change.task_id
         self._outbox.report(
             kind,
             severity=SEVERITIES.get(change.kind, Severity.INFO),
             task_id=change.task_id,
             attempt=change.attempt,
-            subject=change.robot if change.kind in TOLD or not change.task_id else '',
+            subject=change.robot if names_robot else '',
             detail=change.detail,
             data=data,
         )

@@ -21,7 +21,12 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.views import TeamView
-from muster.core.coordinator.base.wire import PeerMessage, RaftMessage, RequestForwarded
+from muster.core.coordinator.base.wire import (
+    HelpReport,
+    PeerMessage,
+    RaftMessage,
+    RequestForwarded,
+)
 from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.planning.site_rules import areas_in_the_way
 from muster.core.coordinator.planning.unknown import UnknownWork
@@ -127,6 +132,9 @@ class Station:
             case ClockReport():
                 if self.directorate is not None:
                     self.directorate.timekeeper.heard(sender, message)
+            case HelpReport(notes=notes):
+                if self.directorate is not None:
+                    self.directorate.heard_help(notes)
             case Prices():
                 if self.directorate is not None:
                     self.directorate.priced(message)

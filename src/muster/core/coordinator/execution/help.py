@@ -1,0 +1,198 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Has a robot wait for a person where its attempt would fail.
+
+The skill has ended, but the robot does not tell the team so: it keeps the attempt, and its
+heartbeats carry a request for help. The body does nothing meanwhile, so the wait outlasts a lapsed
+lease, a pause and an emergency stop. A person who has taken the request may drive the body, which
+runs under the attempt's fencing token and lease like a skill.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+
+from msgspec.structs import replace
+
+from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
+from muster.core.coordinator.base.effects import StartTask, StopTask
+from muster.core.coordinator.base.events import SkillEnded
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.running import Running
+from muster.core.ledger.features import Feature
+from muster.core.ledger.ledger import Ledger
+from muster.core.types import (
+    ASKED,
+    FALLEN,
+    OUT_OF_RETRIES,
+    HelpRequest,
+    Outcome,
+    Pose2D,
+    RobotReport,
+    TaskSpec,
+    separation,
+)
+
+WAITING = 'waiting for help'
+REASON_LENGTH = 300
+NOTED_M = 0.5
+"""[m] that a robot is driven between two records in the ledger."""
+REDRIVE_S = 0.5
+"""[s] before driving begins again after the body has ended it."""
+
+
+class Help:
+    """One robot's requests for help, for the life of its process."""
+
+    def __init__(self, config: CoordinatorConfig, ledger: Ledger, outbox: Outbox) -> None:
+        self.request: HelpRequest | None = None
+        """Set while the robot waits."""
+        self.repeat = 0
+        """`StartTask.repeat` of the newest start."""
+        self._me = config.me
+        self._rules = config.help
+        self._ledger = ledger
+        self._outbox = outbox
+        self._asked = 0
+        self._failure: SkillEnded | None = None
+        self._unhelped_since = 0.0
+        self._driver: str | None = None
+        """The person whom the body obeys; empty while it stops, and None when it has."""
+        self._drive_at = -math.inf
+
+    def ask(
+        self, running: Running, end: SkillEnded, step: int, report: RobotReport, now: float
+    ) -> bool:
+        """Begin to wait, if the skill or a rule asks for that instead of this end.
+
+        Parameters
+        ----------
+        step : of a mission, from 1; otherwise 0.
+        """
+        cause = self._cause(running, end, report)
+        if not cause:
+            return False
+        if end.outcome is Outcome.STOPPED:
+            end = replace(end, outcome=Outcome.ROBOT_FAILED, detail='the robot fell')
+        self._failure, running.stopping_because = end, ''
+        request = HelpRequest(
+            id='',
+            robot=self._me,
+            task_id=running.task_id,
+            attempt=running.attempt,
+            number=0,
+            cause=cause,
+            reason='',
+            step=step,
+        )
+        self._open(request, end.detail, report.pose, now)
+        return True
+
+    def drive_ended(self, now: float) -> None:
+        """The body obeys no person any more."""
+        self._driver, self._drive_at = None, now + REDRIVE_S
+
+    def tick(
+        self, running: Running, report: RobotReport, may_move: bool, has_parcel: bool, now: float
+    ) -> SkillEnded | int | None:
+        """Follow the ledger. Call it after any reason to stop is set.
+
+        Parameters
+        ----------
+        has_parcel : an earlier step of the mission has picked a parcel, and none has dropped it.
+
+        Returns
+        -------
+        The end of the step or task, the `StartTask.repeat` with which to begin it again, or None
+        while the robot waits.
+        """
+        request, failure = self.request, self._failure
+        assert request is not None and failure is not None
+        known = self._ledger.duty.help_for(self._me)
+        helper, answer = (
+            (known.helper, known.answer) if known and known.id == request.id else ('', '')
+        )
+        is_open = not (answer or running.stopping_because)
+        if helper:
+            self._unhelped_since = now
+        self._let_drive(running, helper if is_open and may_move and report.is_fit else '', now)
+        if self._driver is not None:
+            self._note_pose(request, report.pose, self._driver or helper)
+            return None
+        if running.stopping_because:
+            return self._close(replace(failure, outcome=Outcome.STOPPED, is_impossible=False))
+        running.activity = f'{WAITING}: {request.reason}'
+        if 0 < self._rules.timeout_s < now - self._unhelped_since:
+            detail = f'{failure.detail}; nobody helped within {self._rules.timeout_s:g} s'
+            return self._close(replace(failure, detail=detail))
+        if answer not in ('retry', 'skip'):
+            return None
+        if not report.is_fit:
+            self._open(request, f'it cannot go on yet: {report.unfit_reason}', report.pose, now)
+        elif answer == 'skip':
+            detail = f'{helper} skipped step {request.step}'
+            return self._close(
+                SkillEnded(request.task_id, request.attempt, Outcome.SUCCEEDED, detail)
+            )
+        elif has_parcel and request.cause == FALLEN:
+            return self._close(failure)  # the next attempt begins by picking the parcel up again
+        elif may_move:
+            self.request, running.activity = None, 'starting'
+            self.repeat += 1
+            return self.repeat
+        return None
+
+    def _cause(self, running: Running, end: SkillEnded, report: RobotReport) -> str:
+        task, when = self._ledger.tasks.get(running.task_id), self._rules.when
+        if task is None or running.is_alone or task.sets_out_together or task.trouble:
+            return ''
+        holds = self._ledger.holds(self._me, running.task_id, running.attempt)
+        if not (holds and self._ledger.all_have(Feature.CONTROLS)):
+            return ''
+        if end.outcome is Outcome.STOPPED:  # the coordinator may see a fall before the skill does
+            return FALLEN if report.has_fallen and FALLEN in when else ''
+        if end.outcome is Outcome.SUCCEEDED or end.is_impossible:
+            return ''
+        if end.help_cause in (ASKED, *when):
+            return end.help_cause
+        is_last = end.outcome is Outcome.TASK_FAILED and task.failures >= task.spec.retries
+        return OUT_OF_RETRIES if is_last and OUT_OF_RETRIES in when else ''
+
+    def _open(self, request: HelpRequest, reason: str, pose: Pose2D, now: float) -> None:
+        self._asked += 1
+        self._unhelped_since = now
+        self.request = replace(
+            request,
+            id=f'{request.task_id}.{request.attempt}.{self._asked}',
+            number=self._asked,
+            reason=reason[:REASON_LENGTH] or 'the skill did not say why',
+            pose=pose,
+            driven_m=0.0,
+        )
+
+    def _close(self, end: SkillEnded) -> SkillEnded:
+        self.request = None
+        return end
+
+    def _let_drive(self, running: Running, person: str, now: float) -> None:
+        """Have the body obey this person, or nobody."""
+        assert self.request is not None
+        if self._driver and self._driver != person:
+            self._driver = ''
+            self._outbox.stop(StopTask(running.task_id, running.attempt, 'the driving is over'))
+        elif self._driver is None and person and now >= self._drive_at:
+            self._driver, self.repeat = person, self.repeat + 1
+            spec = TaskSpec(
+                kind=DRIVE,
+                parameters=json.dumps({'by': person, 'speed': self._rules.drive_speed}),
+                first_step=max(self.request.step - 1, 0),
+            )
+            self._outbox.start(StartTask(running.task_id, running.attempt, spec, self.repeat))
+
+    def _note_pose(self, request: HelpRequest, pose: Pose2D, person: str) -> None:
+        metres = separation(request.pose, pose)
+        if metres >= NOTED_M:
+            driven_m = round(request.driven_m + (metres if math.isfinite(metres) else NOTED_M), 2)
+            self.request = replace(request, pose=pose, driven_m=driven_m, helper=person)
