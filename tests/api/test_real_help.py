@@ -73,7 +73,8 @@ def test_a_person_looks_drives_and_answers_although_the_leader_and_its_server_di
             return watcher.status().robots[robot].pose.y
 
         with Client(urls, token=served.token) as team:
-            task = team.submit('inspect', ['middle'], robot=robot, duration_s=0.5)
+            place = {'r1': 'west', 'r2': 'middle'}[robot]
+            task = team.submit('inspect', [place], robot=robot, duration_s=0.5)
             (asked,) = wait_for(team.help_requests, 'a request')
             assert (asked.robot, asked.reason) == (robot, 'the door is locked')
             with pytest.raises(NotFoundError, match='camera_topic'):
