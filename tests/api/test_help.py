@@ -62,10 +62,10 @@ def test_only_the_person_who_took_a_request_drives_and_answers_and_all_is_record
         ('r1/help', {'action': 'retry'}, 200),
         ('r1/help', {'action': 'dance'}, 400),
         ('r2/help', {'action': 'retry'}, 404),
-        ('r1/help', {'action': 'retry', 'id': 'older'}, 422),
+        ('r1/help', {'action': 'retry', 'id': 'older'}, 409),
         ('r1/drive', {'vx': 1e308}, 400),
         ('r1/drive', {'vx': 0.1, 'ticket': '\0'}, 400),
-        ('r1/drive', {'vx': 0.1}, 422),
+        ('r1/drive', {'vx': 0.1}, 409),
     ],
 )
 def test_the_status_of_a_call_says_what_is_wrong(people, call, path, body, status):
