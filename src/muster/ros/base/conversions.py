@@ -83,9 +83,6 @@ from muster.ros.base.spec_extras import (
 )
 
 _U8, _U32, _U64 = 0xFF, 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
-ANSWER_HELP = 40
-"""An operation of muster_msgs/TaskRequest: `spec.kind` is the action, `robot` asks for help, and
-`task_id` is the id of its request, or empty."""
 _PAUSES = {
     Pause.NONE: ros.TaskRequest.RESUME,
     Pause.FINISHING: ros.TaskRequest.PAUSE,
@@ -176,7 +173,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
                 )
             except UNREADABLE as error:
                 return f"task_id: must be a webhook's progress as JSON: {error}"
-        case _ if message.operation == ANSWER_HELP:
+        case ros.TaskRequest.ANSWER_HELP:
             try:
                 asked = msgspec.convert(message.spec.kind, HelpAction)
             except UNREADABLE:
@@ -257,7 +254,7 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
             message.operation = ros.TaskRequest.NOTE_DELIVERY
             message.task_id = msgspec.json.encode(delivery).decode()
         case AnswerHelp(robot=robot, action=asked, help_id=help_id):
-            message.operation, message.spec.kind = ANSWER_HELP, asked
+            message.operation, message.spec.kind = ros.TaskRequest.ANSWER_HELP, asked
             message.robot, message.task_id = text_to_msg(robot), text_to_msg(help_id)
         case Leave(robot=robot):
             message.operation = ros.TaskRequest.LEAVE
