@@ -96,6 +96,8 @@ def main() -> None:
         'that tells them, over DDS and `muster dashboard`, with 50 robots that speak five times a '
         'second. 200 robots have 5,000 tasks. '
         'A stop ends when the last of three simulated robots is sent zero velocity. '
+        '`teleop_stop_s` is the longest of 20 times from the last command of a driver over HTTP '
+        'to a zero velocity. '
         '`eta_error` is the median error of the end expected at the start of a task, as a share '
         'of its duration, for 16 robots with 32 open tasks in virtual time. '
         'Recording takes that share of one core. `status_bytes_s` is what a leader of 50 robots '

@@ -18,7 +18,7 @@ from muster.scenarios.play import summary
 from .pages import DOCS, REFERENCE, ROOT, table, unquoted
 
 PAGE = REFERENCE / 'events.md'
-KIND_ARGUMENT = {'Change': 0, 'Report': 0, 'report': 0, '_of': 1, '_change': 0}
+KIND_ARGUMENT = {'Change': 0, 'Report': 0, 'report': 0, '_of': 1, '_change': 0, '_about': 1}
 """Calls that name the kind of an event, and which argument it is."""
 RECORDS = (record, recorder, summary)
 

@@ -42,6 +42,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'between_squads': team_file.BetweenSquads,
     'allocation': team_file.Allocation,
     'retention': team_file.Retention,
+    'help': team_file.Help,
     'World files': world_file.World,
     'levels': site_entries.Level,
     'lifts': site_entries.Lift,

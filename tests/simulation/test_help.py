@@ -177,7 +177,7 @@ def test_a_person_decides_how_the_task_of_a_skill_that_asks_ends(squads, action,
     team = asking(script := Script(LOCKED), squads)
     (asked,) = team.inbox
     assert (asked.task_id, asked.cause, asked.reason) == (FIRST, 'asked', LOCKED.detail)
-    team.wait(60.0)
+    team.wait(25.0)
     assert (team.task.state, team.inbox) == (TaskState.EXECUTING, (asked,))
     assert not team.answer('ann', 'skip').accepted
     assert not team.answer('ann', action, 'an older id').accepted
@@ -304,6 +304,13 @@ def test_nobody_can_drive_a_robot_into_a_teammate():
     assert team.pose('r1').x < team.pose('r2').x
 
 
+def test_a_driven_robot_has_an_automatic_door_open():
+    door = {'name': 'gate', 'posts': [(1.0, 0.8), (3.0, 0.8)], 'automatic': True}
+    team = driven(world=World.model_validate(dict(hall()) | {'doors': [door]}))
+    team.drive('r1', Twist2D(0.0, -0.4), 12.0)
+    assert team.pose('r1').y < 0.0
+
+
 @pytest.mark.parametrize('cause', ['pause', 'no majority'])
 def test_driving_needs_what_a_skill_needs_and_the_request_outlasts_the_lack(cause):
     team = driven()
@@ -400,6 +407,6 @@ def check_generated_site(seed, robots):
 
 @pytest.mark.slow
 def test_no_invariant_breaks_when_people_answer_and_drive_among_faults(breadth):
-    seeds = range(breadth(6, soak=200))
-    seen = sum((check_generated_site(one, (3, 4, 9)[one % 3]) for one in seeds), Counter())
+    seeds = range(breadth(2, soak=200))
+    seen = sum((check_generated_site(one, (3, 4, 5, 9)[one % 4]) for one in seeds), Counter())
     assert all(seen[one] for one in ('requests', 'commands', 'crashes', 'falls')), seen

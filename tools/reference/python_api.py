@@ -35,6 +35,9 @@ CLIENT = {
         'client.transport.EventPage',
         'client.transport.Status',
         'client.transport.StopReport',
+        'core.types.HelpRequest',
+        'client.transport.DriveState',
+        'client.transport.CameraPicture',
     ),
 }
 SKILL_INTERFACE = {
@@ -50,7 +53,12 @@ SKILL_INTERFACE = {
         'execution.skills.BodyView',
         'execution.skills.Sight',
     ),
-    'Outputs': ('execution.skills.SkillStep', 'execution.skills.Twist2D', 'core.types.Outcome'),
+    'Outputs': (
+        'execution.skills.SkillStep',
+        'execution.skills.ask_for_help',
+        'execution.skills.Twist2D',
+        'core.types.Outcome',
+    ),
     'Walking': (
         'skills.navigation.Navigator',
         'execution.piloted.PilotedGoTo',

@@ -50,7 +50,7 @@ from muster.execution.fencing import Fence
 from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
-from muster.execution.safeguards.dead_man import DeadMan
+from muster.execution.safeguards.dead_man import DeadMan, path_for_doors
 from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
@@ -308,6 +308,8 @@ class SkillExecutor:
         step = self._gate.let(step, here, cleared, view)
         if route and self._access and not self._access.is_in_lift(here):
             step = replace(step, path=(*route, *path))
+        if self.dead_man is not None:
+            step = replace(step, path=path_for_doors(here, step.command))
         step = self._keep_lift_clear(self._use_building(step, here, cleared.zone, now), view)
         if self._limited_roadmap is not None:
             step = within_speed_limit(step, here, self._limited_roadmap)

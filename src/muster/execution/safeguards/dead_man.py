@@ -10,12 +10,13 @@ held up on its way, or is sent again, moves nothing.
 
 from __future__ import annotations
 
+import cmath
 import math
 from typing import Annotated
 
 import msgspec
 
-from muster.core.types import UNREADABLE, ConfigurationError, TaskSpec
+from muster.core.types import UNREADABLE, ConfigurationError, Pose2D, TaskSpec
 from muster.execution.pilot import STANDING
 from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.execution.speed_limit import no_faster_than
@@ -26,6 +27,8 @@ TURN_RATE = 0.8
 """[rad/s] at most."""
 FRESH_S = 0.4
 """[s] age of the odometry up to which the body may be driven."""
+DOORS_M = 1.5
+"""[m] in the direction of a command within which doors are asked to open."""
 
 
 class _Terms(msgspec.Struct):
@@ -74,3 +77,11 @@ class DeadMan:
         command = Twist2D(wish.vx, wish.vy, min(max(wish.wz, -TURN_RATE), TURN_RATE))
         step = SkillStep(command=command, activity=activity, wake_s=self._left_s)
         return no_faster_than(step, min(self._speed, body.top_speed))
+
+
+def path_for_doors(here: Pose2D, command: Twist2D) -> tuple[Pose2D, ...]:
+    """Where a command leads. It is no path of the step, or the body would be led along it."""
+    if not (command.vx or command.vy):
+        return ()
+    ahead = cmath.rect(DOORS_M, here.yaw + math.atan2(command.vy, command.vx))
+    return (Pose2D(here.x + ahead.real, here.y + ahead.imag, 0.0, here.level),)

@@ -192,7 +192,7 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
     for pause, operation in _PAUSES.items():
         if message.operation == operation:
             return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest knows none of that number'
+    return f'operation: {message.operation}, but muster_msgs/TaskRequest has no such operation'
 
 
 def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
