@@ -20,7 +20,7 @@ from runtime.test_piloted import WORLD, Pilot
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.types import Outcome, Pose2D, RobotReport, Stop, TaskSpec
 from muster.execution.piloted import Getting, Leg
-from muster.execution.skills import BodyView, Twist2D
+from muster.execution.skills import BodyView, Trouble, Twist2D
 
 from .pages import DOCS, ROOT, all_blocks, blocks, relative
 
@@ -29,7 +29,7 @@ SAMPLES = {
     'docs/api.md': 1,  # tests/api/test_real_team.py
     'docs/architecture.md': 1,
     'docs/deploying.md': 1,  # test_own_robot.py
-    'docs/extending.md': 4,  # the last two: test_own_cost.py
+    'docs/extending.md': 5,  # the last two: test_own_cost.py
     'docs/inference.md': 2,
     'docs/policies.md': 1,
     'docs/rollouts.md': 1,
@@ -88,6 +88,12 @@ def test_a_skill_can_have_its_way_found_by_a_pilot() -> None:
 def test_a_skill_declares_its_parameters() -> None:
     wave = run(DOCS / 'extending.md', 1)['Wave']
     assert [one.name for one in wave.PARAMETERS] == ['times', 'hand']
+
+
+def test_a_skill_asks_for_help() -> None:
+    skill = run(DOCS / 'extending.md', 2)['Weigh']()
+    step = skill.step(BodyView(0.0, Pose2D(0.0, 0.0), Twist2D(), 1.0, is_fallen=False))
+    assert step.trouble is Trouble.NEEDS_HELP
 
 
 @pytest.mark.parametrize('page', ['inference.md', 'rollouts.md'])

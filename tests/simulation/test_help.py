@@ -397,7 +397,7 @@ def check_generated_site(seed, robots):
 
     run.agenda.after(0.1, act)
     run.is_over = is_over
-    assert run.run().violation == ''
+    assert (violation := run.run().violation) == '', violation
     assert is_over()
     opened = Counter(one.data['id'] for one in team.events if one.kind == 'help_requested')
     ends = ('help_answered', 'help_ended')

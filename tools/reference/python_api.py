@@ -53,12 +53,7 @@ SKILL_INTERFACE = {
         'execution.skills.BodyView',
         'execution.skills.Sight',
     ),
-    'Outputs': (
-        'execution.skills.SkillStep',
-        'execution.skills.ask_for_help',
-        'execution.skills.Twist2D',
-        'core.types.Outcome',
-    ),
+    'Outputs': ('execution.skills.SkillStep', 'execution.skills.Twist2D', 'core.types.Outcome'),
     'Walking': (
         'skills.navigation.Navigator',
         'execution.piloted.PilotedGoTo',
