@@ -16,7 +16,7 @@ from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import Floor
 from muster.runtime.files.limits import MAX_EXTENT_M
 from muster.runtime.files.occupancy import decode_map, to_world
-from muster.runtime.files.site_entries import SpeedLimit
+from muster.runtime.files.site_entries import Restriction, SpeedLimit
 from muster.runtime.files.world_file import WAYPOINT, Door, Point, World, ZoneEntry
 from muster.sites.connectivity import graph_of, largest_component, travel_graph
 from muster.sites.draft import STATION, Arc, Draft, distinct_lanes, unused
@@ -161,7 +161,7 @@ def _cross(first: tuple[Point, Point], second: tuple[Point, Point]) -> bool:
 
 
 def _with_resources(world: World, draft: Draft) -> World:
-    """Add the lifts and zones that can work.
+    """Add the lifts, zones and restrictions that can work.
 
     A spur to a dock needs no zone, because the dock admits one robot anyway. Any other dock inside
     a zone becomes a station.
@@ -174,10 +174,15 @@ def _with_resources(world: World, draft: Draft) -> World:
         else:
             lifts[name] = lift.model_copy(update={'places': stops})
     zones: dict[str, ZoneEntry] = {}
+    restrictions: dict[str, Restriction] = {}
     spurs = _spurs_to_docks(world)
     for name, arcs in draft.zones.items():
         marked = distinct_lanes(arc for arc in arcs if arc in draft.arcs)
-        if lanes := tuple(ends for ends in marked if frozenset(ends) not in spurs):
+        if name in draft.capabilities:
+            if marked:
+                requires = (draft.capabilities[name],)
+                restrictions[name] = Restriction(lanes=tuple(marked), requires=requires)
+        elif lanes := tuple(ends for ends in marked if frozenset(ends) not in spurs):
             zones[unused(name, lifts, zones)] = ZoneEntry(lanes=lanes)
         elif not marked:
             draft.left_out.append(f'zone {name}: it has no lanes')
@@ -190,7 +195,7 @@ def _with_resources(world: World, draft: Draft) -> World:
                 f'the charger at {dock}: a charging robot would block zone {zone}; the place is '
                 'a station'
             )
-    return _changed(world, places=draft.places)
+    return _changed(world, places=draft.places, restrictions=restrictions)
 
 
 def _spurs_to_docks(world: World) -> set[frozenset[str]]:

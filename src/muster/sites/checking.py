@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files.gait_file import GaitFile
@@ -136,7 +137,7 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
     world_file = find_config(team.world, 'worlds', beside=path.parent)
     try:
         world = read_world(world_file)
-        findings += _in(world_file, check_world(world))
+        findings += _in(world_file, check_world(world, FloorConfig(**team.body.model_dump())))
     except ConfigurationError as error:
         findings += _invalid(world_file, error)
         return

@@ -10,6 +10,10 @@ from collections.abc import Iterable
 
 import networkx as nx
 
+from muster.core.floor.config import FloorConfig
+from muster.core.site.local_rules import InForce
+from muster.core.site.roadmap import Roadmap
+from muster.core.site.rules import RouteConditions
 from muster.runtime.files.world_file import World
 
 
@@ -43,6 +47,22 @@ def largest_component(graph: nx.DiGraph) -> set[str]:
 
 
 def connected_places(world: World) -> tuple[str, ...]:
-    """The largest set of places between which robots can travel both ways, in file order."""
+    """The largest set of places between which every robot can always travel both ways, whatever
+    areas and restrictions apply, in file order."""
     main = largest_component(travel_graph(world))
+    if world.areas or world.restrictions:
+        main = left_by_rules(world.roadmap(), {*world.areas, *world.restrictions}, main)
     return tuple(name for name in world.places if name in main)
+
+
+def under_rules(roadmap: Roadmap, names: Iterable[str], body: FloorConfig) -> Roadmap:
+    """A roadmap with all lanes open, on which some areas and restrictions apply."""
+    return roadmap.under(RouteConditions(rules=InForce(frozenset(names), body.apart_m / 2)))
+
+
+def left_by_rules(
+    roadmap: Roadmap, names: Iterable[str], places: set[str], body: FloorConfig = FloorConfig()
+) -> set[str]:
+    """The most of some places that stay connected under some areas and restrictions."""
+    parts = (part & places for part in under_rules(roadmap, names, body).circuits())
+    return max(parts, key=len, default=set())

@@ -64,7 +64,8 @@ def derive_roadmap(world: World, left_out: list[str] | None = None) -> World:
     Raises
     ------
     ConfigurationError
-        a place has no room to stand, or is cut off from the others; the message names it.
+        a place has no room to stand, or is cut off from the others, or a restriction would lose
+        its lanes; the message names it.
     """
     places = dict(world.places)
     free_names = (name for n in itertools.count(1) if (name := f'way_{n}') not in world.places)
@@ -81,6 +82,12 @@ def derive_roadmap(world: World, left_out: list[str] | None = None) -> World:
             places[names[node]] = Place(x=x, y=y, level=level)
         lanes += sorted((names[min(pair)], names[max(pair)]) for pair in graph.edges)
     joined = set(map(frozenset, lanes))
+    for name, restriction in world.restrictions.items():
+        if not joined.issuperset(map(frozenset, restriction.lanes)):
+            raise ConfigurationError(
+                f'restrictions.{name}: it names lanes that the new roadmap lacks; remove it, '
+                'derive the roadmap, and add it again with the new lanes'
+            )
     return world.model_copy(
         update={
             'places': places,

@@ -32,6 +32,8 @@ class Draft:
     arcs: dict[Arc, float] = field(default_factory=dict)
     """The speed limit [m/s] of each; `inf` where there is none."""
     zones: dict[str, list[Arc]] = field(default_factory=dict)
+    capabilities: dict[str, str] = field(default_factory=dict)
+    """The entries of `zones` that are restrictions instead, each with what it requires."""
     walls: list[Wall] = field(default_factory=list)
     doors: list[Door] = field(default_factory=list)
     lifts: dict[str, Lift] = field(default_factory=dict)
@@ -70,7 +72,9 @@ class Draft:
         if zone and not any(place in arc for arc in self.zones.get(zone, ())):
             self.zones.setdefault(zone, []).extend(arc for arc in self.arcs if place in arc)
 
-    def add_path(self, a: str, b: str, bends: Iterable[Point], speed: float = 0.0) -> None:
+    def add_path(
+        self, a: str, b: str, bends: Iterable[Point], speed: float = 0.0, zone: str = ''
+    ) -> None:
         """Allow travel along a curve, through a new waypoint at each bend."""
         level = self.places[a].level
         waypoints = [
@@ -78,7 +82,7 @@ class Draft:
             for n, (x, y) in enumerate(bends, start=1)
         ]
         for arc in itertools.pairwise((a, *waypoints, b)):
-            self.add_arc(*arc, speed)
+            self.add_arc(*arc, speed, [zone])
 
     def lanes(self) -> list[Arc]:
         """Each pair of joined places once, in the direction that was added first."""

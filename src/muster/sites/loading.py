@@ -15,6 +15,7 @@ from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import read_world
 from muster.sites.document import Element, read_document
 from muster.sites.formats import lif, nav2_map, nav2_route, opentcs, rmf_building, rmf_graph
+from muster.sites.formats.nav2_masks import read_masks
 from muster.sites.site import ImportOptions, Site
 
 WORLD_FORMAT = 'muster world'
@@ -23,8 +24,13 @@ FLAGS = {
     'keep_offset': '--keep-offset',
     'map_file': '--map',
     'vehicle_type': '--vehicle-type',
+    'restrict_types': '--restrict-types',
+    'keepout_mask': '--keepout-mask',
+    'speed_mask': '--speed-mask',
+    'speed_filter': '--speed-filter',
 }
 """The command line's name for each import option."""
+MASKS = ('keepout_mask', 'speed_mask', 'speed_filter')
 
 
 @dataclass(frozen=True)
@@ -65,6 +71,16 @@ def load_site(path: Path | str, **options: Any) -> Site:
     return Site(read_world(path), WORLD_FORMAT)
 
 
+def _read_map(document: Element, path: Path, options: ImportOptions) -> Site:
+    masks = read_masks(options)
+    keep_out = [area for area in masks.areas.values() if area.speed is None]
+    return masks.added_to(nav2_map.read_map(document, path, options, keep_out))
+
+
+def _read_route_graph(document: Element, path: Path, options: ImportOptions) -> Site:
+    return read_masks(options).added_to(nav2_route.read_route_graph(document, path, options))
+
+
 def _importer_for(document: Element | XmlElement) -> Importer:
     if not isinstance(document, Element):
         if document.tag == 'model':
@@ -80,11 +96,11 @@ def _importer_for(document: Element | XmlElement) -> Importer:
             options = ('graph', 'keep_offset')
             return Importer(rmf_building.FORMAT, rmf_building.read_building, options)
         if fields.keys() & {'image', 'resolution'}:
-            return Importer(nav2_map.FORMAT, nav2_map.read_map)
+            return Importer(nav2_map.FORMAT, _read_map, MASKS)
         if 'features' in fields:
-            return Importer(nav2_route.FORMAT, nav2_route.read_route_graph, ('map_file',))
+            return Importer(nav2_route.FORMAT, _read_route_graph, ('map_file', *MASKS))
         if fields.keys() & {'layouts', 'metaInformation'}:
-            return Importer(lif.FORMAT, lif.read_lif, ('vehicle_type',))
+            return Importer(lif.FORMAT, lif.read_lif, ('vehicle_type', 'restrict_types'))
     raise ConfigurationError(
         'is in no known format; give an Open-RMF building map or navigation graph, a Nav2 map '
         'YAML or route graph, a LIF layout, an openTCS plant model, or a muster world'

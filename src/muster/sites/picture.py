@@ -46,6 +46,7 @@ def world_picture(world: World, image_format: str = 'png') -> bytes:
         for number, level in enumerate(levels, start=1):
             axes = figure.add_subplot(rows, columns, number)
             _draw_solids(axes, world, level)
+            _draw_rules(axes, world, level)
             _draw_lanes(axes, world, level)
             _draw_places(axes, world, level)
             axes.set(xlim=(x_min, x_max), ylim=(y_min, y_max), xlabel='x [m]', ylabel='y [m]')
@@ -92,6 +93,17 @@ def _draw_solids(axes: Axes, world: World, level: str) -> None:
             dx, dy = -half * math.sin(leaf.yaw), half * math.cos(leaf.yaw)
             doors.append([(x - dx, y - dy), (x + dx, y + dy)])
     _lines(axes, doors, 'door', 'tab:orange', 3)
+
+
+def _draw_rules(axes: Axes, world: World, level: str) -> None:
+    book, labelled = world.roadmap().rules.local, set()
+    for rule in (*book.areas, *book.restrictions):
+        label, colour = ('slow area', 'gold') if rule.speed else ('keep-out area', 'tab:red')
+        label, colour = ('restriction', 'tab:pink') if rule.is_restriction else (label, colour)
+        for corners in rule.regions[level].polygons if level in rule.regions else ():
+            name = None if label in labelled else label
+            axes.fill(corners.real, corners.imag, color=colour, alpha=0.35, label=name)
+            labelled.add(label)
 
 
 def _draw_lanes(axes: Axes, world: World, level: str) -> None:

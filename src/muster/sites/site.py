@@ -24,6 +24,14 @@ class ImportOptions:
     """Nav2 route graph: the `map_server` YAML that supplies the obstacles."""
     vehicle_type: str = ''
     """LIF: the vehicle type whose nodes and edges are read. By default, those of every type."""
+    restrict_types: bool = False
+    """LIF: lanes that are not for every vehicle type get a restriction."""
+    keepout_mask: Path | None = None
+    """Nav2 map or route graph: the `map_server` YAML of a keepout filter's mask."""
+    speed_mask: Path | None = None
+    """Likewise of a speed filter's mask."""
+    speed_filter: tuple[float, float, float] | None = None
+    """The type, base and multiplier of that filter."""
 
 
 @dataclass(frozen=True)
@@ -57,6 +65,8 @@ class Site:
             'doors': len(world.doors),
             'lifts': len(world.lifts),
             'zones': len(world.zones),
+            'areas': len(world.areas),
+            'restrictions': len(world.restrictions),
             'walls': len(world.walls),
             'occupancy maps': len(world.maps),
         }

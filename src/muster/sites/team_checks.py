@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 import networkx as nx
 
 from muster.core.floor.config import FloorConfig
+from muster.core.site.local_rules import in_words
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import Pose2D, Stop
 from muster.runtime.configure import team_capabilities
@@ -19,6 +20,7 @@ from muster.runtime.files.floor import BODY_M, floor_of
 from muster.runtime.files.scenario_file import Arrival, Stage
 from muster.runtime.files.team_file import RobotEntry, Team
 from muster.runtime.files.world_file import World
+from muster.sites.connectivity import under_rules
 from muster.sites.site import listed
 from muster.sites.waiting_room import check_waiting_room
 from muster.sites.world_checks import Finding, Severity
@@ -63,6 +65,7 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
             yield Finding(Severity.WARNING, 'starts_close', message)
     yield from check_waiting_room(world, body, usable)
     capabilities = team_capabilities(team)
+    yield from _against_rules(team, roadmap, capabilities, usable)
     for kind, skill in team.skills.items():
         if not _able(team.robots, capabilities, skill.requires, skill.needs):
             yield Finding(
@@ -71,6 +74,38 @@ def check_team(team: Team, world: World) -> Iterator[Finding]:
                 f'skills.{kind}: no robot has {_demands(skill.requires, skill.needs)}; give that '
                 'to one, unless such a robot joins later',
             )
+
+
+def _against_rules(
+    team: Team,
+    roadmap: Roadmap,
+    capabilities: Mapping[str, tuple[str, ...]],
+    starts: Mapping[str, Pose2D],
+) -> Iterator[Finding]:
+    """Restrictions that admit nobody, and robots that start or live where they may not be."""
+    book = roadmap.rules.local
+    if not book:
+        return
+    own = {x.name: _roadmap_of(x, team, roadmap, capabilities) for x in team.robots}
+    for rule in book.restrictions:
+        if all(rule.name in one.conditions.rules.names for one in own.values()):
+            message = f'robots: none is admitted by {rule.words}; check capabilities and width_m'
+            yield Finding(Severity.WARNING, 'nobody_admitted', message)
+    for robot in team.robots:
+        spots = {'start': starts.get(robot.name), 'home': roadmap.places.get(robot.home)}
+        for what, at in spots.items():
+            if at is not None and (rules := own[robot.name].rules_against((at, at))):
+                message = f'robot {robot.name}: {in_words(rules)} forbids its {what}; move that'
+                yield Finding(Severity.WARNING, 'start_forbidden', message)
+
+
+def _roadmap_of(
+    robot: RobotEntry, team: Team, roadmap: Roadmap, capabilities: Mapping[str, tuple[str, ...]]
+) -> Roadmap:
+    """With the rules that always apply to a robot."""
+    book, body = roadmap.rules.local, FloorConfig(**team.body.model_dump())
+    refusing = book.refusing(capabilities[robot.name], robot.quantities, body.radius_m)
+    return under_rules(roadmap, book.permanent | refusing, body)
 
 
 def check_tasks(stage: Stage) -> Iterator[Finding]:
@@ -144,6 +179,16 @@ def _unstaffed(
                 f'{count} of the capable robots can reach {_named(stops[0])} from their starts, '
                 f'but it needs {task.robots_needed}; add a lane, or move a start'
             )
+        way = [at for at in map(roadmap.pose_of, stops) if at is not None and _is_finite(at)]
+        barring = [
+            _roadmap_of(robot, team, roadmap, capabilities).rules_against(
+                (roadmap.on_level(team.start_pose(robot.name)), *way)
+            )
+            for robot in robots
+        ]
+        if barring.count([]) < task.robots_needed:
+            rules = in_words(itertools.chain(*barring))
+            return f'too few capable robots may pass {rules}; change the task or the rule'
     return ''
 
 

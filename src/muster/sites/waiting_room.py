@@ -23,6 +23,7 @@ import scipy
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import ON_LANE_S, FloorGraph
+from muster.core.floor.rule_costs import RuleCosts
 from muster.core.types import Pose2D, RobotId
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import floor_graph_of
@@ -57,7 +58,10 @@ def check_waiting_room(
     if len(starts) < 2 or not world.lanes:
         return
     graph, roadmap = floor_graph_of(world, config), world.roadmap()
-    is_open = np.isfinite(graph.metres((), '', world.planning_speed)).tolist()
+    metres, book = graph.metres((), '', world.planning_speed), graph.rulebook
+    forbidden = list(RuleCosts(graph).spots(book.packed(book.permanent)))
+    metres[np.isin(graph.arc_ends, forbidden).any(axis=0)] = np.inf
+    is_open = np.isfinite(metres).tolist()
     parts = _parts(world, graph, is_open)
     largest = max(parts, key=lambda part: len(part.spots), default=None)
     links = (graph.links(graph.point(at), at.level) for at in starts.values())

@@ -14,10 +14,12 @@ from dataclasses import dataclass
 import networkx as nx
 import numpy as np
 
+from muster.core.floor.config import FloorConfig
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
 from muster.runtime.files.world_file import WAYPOINT, Point, World
 from muster.sites.clearance import MAX_PROBES, ROUNDING_M, bottlenecks
 from muster.sites.connectivity import largest_component, travel_graph
+from muster.sites.rule_checks import rule_problems
 from muster.sites.site import listed
 from muster.sites.walkable import stacked
 
@@ -52,8 +54,8 @@ PREVENT_RUN = frozenset((BAD_NUMBER, 'lane_blocked', 'narrow_opening', 'stacked_
 themselves, so those do not prevent a run."""
 
 
-def check_world(world: World) -> list[Finding]:
-    """Every problem of a world's geometry and roadmap."""
+def check_world(world: World, body: FloorConfig = FloorConfig()) -> list[Finding]:
+    """Every problem of a world's geometry, roadmap and rules."""
     if unusable := list(_numbers(world)):
         return unusable
     graph = travel_graph(world)
@@ -62,7 +64,8 @@ def check_world(world: World) -> list[Finding]:
         floor = floor_of(world, level)
         findings += [*_places(world, floor), *_lanes(world, floor)]
     findings += [*_doors(world), *_stacked(world, graph), *_reachability(world, graph)]
-    return [*findings, *_docks(world)]
+    rules = (Finding(Severity.WARNING, *one) for one in rule_problems(world, body))
+    return [*findings, *_docks(world), *rules]
 
 
 def _numbers(world: World) -> Iterator[Finding]:

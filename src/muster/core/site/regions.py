@@ -25,12 +25,12 @@ class Region:
     """The union of some polygons, each given by its corners in turn."""
 
     def __init__(self, polygons: Iterable[Sequence[complex]]) -> None:
-        self._polygons = [np.array(one, dtype=np.complex128) for one in polygons]
-        corners = np.concatenate(self._polygons)
+        self.polygons = [np.array(one, dtype=np.complex128) for one in polygons]
+        corners = np.concatenate(self.polygons)
         self._starts = corners
-        self._ends = np.concatenate([np.roll(one, -1) for one in self._polygons])
+        self._ends = np.concatenate([np.roll(one, -1) for one in self.polygons])
         self._sides = self._ends - corners
-        self._firsts = np.cumsum([0, *map(len, self._polygons[:-1])])
+        self._firsts = np.cumsum([0, *map(len, self.polygons[:-1])])
         self._low = complex(corners.real.min(), corners.imag.min())
         self._high = complex(corners.real.max(), corners.imag.max())
 

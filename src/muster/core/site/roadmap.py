@@ -18,6 +18,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 import msgspec
 import numpy as np
+import scipy
 
 from muster.core.site.access import BLOCKED_M, CORNER_M, ON_LANE_M, Access, Link
 from muster.core.site.graph import SAME_M, Floats, LaneGraph
@@ -226,6 +227,18 @@ class Roadmap:
             if route:
                 return list(dict.fromkeys(found)) or obeyed.forbidding
         return []
+
+    def circuits(self) -> list[set[str]]:
+        """The sets of places between which robots can go both ways under the present conditions.
+        A place that a rule forbids is in none."""
+        _, labels = scipy.sparse.csgraph.connected_components(
+            self._paths.arcs, connection='strong'
+        )
+        found: dict[int, set[str]] = {}
+        for (name, at), label in zip(self.places.items(), labels.tolist(), strict=True):
+            if not self.forbids(at):
+                found.setdefault(label, set()).add(name)
+        return list(found.values())
 
     def is_connected(self, start: Pose2D, goal: Pose2D) -> bool:
         """Whether a way leads from one pose to another when no lane is closed, and no area or

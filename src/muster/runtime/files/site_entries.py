@@ -19,6 +19,8 @@ from muster.runtime.files.yaml_file import Strict
 from muster.runtime.files.yaml_values import Angle
 
 Point = tuple[float, float]
+LEAST_SPEED = 0.1
+"""[m/s] of a slow area. A slower robot would take itself for stuck."""
 
 
 class Wall(Strict):
@@ -87,7 +89,7 @@ class Area(Strict):
     polygon: tuple[Point, ...] = Field(min_length=3, max_length=MAX_CORNERS)
     """Its corners in turn."""
     level: str = ''
-    speed: float | None = Field(default=None, ge=0.1)
+    speed: float | None = Field(default=None, ge=LEAST_SPEED)
     """[m/s] in a slow area."""
     until: str = ''
     """The moment at which it ends for good, with its offset from UTC."""

@@ -116,12 +116,12 @@ def _area_mistakes(world: Any) -> Iterator[str]:
         is_outside = min(xs) > x_max or max(xs) < x_min or min(ys) > y_max or max(ys) < y_min
         if is_outside or max(max(xs) - min(xs), max(ys) - min(ys)) > MAX_EXTENT_M:
             yield f'areas.{name}.polygon lies outside bounds: give its corners in metres'
-        elif flaw := _polygon_flaw([complex(*corner) for corner in area.polygon]):
+        elif flaw := polygon_flaw([complex(*corner) for corner in area.polygon]):
             yield f'areas.{name}.polygon {flaw}'
 
 
-def _polygon_flaw(corners: list[complex]) -> str:
-    """A repeated corner, such as the first one again at the end, is no flaw."""
+def polygon_flaw(corners: list[complex]) -> str:
+    """Why some corners are no polygon. A repeated corner is no flaw."""
     sides = [(a, b) for a, b in itertools.pairwise((*corners, corners[0])) if a != b]
     longest = max(((corners[0], at) for at in corners), key=lambda ends: abs(ends[1] - ends[0]))
     if all(to_segment(at, 2 * longest[0] - longest[1], longest[1]) < 1e-6 for at in corners):

@@ -30,6 +30,7 @@ which clocks may differ."""
 SPEED_TOLERANCE = 1.15
 ON_LANE_M, FROM_ENDS_M = 0.3, 0.6
 """[m] from a lane within which a body is on it, unless it is that near to one of its ends."""
+BESIDE_M = 2.5
 IN_CABIN_M = 0.6
 DAY_S = 86400.0
 
@@ -72,12 +73,8 @@ class RuleReferee:
                     self._judge_speed(robot, at, name, area.speed)
         for name, restriction in self._world.restrictions.items():
             for robot, at in poses.items():
-                if not self._admits(restriction, robot) and self._uses(restriction, at):
-                    if self._before and (robot, name) not in self._caught:
-                        self._fail(robot, at, f'uses {name}, which does not admit it')
-                    self._caught.add((robot, name))
-                else:
-                    self._caught.discard((robot, name))
+                if not self._admits(restriction, robot):
+                    self._judge_restriction(robot, at, name)
         self._before = poses
         self._agenda.after(LOOK_S, self._look)
 
@@ -99,6 +96,15 @@ class RuleReferee:
         elif metres < radius_m - self._team.body.pose_error_m:
             self._fail(robot, at, f'walks into the keep-out area {name}')
 
+    def _judge_restriction(self, robot: RobotId, at: Pose2D, name: str) -> None:
+        """A body that starts on or beside what it may not use may walk along that to leave."""
+        key, restriction = (robot, name), self._world.restrictions[name]
+        if not self._before or key in self._caught:
+            is_beside = self._uses(restriction, at, is_loose=True)
+            (self._caught.add if is_beside else self._caught.discard)(key)
+        elif self._uses(restriction, at, is_loose=False):
+            self._fail(robot, at, f'uses {name}, which does not admit it')
+
     def _judge_speed(self, robot: RobotId, at: Pose2D, name: str, limit: float) -> None:
         before = self._before.get(robot, at)
         speed = math.hypot(at.x - before.x, at.y - before.y) / LOOK_S
@@ -113,12 +119,14 @@ class RuleReferee:
         is_too_wide = restriction.max_width_m is not None and width_m > restriction.max_width_m
         return set(restriction.requires) <= set(entry.capabilities) and not is_too_wide
 
-    def _uses(self, restriction: Restriction, at: Pose2D) -> bool:
+    def _uses(self, restriction: Restriction, at: Pose2D, is_loose: bool) -> bool:
         world, here = self._world, complex(at.x, at.y)
         for a, b in (map(world.pose_of, ends) for ends in restriction.lanes):
             lane = complex(b.x - a.x, b.y - a.y)
             local = (here - complex(a.x, a.y)) / lane * abs(lane)
             is_along = FROM_ENDS_M < local.real < abs(lane) - FROM_ENDS_M
+            if is_loose and a.level == at.level and is_along and abs(local.imag) < BESIDE_M:
+                return True
             is_on_lane = a.level == at.level and is_along and abs(local.imag) < ON_LANE_M
             if is_on_lane and self._is_nearest(here, at.level, abs(local.imag), restriction):
                 return True

@@ -9,18 +9,18 @@ edges between levels become lifts.
 
 from __future__ import annotations
 
-import math
 from pathlib import Path
 
 import numpy as np
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import Array
-from muster.runtime.files.world_file import DOCK, WAYPOINT, Place, Point
+from muster.runtime.files.world_file import DOCK, WAYPOINT, Place
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
 from muster.sites.draft import STATION, Draft
 from muster.sites.levels import add_levels, lifts_from_arcs
+from muster.sites.simplification import bends_of
 from muster.sites.site import ImportOptions, Site, listed
 
 FORMAT = 'LIF layout'
@@ -39,13 +39,15 @@ def read_lif(document: Element, path: Path, options: ImportOptions) -> Site:
     nodes = [(layout, node) for layout in layouts for node in layout['nodes'].entries()]
     edges = [edge for layout in layouts for edge in layout['edges'].entries()]
     wanted = options.vehicle_type
-    _report_types(draft, edges, wanted)
+    if wanted or not options.restrict_types:
+        _report_types(draft, edges, wanted)
+    restricted = _restrictions(draft, edges) if options.restrict_types and not wanted else {}
     levels = _levels(nodes)
     add_levels(draft, filter(None, levels))
     for (_, node), level in zip(nodes, levels, strict=True):
         _add_node(draft, node, level, wanted)
     for edge in edges:
-        _add_edge(draft, edge, wanted)
+        _add_edge(draft, edge, wanted, restricted.get(_ends(edge), ''))
     for layout in layouts:
         for station in layout['stations'].entries():
             _add_station(draft, station)
@@ -74,8 +76,30 @@ def _report_types(draft: Draft, edges: list[Element], wanted: str) -> None:
     if not wanted and len(types) > 1:
         draft.notes.append(
             f'the edges of {listed(sorted(types))} are merged; pass --vehicle-type to import '
-            'those of one'
+            'those of one, or --restrict-types to keep each on its own'
         )
+
+
+def _ends(edge: Element) -> frozenset[str]:
+    return frozenset(edge[end].text() for end in ('startNodeId', 'endNodeId'))
+
+
+def _restrictions(draft: Draft, edges: list[Element]) -> dict[frozenset[str], str]:
+    """The name of the restriction of each lane that some type may use in neither direction."""
+    types: dict[frozenset[str], set[str]] = {}
+    for edge in edges:
+        own = (one['vehicleTypeId'].text() for one in edge[EDGE_TYPES].entries())
+        types.setdefault(_ends(edge), set()).update(own)
+    every, names = set[str]().union(*types.values()), {}
+    for ends, admitted in types.items():
+        if admitted and admitted != every:
+            capability = '_or_'.join(sorted(admitted))
+            names[ends] = f'only_{capability}'
+            draft.capabilities[names[ends]] = capability
+    if names:
+        capabilities = listed(sorted(draft.capabilities.values()), most=100)
+        draft.notes.append(f'give robots the capabilities that name their type: {capabilities}')
+    return names
 
 
 def _levels(nodes: list[tuple[Element, Element]]) -> list[str]:
@@ -118,7 +142,7 @@ def _node_named(draft: Draft, reference: Element) -> str:
     return reference.text()
 
 
-def _add_edge(draft: Draft, edge: Element, wanted: str) -> None:
+def _add_edge(draft: Draft, edge: Element, wanted: str, restriction: str) -> None:
     a, b = (_node_named(draft, edge[end]) for end in ('startNodeId', 'endNodeId'))
     properties = _properties(edge[EDGE_TYPES], wanted)
     if a not in draft.places or b not in draft.places:
@@ -130,8 +154,12 @@ def _add_edge(draft: Draft, edge: Element, wanted: str) -> None:
     curve = next((one['trajectory'] for one in properties if one['trajectory']), None)
     bends = []
     if curve and draft.places[a].level == draft.places[b].level:
-        bends = _bends(np.array([draft.point(a), *_sampled(curve), draft.point(b)]))
-    draft.add_path(a, b, bends, speed)
+        bends = bends_of(
+            np.array([draft.point(a), *_sampled(curve), draft.point(b)]), CURVE_TOLERANCE_M
+        )
+    if restriction and draft.places[a].level != draft.places[b].level:
+        draft.left_out.append(f'the vehicle types from {a} to {b}; restrict that lift by hand')
+    draft.add_path(a, b, bends, speed, restriction)
 
 
 def _add_station(draft: Draft, station: Element) -> None:
@@ -170,17 +198,3 @@ def _sampled(trajectory: Element) -> Array:
     curve = BSpline(knots, weighted, degree)(along)
     curve = curve[curve[:, 2] > 1e-9]
     return np.asarray(curve[:, :2] / curve[:, 2:])
-
-
-def _bends(points: Array) -> list[Point]:
-    """The inner points that the Douglas-Peucker algorithm keeps of a line."""
-    kept, spans = [], [(0, len(points) - 1)]
-    while spans:
-        first, last = spans.pop()
-        chord, offsets = points[last] - points[first], points[first:last] - points[first]
-        shares = np.clip(offsets @ chord / max(math.hypot(*chord) ** 2, 1e-12), 0, 1)
-        apart = np.hypot(*(offsets - shares[:, np.newaxis] * chord).T)
-        if apart.max() > CURVE_TOLERANCE_M:
-            kept.append(first + int(apart.argmax()))
-            spans += [(first, kept[-1]), (kept[-1], last)]
-    return [(x, y) for x, y in points[sorted(kept)].tolist()]

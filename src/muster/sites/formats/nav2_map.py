@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+import itertools
 import warnings
+from collections.abc import Iterable
 from pathlib import Path
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -22,7 +25,7 @@ from muster.runtime.files.occupancy import (
     Mask,
     encode_map,
 )
-from muster.runtime.files.site_entries import OccupancyMap
+from muster.runtime.files.site_entries import Area, OccupancyMap, Wall
 from muster.sites.assembly import empty_world
 from muster.sites.derivation import derive_roadmap
 from muster.sites.document import Element
@@ -32,12 +35,16 @@ from muster.sites.site import ImportOptions, Site
 FORMAT = 'Nav2 map'
 MODES = ('trinary', 'scale', 'raw')
 IMAGE_FORMATS = ('PPM', 'PNG', 'BMP', 'JPEG', 'TIFF', 'GIF')
+FENCE_M = 0.4
+"""[m] thickness of the walls that stand in for a keep-out area while the roadmap is derived."""
 SAVED_UNKNOWN = 205
 """The grey in which `map_saver` writes unknown cells."""
 
 
-def read_map(document: Element, path: Path, options: ImportOptions) -> Site:
-    """The site of a map, with a roadmap through its largest free area."""
+def read_map(
+    document: Element, path: Path, options: ImportOptions, keep_out: Iterable[Area] = ()
+) -> Site:
+    """The site of a map, with a roadmap through its largest free area, around some areas."""
     grid, explored = read_grid(document, path)
     draft = Draft(path.stem, maps=[explored or grid])
     if explored:
@@ -45,13 +52,18 @@ def read_map(document: Element, path: Path, options: ImportOptions) -> Site:
             f'free_thresh makes grey {SAVED_UNKNOWN} free, but map_saver writes unknown cells in '
             'that grey; the roadmap avoids them'
         )
-    world = derive_roadmap(empty_world(draft), draft.left_out)
+    fences = tuple(
+        Wall(start=a, end=b, thickness=FENCE_M)
+        for area in keep_out
+        for a, b in itertools.pairwise((*area.polygon, area.polygon[0]))
+    )
+    world = derive_roadmap(empty_world(draft).model_copy(update={'walls': fences}), draft.left_out)
     if not world.lanes:
         raise ConfigurationError(
             'has no free area in which a robot can walk; check resolution, negate and free_thresh'
         )
     draft.notes.append('the roadmap is derived from the free space; rename places as needed')
-    world = world.model_copy(update={'maps': (grid,)})
+    world = world.model_copy(update={'maps': (grid,), 'walls': ()})
     return Site(
         world, FORMAT, tuple(draft.left_out), tuple(draft.notes), (image_of(document, path),)
     )
@@ -62,9 +74,22 @@ def image_of(document: Element, path: Path) -> Path:
     return path.parent / document['image'].text()
 
 
-def read_grid(document: Element, path: Path) -> tuple[OccupancyMap, OccupancyMap | None]:
-    """The map as Nav2 reads it; and, if its thresholds make unexplored cells free, the same map
-    with those cells unknown."""
+class MapImage(NamedTuple):
+    """A map file with its image, bottom row first."""
+
+    resolution: float
+    origin: tuple[float, float, float]
+    mode: str
+    free: float
+    occupied: float
+    grey: NDArray[np.uint8]
+    is_opaque: Mask
+    occupancy: NDArray[np.float64]
+    """By grey, before the thresholds."""
+
+
+def read_image(document: Element, path: Path) -> MapImage:
+    """What a map file says, with the pixels of its image."""
     resolution = document['resolution'].positive()
     if len(document['origin'].entries()) != 3:
         document['origin'].fail('must have three numbers: [x, y, yaw]')
@@ -81,18 +106,27 @@ def read_grid(document: Element, path: Path) -> tuple[OccupancyMap, OccupancyMap
     grey, is_opaque = _pixels(document['image'], image_of(document, path))
     shades = np.arange(256)
     occupancy = shades / 100 if mode == 'raw' else (shades if negate else 255 - shades) / 255
+    return MapImage(resolution, (x, y, yaw), mode, free, occupied, grey, is_opaque, occupancy)
+
+
+def read_grid(document: Element, path: Path) -> tuple[OccupancyMap, OccupancyMap | None]:
+    """The map as Nav2 reads it; and, if its thresholds make unexplored cells free, the same map
+    with those cells unknown."""
+    resolution, origin, mode, free, occupied, grey, is_opaque, occupancy = read_image(
+        document, path
+    )
     classes = np.select([occupancy <= free, occupancy >= occupied], [FREE, OCCUPIED], UNKNOWN)
     if mode == 'raw':
         classes[101:] = UNKNOWN
     cells: Cells = classes.astype(np.uint8)[grey]
     cells[~is_opaque] = UNKNOWN
-    grid = encode_map(cells, resolution, (x, y, yaw))
+    grid = encode_map(cells, resolution, origin)
     is_free = cells == FREE
     doubtful = is_free & (grey == SAVED_UNKNOWN)
     if mode != 'trinary' or not doubtful.any() or not (is_free & ~doubtful).any():
         return grid, None
     cells[doubtful] = UNKNOWN
-    return grid, encode_map(cells, resolution, (x, y, yaw))
+    return grid, encode_map(cells, resolution, origin)
 
 
 def _share(threshold: Element) -> float:
