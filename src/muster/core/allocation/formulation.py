@@ -267,7 +267,9 @@ def formulate(
         detour_m = detours(team.roadmap, roadmaps, starts, specs)
         eligible &= np.isfinite(detour_m) | (holder == np.arange(len(robots))[:, None])
         detour_s = np.nan_to_num(detour_m, posinf=0.0) / np.asarray(fields['speed'])[:, None]
-        private += team.auction.weight_sum * detour_s
+        auction = team.auction  # a detour also delays the end of its task, and of all work
+        weight = auction.weight_latency * np.asarray(fields['weight'])
+        private += (auction.weight_sum + auction.weight_max + weight) * detour_s
     fields['private'], fields['eligible'] = private, eligible
     auction = team.auction
     problem = make_problem(
