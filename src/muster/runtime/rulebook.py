@@ -14,7 +14,7 @@ from typing import Any
 
 import numpy as np
 
-from muster.core.site.lane_floor import lane_floor
+from muster.core.floor.lane_floor import lane_floor
 from muster.core.site.local_rules import Rule, Rulebook
 from muster.core.site.regions import Floats, Points, Region
 from muster.core.site.rules import Lane, lane

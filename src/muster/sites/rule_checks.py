@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator
 
 from muster.core.floor.config import FloorConfig
-from muster.core.site.lane_floor import LEAST_LENGTH_M
+from muster.core.floor.lane_floor import LEAST_LENGTH_M
 from muster.core.site.local_rules import Rule
 from muster.core.site.roadmap import Roadmap
 from muster.runtime.cron import next_cron

@@ -9,6 +9,7 @@ of 100. On all but those of 0, the speed filter limits the speed to `base + mult
 
 from __future__ import annotations
 
+import itertools
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
@@ -155,17 +156,29 @@ def _polygons(image: MapImage, cells: Mask, row: int, column: int) -> Iterator[l
 
 def _outline(image: MapImage, patch: Mask, row: int, column: int) -> list[Point]:
     """The corners of a patch in the map frame, to within a cell; empty if no polygon fits it."""
-    from contourpy import contour_generator
-
-    lines = contour_generator(z=np.pad(patch, 1).astype(float), line_type='Separate').lines(0.5)
-    if len(lines) != 1:
+    if not (border := _border(patch)):
         return []
     x, y, yaw = image.origin
-    cells = np.asarray(lines[0]) + np.array((column - 0.5, row - 0.5))
+    cells = np.array(border) + np.array((column, row))
     cos, sin = math.cos(yaw), math.sin(yaw)
     points = (cells * image.resolution @ np.array([[cos, sin], [-sin, cos]]) + (x, y)).round(4)
-    for cells_off in (0.8, 0.1):
+    for cells_off in (0.95, 0.1):
         corners = [tuple(points[0].tolist()), *bends_of(points, cells_off * image.resolution)]
         if 3 <= len(corners) <= MAX_CORNERS and not polygon_flaw([complex(*x) for x in corners]):
             return corners
     return []
+
+
+def _border(patch: Mask) -> list[tuple[int, int]]:
+    """The column and row of each cell corner on a walk around a patch, which ends where it began;
+    empty if that walk misses a part of the border, such as that of a hole."""
+    padded, following, count = np.pad(patch, 1), {}, 0
+    for (x0, y0), (x1, y1) in itertools.pairwise(((0, 0), (1, 0), (1, 1), (0, 1), (0, 0))):
+        beyond = np.roll(padded, (x1 - x0, y0 - y1), axis=(0, 1))[1:-1, 1:-1]
+        cells = np.argwhere(patch & ~beyond).tolist()
+        following |= {(x + x0, y + y0): (x + x1, y + y1) for y, x in cells}
+        count += len(cells)
+    walk = [min(following)]
+    while walk[-1] in following:
+        walk.append(following.pop(walk[-1]))
+    return walk if len(walk) == count + 1 else []

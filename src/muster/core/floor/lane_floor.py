@@ -11,8 +11,7 @@ from collections.abc import Callable
 
 import numpy as np
 
-from muster.core.floor.geometry import between_all, feet
-from muster.core.site.regions import Floats, Points
+from muster.core.floor.geometry import Floats, Points, between_all, feet
 
 GAP_M = 0.4
 """[m] that the floor leaves to other lanes, so that routes on those stay allowed."""
