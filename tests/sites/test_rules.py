@@ -170,9 +170,10 @@ def test_nav2_masks_become_areas_that_cover_their_cells(tmp_path: Path) -> None:
     y, x = (np.mgrid[:140, :200] + 0.5) / 10
     from_middle = np.hypot(x - 7, y - 7)
     ring = (from_middle > 1.5) & (from_middle < 3)
+    wall = (y > 13) & (x > 18)
     site = load_site(
-        nav2_file(tmp_path, 'map', np.full(x.shape, 255)),
-        keepout_mask=nav2_file(tmp_path, 'keepout', np.where(ring, 0, 255)),
+        nav2_file(tmp_path, 'map', np.where(wall, 0, 255)),
+        keepout_mask=nav2_file(tmp_path, 'keepout', np.where(ring | wall, 0, 255)),
         speed_mask=nav2_file(tmp_path, 'speed', np.where((x > 15) & (y < 4), 102, 255)),
         speed_filter=(1, 100.0, -1.0),
     )

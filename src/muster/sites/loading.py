@@ -13,7 +13,9 @@ from xml.etree.ElementTree import Element as XmlElement
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.world_file import read_world
+from muster.sites.assembly import empty_world
 from muster.sites.document import Element, read_document
+from muster.sites.draft import Draft
 from muster.sites.formats import lif, nav2_map, nav2_route, opentcs, rmf_building, rmf_graph
 from muster.sites.formats.nav2_masks import read_masks
 from muster.sites.site import ImportOptions, Site
@@ -72,13 +74,17 @@ def load_site(path: Path | str, **options: Any) -> Site:
 
 
 def _read_map(document: Element, path: Path, options: ImportOptions) -> Site:
-    masks = read_masks(options)
+    if not any(getattr(options, name) for name in MASKS):
+        return nav2_map.read_map(document, path, options)
+    grid, explored = nav2_map.read_grid(document, path)
+    masks = read_masks(options, empty_world(Draft(path.stem, maps=[explored or grid])))
     keep_out = [area for area in masks.areas.values() if area.speed is None]
     return masks.added_to(nav2_map.read_map(document, path, options, keep_out))
 
 
 def _read_route_graph(document: Element, path: Path, options: ImportOptions) -> Site:
-    return read_masks(options).added_to(nav2_route.read_route_graph(document, path, options))
+    site = nav2_route.read_route_graph(document, path, options)
+    return read_masks(options, site.world).added_to(site)
 
 
 def _importer_for(document: Element | XmlElement) -> Importer:

@@ -19,9 +19,10 @@ import numpy as np
 from numpy.typing import NDArray
 
 from muster.core.types import ConfigurationError
+from muster.runtime.files.floor import Array, Floor, floor_of
 from muster.runtime.files.limits import MAX_CORNERS
-from muster.runtime.files.occupancy import Mask
-from muster.runtime.files.site_entries import LEAST_SPEED, Area, Point
+from muster.runtime.files.occupancy import Mask, to_world
+from muster.runtime.files.site_entries import LEAST_SPEED, Area, OccupancyMap, Point
 from muster.runtime.files.site_validation import polygon_flaw
 from muster.runtime.files.world_file import World
 from muster.sites.document import Element, read_document
@@ -33,6 +34,8 @@ from muster.sites.site import ImportOptions, Site
 PERCENT, ABSOLUTE = 1, 2
 """The types of a speed filter in `CostmapFilterInfo`."""
 MOST_AREAS = 500
+OPEN_M = 0.1
+"""[m] from everything solid at which a cell is on open floor."""
 SPEED_STEP = 0.05
 """[m/s] to which limits are rounded down, so that a shaded mask gives few areas."""
 
@@ -41,33 +44,26 @@ SPEED_STEP = 0.05
 class Masks:
     """The areas of the masks that the options name, and the report of reading them."""
 
+    floor: Floor
     areas: dict[str, Area] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
     left_out: list[str] = field(default_factory=list)
     sources: list[Path] = field(default_factory=list)
 
     def added_to(self, site: Site) -> Site:
-        """A site with the areas that touch its floor."""
-        x_min, y_min, x_max, y_max = site.world.bounds
-        areas = {
-            name: area
-            for name, area in self.areas.items()
-            if (np.min(area.polygon, axis=0) <= (x_max, y_max)).all()
-            and (np.max(area.polygon, axis=0) >= (x_min, y_min)).all()
-        }
-        outside = [f'{name}: it is outside the site' for name in self.areas if name not in areas]
+        """A site with the areas."""
         return replace(
             site,
-            world=World(**{**dict(site.world), 'areas': areas}) if areas else site.world,
+            world=World(**{**dict(site.world), 'areas': self.areas}) if self.areas else site.world,
             notes=(*site.notes, *self.notes),
-            left_out=(*site.left_out, *self.left_out, *outside),
+            left_out=(*site.left_out, *self.left_out),
             sources=(*site.sources, *self.sources),
         )
 
 
-def read_masks(options: ImportOptions) -> Masks:
-    """Read the masks; ConfigurationError names the one that is wrong."""
-    masks = Masks()
+def read_masks(options: ImportOptions, world: World) -> Masks:
+    """Read the masks for a world; ConfigurationError names the one that is wrong."""
+    masks = Masks(floor_of(world))
     if (options.speed_mask is None) != (options.speed_filter is None):
         raise ConfigurationError(
             '--speed-mask and --speed-filter go together; give the mask, and the type, base and '
@@ -124,7 +120,11 @@ def _limits(
 
 
 def _add(masks: Masks, kind: str, image: MapImage, cells: Mask, speed: float | None) -> None:
-    for polygon in _polygons(image, cells & image.is_opaque, 0, 0):
+    cells = cells & image.is_opaque
+    is_open = np.zeros_like(cells)
+    middles = _in_map_frame(image, np.argwhere(cells)[:, ::-1] + 0.5)
+    is_open[cells] = masks.floor.clearance(middles) > OPEN_M if len(middles) else False
+    for polygon in _polygons(image, cells, is_open, 0, 0):
         if len(masks.areas) >= MOST_AREAS:
             raise ConfigurationError(
                 f'the masks have more than {MOST_AREAS} separate areas; draw them in solid greys, '
@@ -135,38 +135,45 @@ def _add(masks: Masks, kind: str, image: MapImage, cells: Mask, speed: float | N
         masks.areas[f'{kind}_{number}'] = Area.model_validate(entry)
 
 
-def _polygons(image: MapImage, cells: Mask, row: int, column: int) -> Iterator[list[Point]]:
+def _polygons(
+    image: MapImage, cells: Mask, is_open: Mask, row: int, column: int
+) -> Iterator[list[Point]]:
     """Polygons that cover some cells, whose first is at a row and column of the image. A patch
-    that has holes or too many corners is halved."""
+    that has holes or too many corners is halved. One without a cell on open floor is dropped,
+    because masks are usually drawn on a copy of the map, with its walls."""
     from scipy import ndimage  # slow to import, and few files need it
 
     labels, _ = ndimage.label(cells)
     for label, (rows, columns) in enumerate(ndimage.find_objects(labels), start=1):
         patch, top, left = labels[rows, columns] == label, row + rows.start, column + columns.start
+        if not (patch & is_open[top : top + len(patch), left : left + patch.shape[1]]).any():
+            continue
         if polygon := _outline(image, patch, top, left):
             yield polygon
         elif patch.shape[0] > patch.shape[1]:
             half = patch.shape[0] // 2
-            yield from _polygons(image, patch[:half], top, left)
-            yield from _polygons(image, patch[half:], top + half, left)
+            yield from _polygons(image, patch[:half], is_open, top, left)
+            yield from _polygons(image, patch[half:], is_open, top + half, left)
         elif half := patch.shape[1] // 2:
-            yield from _polygons(image, patch[:, :half], top, left)
-            yield from _polygons(image, patch[:, half:], top, left + half)
+            yield from _polygons(image, patch[:, :half], is_open, top, left)
+            yield from _polygons(image, patch[:, half:], is_open, top, left + half)
 
 
 def _outline(image: MapImage, patch: Mask, row: int, column: int) -> list[Point]:
     """The corners of a patch in the map frame, to within a cell; empty if no polygon fits it."""
     if not (border := _border(patch)):
         return []
-    x, y, yaw = image.origin
-    cells = np.array(border) + np.array((column, row))
-    cos, sin = math.cos(yaw), math.sin(yaw)
-    points = (cells * image.resolution @ np.array([[cos, sin], [-sin, cos]]) + (x, y)).round(4)
+    points = _in_map_frame(image, np.array(border) + np.array((column, row))).round(4)
     for cells_off in (0.95, 0.1):
         corners = [tuple(points[0].tolist()), *bends_of(points, cells_off * image.resolution)]
         if 3 <= len(corners) <= MAX_CORNERS and not polygon_flaw([complex(*x) for x in corners]):
             return corners
     return []
+
+
+def _in_map_frame(image: MapImage, cells: Array) -> Array:
+    """Positions (k, 2) that are given as column and row."""
+    return to_world(OccupancyMap(resolution=image.resolution, origin=image.origin, png=''), cells)
 
 
 def _border(patch: Mask) -> list[tuple[int, int]]:
