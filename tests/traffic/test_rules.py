@@ -117,6 +117,14 @@ def test_robots_leave_an_area_that_begins_around_them_and_the_work_there_waits(t
     assert task(site).failures == 0
 
 
+def test_a_robot_that_starts_in_one_area_leaves_through_the_next(tmp_path):
+    areas = {f'tile_{x}': {'kind': 'keep_out', 'polygon': box(x, 1)} for x in (1, 3)}
+    site = team(tmp_path, ladder(1, areas=areas), [(1, 1)])
+    site.until(lambda: site.pose('r0').x > 4.3, 30)
+    site.submit('e0')
+    site.until_all_done(20)
+
+
 def test_a_robot_turns_back_when_an_area_begins_on_the_floor_that_it_holds(tmp_path):
     site = team(tmp_path, ladder(2, **keep_out(box(5, 1, 0.5), **from_20_s_on(600))), [(1, 1)])
     wait(site, 16.0)

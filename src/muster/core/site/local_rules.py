@@ -9,9 +9,11 @@ and the executor all judge a walk by `Rule.extra_m` or by the regions themselves
 
 from __future__ import annotations
 
+import itertools
 import math
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 
 import msgspec
 import numpy as np
@@ -24,6 +26,8 @@ CENTRE_M = 0.15
 """[m] that a robot's centre keeps from the floor of a restriction. Its body may reach over it."""
 SLACK_M = 0.22
 """[m] that routes keep besides, because a body may leave the line of its route."""
+ADJOINS_M = 1.1
+"""[m] between two keep-out areas that leave no room for a route."""
 ESCAPE_FACTOR = 3.0
 """What a metre on forbidden floor adds to a route, so that a robot leaves it by a short way."""
 
@@ -125,13 +129,29 @@ class Rulebook:
         self.areas = tuple(rule for rule in self._rules if not rule.is_restriction)
         self.permanent = frozenset(rule.name for rule in self.areas if rule.period == Period())
         """The areas that are always in force."""
+        self._named = lru_cache(64)(self._find)
+        self._adjoin, self._joined = lru_cache(1 << 16)(_adjoin), lru_cache(256)(_joined)
 
     def __bool__(self) -> bool:
         return bool(self._rules)
 
     def named(self, names: Collection[str]) -> list[Rule]:
-        """The rules of some names. Unknown ones may be of another version of the site."""
-        return [rule for rule in self._rules if rule.name in names] if names else []
+        """The rules of some names. Unknown ones may be of another version of the site.
+
+        Keep-out areas with no room between them become one rule, named `a+b`, so that a robot that
+        is caught in one may leave through the other.
+        """
+        return self._named(frozenset(names)) if names else []
+
+    def _find(self, names: frozenset[str]) -> list[Rule]:
+        rules = [rule for rule in self._rules if rule.name in names]
+        others = [rule for rule in rules if rule.speed or rule.is_restriction]
+        groups: list[list[Rule]] = []
+        for rule in (one for one in rules if not (one.speed or one.is_restriction)):
+            near = [group for group in groups if any(self._adjoin(one, rule) for one in group)]
+            groups = [group for group in groups if group not in near]
+            groups.append([*itertools.chain(*near), rule])
+        return [*(self._joined(tuple(group)) for group in groups), *others]
 
     def areas_at(self, now: float, next_cron: NextCron) -> tuple[frozenset[str], float]:
         """The areas in force at a team time, and a time before which they do not change."""
@@ -154,7 +174,24 @@ class Rulebook:
     def unpacked(self, packed: bytes) -> list[Rule]:
         """The rules that `packed` stands for."""
         bits = int.from_bytes(packed, 'little')
-        return [rule for n, rule in enumerate(self._rules) if bits >> n & 1]
+        return self.named([rule.name for n, rule in enumerate(self._rules) if bits >> n & 1])
+
+
+def _adjoin(one: Rule, other: Rule) -> bool:
+    return any(
+        region.is_within(other.regions[level], ADJOINS_M)
+        for level, region in one.regions.items()
+        if level in other.regions
+    )
+
+
+def _joined(areas: tuple[Rule, ...]) -> Rule:
+    """One keep-out area that covers several of the same level."""
+    if len(areas) == 1:
+        return areas[0]
+    (level,) = areas[0].regions
+    region = Region(polygon.tolist() for area in areas for polygon in area.regions[level].polygons)
+    return Rule('+'.join(sorted(area.name for area in areas)), {level: region})
 
 
 class Obeyed:

@@ -49,6 +49,14 @@ class Region:
             and max(ys) + reach_m >= low.imag
         )
 
+    def is_within(self, other: Region, reach_m: float) -> bool:
+        """Whether two regions come nearer to each other than a distance."""
+        return self.may_be_near((other._low, other._high), reach_m) and any(
+            a.least_distance([*polygon, polygon[0]]) < reach_m
+            for a, b in ((self, other), (other, self))
+            for polygon in b.polygons
+        )
+
     def distances(self, points: Points) -> Floats:
         """[m] from each point; 0 inside."""
         flat, step = points.ravel(), max(1, BATCH // len(self._sides))

@@ -62,7 +62,7 @@ class RuleKeeper:
         if self._has_changed:
             book, names = self._roadmap.rules.local, conditions.rules.names
             self._rules, self.packed = book.named(names), book.packed(names)
-            self._began_at = {name: self._began_at.get(name, now) for name in names}
+            self._began_at = {x.name: self._began_at.get(x.name, now) for x in self._rules}
         at, leaving = complex(here.x, here.y), set()
         for rule, region, keep_m in self._near([at], LEFT_M):
             metres, is_new = region.distance(at), now - self._began_at[rule.name] < SURPRISED_S
