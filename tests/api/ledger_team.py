@@ -22,6 +22,7 @@ from muster.client import (
     NotFoundError,
     RefusedError,
 )
+from muster.client.sites import SiteFile, SiteRecord, compare
 from muster.client.transport import (
     CameraPicture,
     Closure,
@@ -38,7 +39,16 @@ from muster.core.ledger.history import HistoryRecorder, position_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import refusal_of_reuse, work_digest
 from muster.core.rollout.status import Models, summaries_of
-from muster.core.types import Check, HelpRequest, Instant, Response, ScheduleStatus, SetSchedule
+from muster.core.types import (
+    ApplySite,
+    Check,
+    HelpRequest,
+    Instant,
+    Response,
+    ScheduleStatus,
+    SetSchedule,
+    TaskResult,
+)
 from muster.runtime.access.house_key import house_key
 from muster.runtime.access.operators import OperatorsFile, Right
 from muster.runtime.files.share import find_config
@@ -72,6 +82,8 @@ class LedgerTeam:
         if isinstance(request, SetSchedule):
             self._schedules[request.schedule.name] = ScheduleStatus(schedule=request.schedule)
             return Response(request.request_id, True)
+        if isinstance(request, ApplySite):
+            return Response(request.request_id, False, reason='no robot has that file')
         if isinstance(request, Check):
             return Response(request.request_id, True)
         command = _command_for(request, Instant(0.0, self.time))
@@ -168,6 +180,28 @@ class LedgerTeam:
 
     async def site_map(self):
         return _site().map
+
+    async def site_file(self, version):
+        if version not in (0, 1):
+            raise NotFoundError(f'the site has no version {version}')
+        text = find_config('warehouse', 'worlds').read_text()
+        return SiteFile(version=1, name='warehouse.yaml', sha256='0' * 64, text=text)
+
+    async def site_versions(self):
+        return [SiteRecord(version=1, name='warehouse.yaml', sha256='0' * 64)]
+
+    async def change_site(self, edit, request_id, timeout):
+        """It only compares: there is no robot to read the file."""
+        change = compare(await self.site_file(0), edit, {}, is_known=False)
+        if not edit.dry_run:
+            raise RefusedError('\n'.join(change.conflicts) or 'there are no robots')
+        return change
+
+    async def result(self, task_id):
+        return (await self.task(task_id, 0)).result or TaskResult()
+
+    async def result_file(self, task_id, name):
+        raise NotFoundError(f'the result of {task_id} has no file {name!r}')
 
     async def deliveries(self):
         return list(self.ledger.deliveries)

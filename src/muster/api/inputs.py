@@ -13,6 +13,7 @@ from pydantic import BeforeValidator, ConfigDict, Field, field_validator
 
 from muster.client import wire
 from muster.client.models import Model, Moment, Name, PeriodModel, Text
+from muster.client.sites import DEFAULT_NAME
 from muster.client.transport import ANSWER_S
 from muster.core.types import HelpAction, Request
 from muster.runtime.storage.archive import MOST_ROWS
@@ -21,6 +22,7 @@ MOST_ACTIONS = 10_000
 _NUMBER = r'[0-9]{1,13}(\.[0-9]{1,20})?(e-[0-9]{1,3})?'
 Cursor = Annotated[str, Field(pattern=r'^[0-9]{1,18}(\.[0-9]{1,9})?$')]
 Ids = Annotated[list[Name], Field(max_length=wire.MOST_IDS)]
+Version = Annotated[int, Field(ge=0, le=10**9)]
 State = Annotated[
     Literal['PENDING', 'AWARDED', 'EXECUTING', 'DONE', 'FAILED', 'CANCELLED'],
     BeforeValidator(str.upper),
@@ -161,6 +163,34 @@ class PinModel(Model):
     is_pinned: bool = True
     squad: Text = ''
     """To which a robot is to belong; by default its present one."""
+
+
+class SiteQuery(Query):
+    """Which version of the site is read."""
+
+    version: Version = 0
+    """By default the present one."""
+
+
+class SiteModel(Model):
+    """A world file that is to replace the team's."""
+
+    text: Annotated[str, Field(min_length=1)]
+    name: Annotated[str, Field(pattern=r'^[^\x00-\x1f\x7f]{1,128}$')] = DEFAULT_NAME
+    renames: Annotated[dict[Name, Name], Field(max_length=200)] = Field(default={})
+    """The new names of places that have also moved, by their old names."""
+    base: Version = 0
+    """The change is refused unless the team has this version; 0: any."""
+    dry_run: bool = False
+    """List differences and conflicts, and change nothing."""
+
+
+class RollbackModel(Model):
+    """An earlier version of the site."""
+
+    version: Version = 0
+    """By default the one before the present."""
+    dry_run: bool = False
 
 
 class EstopModel(Model):

@@ -20,6 +20,7 @@ from muster.api.problems import MEDIA_TYPE, PROBLEMS
 from muster.api.routes import KEY_HEADER, KEY_PATTERN, MATCH_HEADER, ROUTES, Route
 from muster.client import wire
 from muster.client.models import PeriodModel
+from muster.client.sites import SiteChange, SiteFile
 from muster.core.coordinator.base.views import Role
 from muster.core.ledger.history import Event
 from muster.core.model_versions import Phase, Stage
@@ -80,6 +81,10 @@ def _operation(route: Route) -> Schema:
         parameters.append(
             _header(KEY_HEADER, described, {'type': 'string', 'pattern': KEY_PATTERN})
         )
+    if route.result is SiteChange:
+        statuses |= {404, 409, 504}
+    if route.result is SiteFile:
+        statuses |= {404}
     if route.method == 'PATCH':
         statuses |= {412}
         described = "The task's `revision` or ETag: the change is refused if it has another."
@@ -101,6 +106,8 @@ def _operation(route: Route) -> Schema:
         'description': 'Done',
         'content': _content('application/json', route.result.__name__),
     }
+    if route.result is bytes:
+        done['content'] = {wire.FILE_TYPE: {'schema': {'type': 'string', 'format': 'binary'}}}
     if route.result is wire.TaskRecord:
         etag = {'description': "The task's `revision`, in quotes.", 'schema': {'type': 'string'}}
         done['headers'] = {'ETag': etag}
@@ -167,7 +174,8 @@ def _schemas() -> Schema:
     _, batch = msgspec.json.schema_components(
         [inputs.Batch], ref_template=f'{_SCHEMAS}{_LEDGER}{{name}}'
     )
-    results = [*dict.fromkeys(route.result for route in ROUTES), wire.Problem, wire.Health, Event]
+    answers = dict.fromkeys(route.result for route in ROUTES if route.result is not bytes)
+    results = [*answers, wire.Problem, wire.Health, Event]
     _, given = msgspec.json.schema_components(results, ref_template=_SCHEMAS + '{name}')
     given = _as_answered(given)
     for name, schema in given.items():

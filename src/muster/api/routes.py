@@ -17,6 +17,7 @@ from muster.api import inputs
 from muster.api.problems import ProblemError
 from muster.client import models, wire
 from muster.client.patching import send_all
+from muster.client.sites import SiteChange, SiteEdit, SiteFile, rollback_edit
 from muster.client.transport import (
     CameraPicture,
     DriveCommand,
@@ -217,6 +218,18 @@ async def amend_task(call: Call, key: str) -> Request:
 async def explain_task(call: Call) -> Explanation:
     """Say why a task has its robot, or none."""
     return await call.team.explain(call.path['task_id'])
+
+
+@_route('GET', '/tasks/{task_id}/result', types.TaskResult)
+async def get_result(call: Call) -> types.TaskResult:
+    """Read what a task that has ended has found: values, and the names and hashes of files."""
+    return await call.team.result(call.path['task_id'])
+
+
+@_route('GET', '/tasks/{task_id}/result/files/{name}', bytes)
+async def get_result_file(call: Call) -> bytes:
+    """Download one file of a task's result."""
+    return await call.team.result_file(call.path['task_id'], call.path['name'])
 
 
 @_route('GET', '/expected-ends', wire.ExpectedEnds)
@@ -479,6 +492,38 @@ async def list_skills(call: Call) -> wire.Skills:
 async def get_map(call: Call) -> SiteMap:
     """Read the site, with the fields of a world file."""
     return await call.team.site_map()
+
+
+@_route('GET', '/site', SiteFile, inputs.SiteQuery)
+async def get_site(call: Call) -> SiteFile:
+    """Read the world file that the team works with, or that of an earlier version."""
+    return await call.team.site_file(call.query.version)
+
+
+@_route('GET', '/site/versions', wire.SiteVersions)
+async def list_site_versions(call: Call) -> wire.SiteVersions:
+    """List the versions of the site that the team keeps."""
+    return wire.SiteVersions(tuple(await call.team.site_versions()))
+
+
+@_route('POST', '/site', SiteChange, inputs.AnswerQuery, inputs.SiteModel, Right.OPERATOR)
+async def apply_site(call: Call) -> SiteChange:
+    """Switch the working team to a world file, or only check it. It is safe to repeat."""
+    return await _change_site(call, SiteEdit(**call.body.model_dump()))
+
+
+@_route(
+    'POST', '/site/rollback', SiteChange, inputs.AnswerQuery, inputs.RollbackModel, Right.OPERATOR
+)
+async def roll_back_site(call: Call) -> SiteChange:
+    """Apply the file of an earlier version again."""
+    edit = await rollback_edit(call.team, call.body.version, call.body.dry_run)
+    return await _change_site(call, edit)
+
+
+async def _change_site(call: Call, edit: SiteEdit) -> SiteChange:
+    request_id = types.request_id_of(call.operator, uuid.uuid4().hex)
+    return await call.team.change_site(edit, request_id, call.query.timeout_s)
 
 
 @_route('GET', '/closures', wire.Closures)

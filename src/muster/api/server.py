@@ -111,6 +111,8 @@ class _Server:
             call = Call(self._team, caller.name, request.match_info, query, body, key, if_match)
             result = await route.handler(call)
         headers = _HEADERS
+        if isinstance(result, bytes):
+            return web.Response(body=result, content_type=wire.FILE_TYPE, headers=headers)
         if route.status == 201:
             headers = {**headers, 'Location': f'{wire.PREFIX}/tasks/{result.task_id}'}
         elif isinstance(result, wire.TaskRecord):
@@ -198,7 +200,8 @@ async def _body(request: web.Request, kind: Any) -> Any:
     elif request.content_type != 'application/json':
         raise ProblemError('unsupported-media-type', 'send "Content-Type: application/json"')
     else:
-        data = await _read(request)
+        is_site = kind is inputs.SiteModel
+        data = await _read(request, wire.MOST_SITE_BYTES if is_site else wire.MOST_BODY_BYTES)
     try:
         value = msgspec.json.decode(data)
         if kind is inputs.Batch:
@@ -208,16 +211,16 @@ async def _body(request: web.Request, kind: Any) -> Any:
         raise ProblemError('invalid-request', f'the body cannot be read: {error}') from error
 
 
-async def _read(request: web.Request) -> bytes:
-    too_large = ProblemError('too-large', f'a body has at most {wire.MOST_BODY_BYTES:,} bytes')
-    if (request.content_length or 0) > wire.MOST_BODY_BYTES:
+async def _read(request: web.Request, most_bytes: int) -> bytes:
+    too_large = ProblemError('too-large', f'a body has at most {most_bytes:,} bytes')
+    if (request.content_length or 0) > most_bytes:
         raise too_large
 
     async def whole() -> bytes:
         data = bytearray()
         while chunk := await request.content.readany():
             data += chunk
-            if len(data) > wire.MOST_BODY_BYTES:
+            if len(data) > most_bytes:
                 raise too_large
         return bytes(data)
 

@@ -39,9 +39,18 @@ GROUPS = {
     ),
     'Control the team': (
         *('pause', 'resume', 'estop', 'evacuate', 'locate', 'get-up', 'home', 'lane', 'floor'),
-        *('assist', 'squads', 'leave'),
+        *('assist', 'site', 'squads', 'leave'),
     ),
-    'Watch the team': ('status', 'alerts', 'tasks', 'explain', 'resources', 'watch', 'dashboard'),
+    'Watch the team': (
+        'status',
+        'alerts',
+        'tasks',
+        'result',
+        'explain',
+        'resources',
+        'watch',
+        'dashboard',
+    ),
     'Record and report': ('record', 'replay', 'report'),
     'Models': ('model', 'learning', 'split', 'statistics'),
     'Maintain': (

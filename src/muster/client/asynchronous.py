@@ -11,6 +11,7 @@ import time
 from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypedDict, get_args
 
 import msgspec
@@ -24,6 +25,15 @@ from muster.client.errors import (
 )
 from muster.client.identity import account, new_request_id
 from muster.client.patching import send_all
+from muster.client.sites import (
+    DEFAULT_NAME,
+    SiteChange,
+    SiteEdit,
+    SiteFile,
+    SiteRecord,
+    rollback_edit,
+    text_of,
+)
 from muster.client.transport import (
     ANSWER_S,
     Alert,
@@ -527,9 +537,53 @@ class AsyncClient:
         """The site, with the fields of a world file."""
         return (await self._transport.site_map()).world
 
+    async def site(self, version: int | None = None) -> SiteFile:
+        """The world file that the team works with, or that of an earlier version."""
+        return await self._transport.site_file(version or 0)
+
+    async def site_versions(self) -> list[SiteRecord]:
+        """The versions of the site that the team keeps, oldest first. The last is in use."""
+        return await self._transport.site_versions()
+
+    async def apply_site(
+        self,
+        world: str | os.PathLike[str],
+        *,
+        renames: Mapping[str, str] | None = None,
+        base: int | None = None,
+        name: str = DEFAULT_NAME,
+        dry_run: bool = False,
+    ) -> SiteChange:
+        """Switch the working team to a world file, given as its text or as a `Path`.
+
+        `renames` has the new names of places that have also moved, by their old ones. With `base`,
+        the team must still have that version. A conflict raises RefusedError; a dry run lists it.
+        """
+        if not isinstance(world, str):
+            name, world = Path(world).name, text_of(world)
+        edit = SiteEdit(
+            text=world, name=name, renames=dict(renames or {}), base=base or 0, dry_run=dry_run
+        )
+        return await self._transport.change_site(edit, new_request_id(), self._timeout)
+
+    async def roll_back_site(
+        self, version: int | None = None, *, dry_run: bool = False
+    ) -> SiteChange:
+        """Apply the file of an earlier version again; by default, the one before the present."""
+        edit = await rollback_edit(self._transport, version or 0, dry_run)
+        return await self._transport.change_site(edit, new_request_id(), self._timeout)
+
     async def deliveries(self) -> list[types.Delivery]:
         """How far each webhook has been served."""
         return await self._transport.deliveries()
+
+    async def result(self, task_id: TaskId) -> types.TaskResult:
+        """What a task that has ended has found: values, and the names and hashes of files."""
+        return await self._transport.result(task_id)
+
+    async def result_file(self, task_id: TaskId, name: str) -> bytes:
+        """The content of one file of a task's result, from any robot that has it."""
+        return await self._transport.result_file(task_id, name)
 
     async def explain(self, task_id: TaskId) -> Explanation:
         """Explain why a task was awarded to its robot, or why it is still pending."""

@@ -9,6 +9,7 @@ Any robot's server gives the same answers, so a call that fails at one is repeat
 from __future__ import annotations
 
 import asyncio
+import itertools
 import ssl
 import time
 from collections import deque
@@ -22,6 +23,7 @@ from yarl import URL
 
 from muster.client import errors, wire
 from muster.client.identity import account
+from muster.client.sites import S_PER_MB, SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
     CameraPicture,
     DriveCommand,
@@ -46,6 +48,7 @@ from muster.core.types import (
     RobotId,
     ScheduleStatus,
     TaskId,
+    TaskResult,
 )
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import MOST_ROWS, TaskFilter
@@ -59,6 +62,8 @@ MARGIN_S = 8.0
 """[s] beyond its own waiting after which a server that is read from is taken to be gone."""
 RETRY_S = 0.1
 """[s] between two attempts."""
+FETCH_S = 30.0
+"""[s] for which a server may be fetching a file from the robots."""
 Value = TypeVar('Value')
 Query = Sequence[tuple[str, Any]]
 _ERRORS: dict[int, type[MusterError]] = {
@@ -176,6 +181,13 @@ class HttpTransport:
         record = await self._read(_path_of(task_id), wire.TaskRecord, wait_s=wait_s)
         return wire.task_of_record(record)
 
+    async def result(self, task_id: TaskId) -> TaskResult:
+        return await self._read(f'{_path_of(task_id)}/result', TaskResult, slow_s=MARGIN_S)
+
+    async def result_file(self, task_id: TaskId, name: str) -> bytes:
+        path = f'{_path_of(task_id)}/result/files/{quote(name, safe="", errors="replace")}'
+        return await self._read(path, bytes, slow_s=FETCH_S)
+
     async def actions(self, task_ids: Sequence[TaskId], limit: int) -> list[Action]:
         query = [('limit', limit), *(('id', one) for one in task_ids)]
         return list((await self._read('/actions', wire.Actions, query)).actions)
@@ -202,6 +214,31 @@ class HttpTransport:
 
     async def site_map(self) -> SiteMap:
         return await self._read('/map', SiteMap)
+
+    async def site_file(self, version: int) -> SiteFile:
+        return await self._read('/site', SiteFile, [('version', version)], slow_s=FETCH_S)
+
+    async def site_versions(self) -> list[SiteRecord]:
+        return list((await self._read('/site/versions', wire.SiteVersions)).versions)
+
+    async def change_site(self, edit: SiteEdit, request_id: str, timeout: float) -> SiteChange:
+        """A repetition at another server is harmless: the team then has that file already."""
+        body, deadline = msgspec.json.encode(edit), time.monotonic() + timeout
+        wait_s = min(timeout, wire.MOST_WAIT_S)
+        patience_s, may_have_acted = FETCH_S + 3 * (wait_s + S_PER_MB * len(body) / 1e6), False
+        for attempt in itertools.count(1):
+            url = self._urls[0]
+            try:
+                query = [('timeout_s', wait_s)]
+                return await self._call(url, '/site', SiteChange, query, patience_s, body)
+            except _UnavailableError as error:
+                failure, may_have_acted = error, may_have_acted or error.may_have_acted
+                await self._move_on(url, error)
+            if attempt >= len(self._urls) and time.monotonic() >= deadline:
+                break
+        if may_have_acted and not edit.dry_run:
+            raise errors.OutcomeUnknownError(f'{failure}; it is safe to apply the file again')
+        raise errors.NoTeamError(f'{failure}; nothing changed')
 
     async def deliveries(self) -> list[Delivery]:
         return list((await self._read('/webhooks', wire.Deliveries)).webhooks)
@@ -265,7 +302,12 @@ class HttpTransport:
         return await self._read(f'{_path_of_robot(robot)}/help/picture', CameraPicture)
 
     async def _read(
-        self, path: str, kind: type[Value], query: Query = (), wait_s: float = 0.0
+        self,
+        path: str,
+        kind: type[Value],
+        query: Query = (),
+        wait_s: float = 0.0,
+        slow_s: float = 0.0,
     ) -> Value:
         began = time.monotonic()
         untried = set(self._urls)
@@ -275,7 +317,9 @@ class HttpTransport:
             left_s = min(max(began + wait_s - time.monotonic(), 0.0), wire.MOST_WAIT_S)
             waiting = [('wait_s', round(left_s, 3))] if left_s else []
             try:
-                return await self._call(url, path, kind, [*query, *waiting], left_s + MARGIN_S)
+                return await self._call(
+                    url, path, kind, [*query, *waiting], left_s + slow_s + MARGIN_S
+                )
             except _UnavailableError as error:
                 is_late = time.monotonic() + error.wait_s >= began + self._timeout
                 await self._move_on(url, error)
@@ -314,7 +358,7 @@ class HttpTransport:
             raise _UnavailableError(reason, may_have_acted=not isinstance(error, unsent)) from None
         try:
             if response.status == 200:
-                return wire.decode(data, kind)
+                return data if isinstance(data, kind) else wire.decode(data, kind)
             problem = wire.decode(data, wire.Problem)
         except UNREADABLE:
             reason = f"{url}: status {response.status}, and not an answer of muster's API"

@@ -10,6 +10,7 @@ from typing import Protocol
 
 import msgspec
 
+from muster.client.sites import SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
@@ -23,6 +24,7 @@ from muster.core.types import (
     RobotId,
     ScheduleStatus,
     TaskId,
+    TaskResult,
 )
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
@@ -140,6 +142,11 @@ class Transport(Protocol):
     async def task(self, task_id: TaskId, wait_s: float) -> Task:
         """A task when it has ended, or as it is after `wait_s`; or NotFoundError."""
 
+    async def result(self, task_id: TaskId) -> TaskResult:
+        """What a task that has ended has found; NotFoundError for any other."""
+
+    async def result_file(self, task_id: TaskId, name: str) -> bytes: ...
+
     async def actions(self, task_ids: Sequence[TaskId], limit: int) -> list[Action]:
         """The newest requests that the team has answered, oldest first."""
 
@@ -158,6 +165,14 @@ class Transport(Protocol):
     async def skills(self) -> list[SkillRecord]: ...
 
     async def site_map(self) -> SiteMap: ...
+
+    async def site_file(self, version: int) -> SiteFile:
+        """One version of the site; 0 is the present one."""
+
+    async def site_versions(self) -> list[SiteRecord]: ...
+
+    async def change_site(self, edit: SiteEdit, request_id: str, timeout: float) -> SiteChange:
+        """Check a world file, and apply it unless this is a dry run."""
 
     async def deliveries(self) -> list[Delivery]: ...
 

@@ -18,6 +18,7 @@ from typing import Annotated, Any, TypeVar
 import msgspec
 from msgspec import inspect
 
+from muster.client.sites import SiteRecord
 from muster.client.transport import Alert, Closure
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
@@ -38,12 +39,14 @@ from muster.runtime.site_listing import PlaceRecord, SkillRecord
 
 PREFIX = '/api/v1'
 MOST_BODY_BYTES = 1024 * 1024
+MOST_SITE_BYTES = 64_000_000
 MOST_REQUESTS = 500
 """In one batch."""
 MOST_IDS = 100
 """In one query."""
 MOST_WAIT_S = 30.0
 """[s] that a call may wait for an answer, a task's end or an event."""
+FILE_TYPE = 'application/octet-stream'
 PROBLEM_TYPE = 'urn:muster:problem:'
 Value = TypeVar('Value')
 Work = Annotated[
@@ -145,6 +148,12 @@ class Skills(msgspec.Struct, frozen=True):
     """The kinds of task that the team accepts."""
 
     skills: tuple[SkillRecord, ...]
+
+
+class SiteVersions(msgspec.Struct, frozen=True):
+    """The versions of the site that the team keeps, oldest first. The last is in use."""
+
+    versions: tuple[SiteRecord, ...]
 
 
 class Closures(msgspec.Struct, frozen=True):

@@ -12,12 +12,13 @@ from __future__ import annotations
 import enum
 import functools
 import math
-from typing import Annotated, Literal, TypeAlias
+from typing import Annotated, Any, Literal, TypeAlias
 
 import msgspec
 from msgspec.structs import force_setattr
 
-from muster.core.model_versions import ModelReport, RolloutAction, RolloutPlan
+from muster.core.model_versions import ModelFile, ModelReport, RolloutAction, RolloutPlan
+from muster.core.site_versions import SiteHistory
 
 RobotId: TypeAlias = str
 TaskId: TypeAlias = str
@@ -208,6 +209,25 @@ class Step(_Sparse, frozen=True, kw_only=True):
     """[s] after which a mission that is not confirmed fails; 0: never."""
 
 
+class TaskResult(msgspec.Struct, frozen=True):
+    """What the skills of a task have found. The files travel beside the ledger, by their hash."""
+
+    values: dict[str, Any] = {}
+    files: tuple[ModelFile, ...] = ()
+
+    def of_step(self, number: int) -> TaskResult:
+        """Return the result of a mission's step as a part of the mission's."""
+        name = f'step_{number}'
+        files = (msgspec.structs.replace(one, name=f'{name}.{one.name}') for one in self.files)
+        return TaskResult({name: self.values} if self.values else {}, tuple(files))
+
+    def after(self, earlier: TaskResult | None) -> TaskResult:
+        """Return both results as one. Where names are the same, this one counts."""
+        earlier = earlier or TaskResult()
+        files = {one.name: one for one in (*earlier.files, *self.files)}
+        return TaskResult(earlier.values | self.values, tuple(files.values()))
+
+
 class Progress(_Sparse, frozen=True, kw_only=True):
     """The step of a mission that a robot has reached. All steps before it are done."""
 
@@ -217,6 +237,8 @@ class Progress(_Sparse, frozen=True, kw_only=True):
     robot: RobotId
     is_cleared: bool = False
     """The robot may go ahead: the top group has recorded it, and confirmed it if that is due."""
+    result: TaskResult | None = None
+    """Of the step before. The ledger adds it to the task's."""
 
 
 TEAM = 'team'
@@ -359,6 +381,19 @@ class SetLane(msgspec.Struct, frozen=True, tag='set_lane'):
     a: str
     b: str
     is_closed: bool
+
+
+class ApplySite(msgspec.Struct, frozen=True, tag='apply_site'):
+    """The team is to work with another world file, which robots fetch by its hash."""
+
+    request_id: RequestId
+    file: ModelFile
+    renames: dict[str, str] = {}
+    """The new names of places, by the old ones. Those that have not moved need not be listed."""
+    base: int = 0
+    """The change is refused unless the team has this version; 0: any."""
+    is_check: bool = False
+    """Robots get the file ready and the leader answers, but nothing is changed or recorded."""
 
 
 class ClearFloor(msgspec.Struct, frozen=True, tag='clear_floor'):
@@ -591,6 +626,7 @@ Request: TypeAlias = (
     | Patch
     | TakeBack
     | SetLane
+    | ApplySite
     | Leave
     | SetPause
     | SetHome
@@ -692,6 +728,8 @@ class Duty(_Sparse, frozen=True):
     paused: tuple[RobotId, ...] = ()
     """Robots that stand and keep their tasks, in the order of their names."""
     is_evacuating: bool = False
+    sites: SiteHistory | None = None
+    """None while every robot works with its own world file."""
     help: tuple[HelpRequest, ...] = ()
     """Each robot's newest request, oldest first. One that is answered stays while its attempt
     lasts, so that the robot learns the answer."""

@@ -16,9 +16,10 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
-from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute
+from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute, SwitchSite
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guide import Permit
+from muster.execution.results import ResultBox
 
 
 @dataclass(frozen=True)
@@ -39,6 +40,10 @@ class Authority:
         """None unless the team controls its floor."""
         self.asks_for_help = False
         """The team has rules by which a failed step may be tried again."""
+        self.site: SwitchSite | None = None
+        """None while the robot works with its own world file."""
+        self.results = ResultBox()
+        """The one thing that goes the other way."""
         self._word = Word()
         self._cleared = ClearZone('', 0)
 
@@ -57,6 +62,15 @@ class Authority:
     def reroute(self, effect: Reroute) -> None:
         """The coordinator says which lanes are closed or blocked."""
         self.conditions = effect.conditions
+
+    def switch_site(self, effect: SwitchSite) -> None:
+        """The coordinator has taken another version of the site."""
+        self.site = effect
+
+    @property
+    def lacks_site(self) -> bool:
+        """The robot is paused because it does not have the team's version of the site."""
+        return self._cleared.lacks_site
 
     @property
     def is_paused(self) -> bool:

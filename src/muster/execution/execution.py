@@ -19,6 +19,7 @@ from numbers import Real
 import msgspec
 
 from muster.core.coordinator.base.config import DRIVE
+from muster.core.site.renames import renamed_spec, renamed_stop
 from muster.core.types import (
     LEVEL_MARK,
     Cargo,
@@ -30,6 +31,7 @@ from muster.core.types import (
     separation,
 )
 from muster.execution.authority import Authority
+from muster.execution.results import result_flaw
 from muster.execution.skills import BackgroundSkill, BodyView, Skill, SkillStep, Trouble
 
 FAILURES = (Outcome.TASK_FAILED, Outcome.ROBOT_FAILED)
@@ -79,8 +81,17 @@ class Execution:
             # Whoever takes the task over could not take the thing out of this robot's hands.
             step = dataclasses.replace(step, grip=False)
         self._follow_cargo(step, body)
+        if step.outcome is not None and step.result is not None:
+            self._authority.results.put(self.task_id, self.attempt, step.result)
         self.last = step
         return step
+
+    def rename_places(self, names: Mapping[str, str]) -> None:
+        """Report the task and its parcel by the new names of places. The skill keeps the old."""
+        self.spec = renamed_spec(self.spec, names)
+        if self.cargo is not None:
+            source = renamed_stop(self.cargo.source, names)
+            self.cargo = msgspec.structs.replace(self.cargo, source=source)
 
     def cancel(self) -> None:
         """The attempt has ended: stop what its skill has left running."""
@@ -182,6 +193,8 @@ def _flaw(step: object) -> str:
         return f'returned activity {step.activity!r}, detail {step.detail!r}: not texts'
     if step.wake_s is not None and not 0.0 <= step.wake_s < math.inf:
         return f'returned wake_s {step.wake_s!r}: not a finite time from now'
+    if step.outcome is not None and step.result is not None and (flaw := result_flaw(step.result)):
+        return f'returned {flaw}'
     return ''
 
 

@@ -23,12 +23,14 @@ from dataclasses import dataclass, field, replace
 
 from msgspec import structs
 
-from muster.core.coordinator.base.config import DRIVE
-from muster.core.coordinator.base.effects import ClearZone
+from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
+from muster.core.coordinator.base.effects import ClearZone, SwitchSite
 from muster.core.coordinator.base.events import Whereabouts
+from muster.core.coordinator.base.sites import LACKS_SITE
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.messages import FloorRequest
 from muster.core.site.obstacles import ObstacleMemory
+from muster.core.site.renames import renamed_spec
 from muster.core.site.zones import Zones
 from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.spots import Spots
@@ -55,6 +57,7 @@ from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
+from muster.execution.safeguards.site_change import CHANGED, OutdatedAttempt
 from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.runtime.files.world_file import World
@@ -123,19 +126,21 @@ class SkillExecutor:
         """Takes a person's commands while they may drive the body."""
         self.cargo: tuple[TaskId, Cargo] | None = None
         """The newest parcel that was taken up."""
-        self._world = world
+        self._take_world(world)
         self._skills = skills
         self._authority = authority
         self._piloting = piloting
-        self._places = {name: world.pose_of(name) for name in world.places}
-        self._limited_roadmap = world.roadmap() if world.speed_limits else None
         self._max_speed = math.inf if max_speed is None else max_speed
         self._fence = Fence()
         self._gate = Gate(zones, *(traffic or traffic_of(world)))
         self._access = BuildingAccess(world, zones)
         self._obstacles = ObstacleMemory()
         self._owes_release = False
-        self._zones = zones
+        self.zones = zones
+        self._site: SwitchSite | None = None
+        self._next_building: CoordinatorConfig | None = None
+        self._begun_with = TaskSpec(kind=''), world
+        self._outdated: OutdatedAttempt | None = None
         self._body = floor or FloorConfig()
         self._rules = RuleKeeper(world, self._body)
         self.guard = FloorGuard(floor, zones, authority.floor, self._rules) if floor else None
@@ -144,6 +149,35 @@ class SkillExecutor:
         """While it has a problem, the robot is unfit."""
         self.keeps_place = True
         """The driver clears this while nothing may be commanded, as in an emergency stop."""
+
+    def _take_world(self, world: World) -> None:
+        self.world = world
+        """The version of the site that the body works on."""
+        self._places = {name: world.pose_of(name) for name in world.places}
+        self._limited_roadmap = world.roadmap() if world.speed_limits else None
+
+    def _follow_site(self) -> None:
+        """Take the coordinator's version of the site. Zones, doors and lifts wait for the end of
+        a ride."""
+        switch = self._authority.site
+        if switch is not None and switch is not self._site:
+            self._site, world = switch, switch.site.world
+            assert isinstance(world, World)
+            self._take_world(world)
+            self._rules.take_world(world)
+            self._next_building = switch.site.config
+            if self.execution is not None and self.dead_man is None:
+                self._outdated = OutdatedAttempt(*self._begun_with, world, switch.former_names)
+                self.execution.rename_places(switch.former_names)
+        if (config := self._next_building) is not None and not self._access.is_riding:
+            self._next_building, self.zones = None, config.zones
+            gate, access = self._gate, self._access
+            self._gate = Gate(config.zones, config.aisles, config.spots)
+            self._gate.whereabouts = gate.whereabouts
+            self._access = BuildingAccess(self.world, config.zones)
+            self._access.status, self._access.needs = access.status, access.needs
+            if self.guard is not None:
+                self.guard.take_zones(config.zones)
 
     @property
     def floor_request(self) -> FloorRequest | None:
@@ -190,6 +224,10 @@ class SkillExecutor:
         NotHereError
             if this robot cannot.
         """
+        self._follow_site()
+        if self._site is not None:  # the site may have changed since the attempt was sent
+            spec = renamed_spec(spec, self._site.former_names)
+        self._begun_with, self._outdated = (spec, self.world), None
         self.dead_man = DeadMan(spec) if spec.kind == DRIVE else None
         skill = self.dead_man or self._skill_for(spec)
         self.execution = Execution(
@@ -212,6 +250,7 @@ class SkillExecutor:
         site_now : [s] time that passes as fast as the site does; by default `now`.
         """
         site_now = now if site_now is None else site_now
+        self._follow_site()
         self._access.status.expire(site_now)
         if self._access.is_riding or view.is_localising:
             self.pose_check.accept()
@@ -277,10 +316,11 @@ class SkillExecutor:
             shut_doors=self._access.shut(here.level),
             top_speed=min(view.top_speed, self._max_speed),
         )
-        step = self._access.lead_out(execution.step(view, now, self.pose_check.problem), view)
+        step = self._access.lead_out(self._step_attempt(execution, view, now), view)
         step = self._rules.judge(step, execution.spec, here, execution.task_id)
         if is_paused and (step.path or step.command != STANDING):
-            step = replace(step, command=STANDING, path=(), stops=(), activity=PAUSED)
+            why = LACKS_SITE if self._authority.lacks_site else PAUSED
+            step = replace(step, command=STANDING, path=(), stops=(), activity=why)
         if guard is not None:
             step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
         step = self._obey_site(step, view, cleared, site_now)
@@ -295,6 +335,20 @@ class SkillExecutor:
             step = replace(step, command=STANDING, joints=None)
         return Output(step, execution, self._access.needs, level)
 
+    def _step_attempt(self, execution: Execution, view: BodyView, now: float) -> SkillStep:
+        """An attempt that began on an earlier version of the site stops where that matters, and
+        its failures use no retry."""
+        outdated = self._outdated
+        if outdated is not None:
+            view = replace(view, conditions=outdated.in_old_names(view.conditions))
+            if outdated.is_affected(view.pose, execution.last.path):
+                execution.stop_reason = execution.stop_reason or CHANGED
+        step = execution.step(view, now, self.pose_check.problem)
+        if outdated is not None and step.outcome is Outcome.TASK_FAILED:
+            detail = f'{step.detail}; the site has changed since it began'
+            return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
+        return step
+
     def _obey_site(
         self, step: SkillStep, view: BodyView, cleared: ClearZone, now: float
     ) -> SkillStep:
@@ -303,7 +357,7 @@ class SkillExecutor:
         route = self.guard.route() if self.guard is not None else ()
         if self._piloting is not None:
             step = replace(step, command=self._piloting.pilot.screen(step.command))
-        if route and self._zones.ahead((here, *route), math.inf)[0]:
+        if route and self.zones.ahead((here, *route), math.inf)[0]:
             step = replace(step, path=(*route, *path))
         step = self._gate.let(step, here, cleared, view)
         if route and self._access and not self._access.is_in_lift(here):
@@ -335,7 +389,7 @@ class SkillExecutor:
         if not stops:
             return False
         at = self._places.get(stops[-1].place, stops[-1].pose)
-        goal = Pose2D(at.x, at.y, 0.0, self._world.level_of(at.level))
+        goal = Pose2D(at.x, at.y, 0.0, self.world.level_of(at.level))
         return separation(here, goal) < AT_STOP_M
 
     def _note_obstacle(self, here: Pose2D, met: Pose2D | None, now: float) -> None:
@@ -349,7 +403,7 @@ class SkillExecutor:
             detail = f'no skill {spec.kind!r} is installed here; there is: {known}'
             raise NotHereError(detail, Trouble.OTHER)
         try:
-            return factory(spec, self._world)
+            return factory(spec, self.world)
         except ConfigurationError:
             raise
         except Exception as error:  # foreign code: it must not end one robot after another

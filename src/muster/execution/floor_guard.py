@@ -81,6 +81,10 @@ class FloorGuard:
         grant = self._permit.grant if self._permit else None
         return self.is_led and grant is not None and grant.is_beside
 
+    def take_zones(self, zones: Zones) -> None:
+        """Go by the zones of another version of the site, and keep the floor that is held."""
+        self._zones, self._reader = zones, ItineraryReader(zones)
+
     def route(self) -> tuple[Pose2D, ...]:
         """The points ahead along which the guard steers."""
         if not self.is_led or self.held is None:

@@ -43,14 +43,14 @@ class Piloting:
 
     def __init__(self, pilot: DockingPilot, world: World) -> None:
         self.pilot = pilot
-        self._world = world
+        self.world = world
         self._walker: object = None
         self._route: PilotedRoute | None = None
 
     def walk(self, walker: object, goal: Pose2D, body: BodyView) -> Leg:
         """Advance a walk by one period. A new `walker` ends the walk before."""
         if self._route is None or walker is not self._walker:
-            self._walker, self._route = walker, PilotedRoute(self.pilot, self._world, goal)
+            self._walker, self._route = walker, PilotedRoute(self.pilot, self.world, goal)
         return self._route.step(body)
 
 

@@ -25,6 +25,7 @@ from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution.pilot import STANDING, DockingPilot, Leg
 from muster.execution.policy_link import JointCommand, PolicyLink
+from muster.execution.results import Result as Result
 from muster.execution.values import Trouble as Trouble
 from muster.execution.values import Twist2D as Twist2D
 from muster.runtime.files.world_file import World
@@ -133,6 +134,9 @@ class BodyView:
     open for this robot on its level."""
     policies: Mapping[str, PolicyLink] = field(default_factory=dict)
     """The team file's policies that this robot is capable of, by task kind, for `PolicyPlayer`."""
+    picture: bytes = b''
+    """The camera's newest picture as a JPEG of at most 640 pixels. It is empty until there is one,
+    and unless the skill's last step has set `takes_picture`."""
 
 
 @dataclass(frozen=True)
@@ -171,6 +175,10 @@ class SkillStep:
     """Joint positions to publish once. A step with an outcome publishes none."""
     wake_s: float | None = None
     """[s] after which the skill wants its next step, if that is sooner than the next period."""
+    result: Result | None = None
+    """What the skill has found. It counts only together with an outcome."""
+    takes_picture: bool = False
+    """Ask for `BodyView.picture`. Making one takes time, so stop asking once it has come."""
 
 
 def ask_for_help(reason: str) -> SkillStep:

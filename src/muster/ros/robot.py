@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import gc
 import os
 import signal
@@ -13,27 +14,28 @@ import threading
 from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
-import msgspec
 import rclpy
 from rclpy.executors import Executor
 from rclpy.logging import get_logger
 from rclpy.signals import SignalHandlerOptions
-from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.events import BodySensed
+from muster.core.transfer.messages import describe_bytes
 from muster.core.types import WITNESS, WITNESS_REPORT, ConfigurationError, StorageError
 from muster.execution.authority import Authority
 from muster.execution.skills import installed_skills
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.trainer import require_installed
-from muster.ros.base import names, qos
+from muster.ros.base import names
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
+from muster.ros.coordinator.site_publisher import SitePublisher
 from muster.ros.coordinator.witness_estop import answer_estops
 from muster.ros.policy.host import PolicyHost, policy_skills
 from muster.ros.rollout.model_service import ModelService
+from muster.ros.rollout.team_files import TeamFiles
 from muster.ros.skills.calls.host import CallHost, call_mappings
 from muster.ros.skills.nav2 import nav2_interfaces
 from muster.ros.skills.skills_node import SkillsNode
@@ -44,8 +46,8 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
+from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.processes.dds_profile import obstacle, robot_environment
-from muster.runtime.site_listing import site_listing
 
 SWITCH_S = 0.0005
 """[s] after which a busy thread lets another have the interpreter, ten times sooner than usual."""
@@ -80,7 +82,10 @@ class Robot:
     ) -> None:
         team_file = find_config(team, 'teams')
         team_model, world = read_team(team_file)
+        world_file = find_config(team_model.world, 'worlds', beside=team_file.parent)
+        own_site = world_file.name, decode(read_bytes(world_file), world_file.name).encode()
         config = coordinator_config(team_model, world, robot, contacts)
+        config = dataclasses.replace(config, world_file=describe_bytes(*own_site)[0])
         is_witness = config.profile.is_witness
         if is_witness and has_nav2:
             raise ConfigurationError(f'{robot} {WITNESS}: leave out --nav2')
@@ -145,16 +150,18 @@ class Robot:
             verifier=verifier,
         )
         names.require_own_namespace(self._coordinator, robot)
-        listing = msgspec.json.encode(site_listing(team_model, world)).decode()
-        self._site = self._coordinator.create_publisher(String, names.SITE, qos.STATE)
-        self._site.publish(String(data=listing))
+        sites = SitePublisher(self._coordinator, team_model, world, robot, own_site, authority)
+        self._coordinator.on_sensed = sites.follow
+        warn, needs = self._coordinator.event_log.warn, self._coordinator.files
+        files = TeamFiles(data, robot, needs, own_site, sites.read, config.archive_s, warn)
         self._models = ModelService(
             self._coordinator,
             team_model.team,
             robot,
             ModelFolder(data, robot),
             self._coordinator,
-            self._coordinator.event_log.warn,
+            warn,
+            files,
         )
         self._threads = {'models': self._run_models}
         if is_witness:

@@ -98,6 +98,7 @@ def coordinator_config(
         aisles=aisles,
         spots=spots,
         starts={one.name: team.start_pose(one.name) for one in team.robots},
+        home_places={one.name: one.home for one in team.robots if one.home},
     )
 
 

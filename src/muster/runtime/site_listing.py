@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Literal
 
 import msgspec
 
@@ -41,21 +41,41 @@ class SiteMap(msgspec.Struct, frozen=True):
     world: dict[str, Any]
 
 
+class Difference(msgspec.Struct, frozen=True):
+    """One entry of a world file that is not as it was."""
+
+    field: str
+    """Such as `places` or `lanes`."""
+    name: str
+    """Of the entry; empty for a field with one value."""
+    change: Literal['added', 'removed', 'changed', 'renamed']
+    detail: str = ''
+
+    def __str__(self) -> str:
+        about = f'{self.field}: {self.name}' if self.name else self.field
+        return f'{about} {self.change}' + (f' ({self.detail})' if self.detail else '')
+
+
 class SiteListing(msgspec.Struct, frozen=True):
-    """All three."""
+    """All three, and the world file that they are from."""
 
     places: tuple[PlaceRecord, ...]
     skills: tuple[SkillRecord, ...]
     map: SiteMap
+    name: str = ''
+    sha256: str = ''
+    text: str = ''
 
 
-def site_listing(team: Team, world: World) -> SiteListing:
-    """The listing of a robot's own files."""
+def site_listing(
+    team: Team, world: World, name: str = '', sha256: str = '', text: str = ''
+) -> SiteListing:
+    """The listing of the files that a robot works with."""
     places = tuple(
         PlaceRecord(
-            name=name, kind=at.kind, x=at.x, y=at.y, yaw=at.yaw, level=world.level_of(at.level)
+            name=key, kind=at.kind, x=at.x, y=at.y, yaw=at.yaw, level=world.level_of(at.level)
         )
-        for name, at in world.places.items()
+        for key, at in world.places.items()
     )
     skills = tuple(
         SkillRecord(
@@ -67,4 +87,5 @@ def site_listing(team: Team, world: World) -> SiteListing:
         )
         for kind, one in team.skills.items()
     )
-    return SiteListing(places, skills, SiteMap(world.model_dump(mode='json', by_alias=True)))
+    site_map = SiteMap(world.model_dump(mode='json', by_alias=True))
+    return SiteListing(places, skills, site_map, name, sha256, text)

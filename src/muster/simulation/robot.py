@@ -30,6 +30,7 @@ from muster.core.coordinator.base.effects import (
     Send,
     StartTask,
     StopTask,
+    SwitchSite,
     Warn,
 )
 from muster.core.coordinator.base.events import (
@@ -42,6 +43,7 @@ from muster.core.coordinator.base.events import (
     StorageFailed,
 )
 from muster.core.coordinator.base.replica import Replica, belongs
+from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.coordinator.base.wire import envelope_bytes, version_to_send
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.peers.applicant import Applicant
@@ -246,6 +248,10 @@ class SimulatedRobot:
     def request(self, request: Request) -> None:
         self._step(RequestReceived(request))
 
+    def prepared(self, site: SitePrepared) -> None:
+        """The process has read a world file."""
+        self._step(site)
+
     def sense_models(self, statuses: tuple[LadderStatus, ...]) -> None:
         self._step(ModelsSensed(statuses))
 
@@ -350,6 +356,8 @@ class SimulatedRobot:
                     self.body.grant_floor(effect)
                 case Reroute():
                     self.body.reroute(effect)
+                case SwitchSite():
+                    self.body.switch_site(effect)
                 case Reply(response=response):
                     self.shared.on_response(self.name, response)
                 case Report():

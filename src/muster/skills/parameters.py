@@ -13,8 +13,8 @@ from muster.core.types import ConfigurationError, TaskSpec
 from muster.open_rmf.requests import KEPT
 
 
-def parameter_of(spec: TaskSpec, name: str, default: Any = None) -> Any:
-    """The one parameter that a skill has; ConfigurationError where the task makes no sense."""
+def parameter_of(spec: TaskSpec, name: str, default: Any = None, other: str = '') -> Any:
+    """A parameter of a skill that has at most one `other`; ConfigurationError for more."""
     try:
         given = json.loads(spec.parameters or '{}')
     except json.JSONDecodeError as error:
@@ -23,10 +23,11 @@ def parameter_of(spec: TaskSpec, name: str, default: Any = None) -> Any:
         raise ConfigurationError(
             'parameters must be a JSON object, such as {"parcel": "parcel_1"}'
         )
-    unknown = sorted(given.keys() - {name, KEPT, NOT_PARCELS})
+    unknown = sorted(given.keys() - {name, other or name, KEPT, NOT_PARCELS})
     if unknown:
         raise ConfigurationError(
             f'parameters: {spec.kind} knows no {", ".join(unknown)}, only {name}'
+            + (other and f' and {other}')
         )
     return given.get(name, default)
 

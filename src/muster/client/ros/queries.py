@@ -20,6 +20,7 @@ from muster.client.errors import (
 )
 from muster.client.ros.archive_reader import has_left_ledger, read_actions, read_events, read_tasks
 from muster.client.ros.brakes import Pull
+from muster.client.ros.files import file_client
 from muster.client.ros.inquiry import Inquiry
 from muster.client.ros.team_link import FIND_S, Job, TeamLink, until
 from muster.client.transport import ANSWER_S, Alert, Closure, EventPage, Status, StopReport
@@ -29,7 +30,7 @@ from muster.core.ledger.history import Action, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.rollout.status import Models
-from muster.core.types import UNREADABLE, RobotId, ScheduleStatus, TaskId
+from muster.core.types import UNREADABLE, RobotId, ScheduleStatus, TaskId, TaskResult
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import explanation_from_msg, text_to_msg
@@ -106,7 +107,8 @@ def expected_ends(link: TeamLink) -> Job[dict[TaskId, float]]:
 
 
 def site(link: TeamLink) -> Job[SiteListing]:
-    """The places, skills and map in the leader's files."""
+    """The places, skills and map that the leader works with."""
+    history = (yield from controls(link)).sites
     team = yield from link.found()
     node, heard = link.session.node, list[String]()
     topic = names.of_team(node, f'/{team.leader}/{names.SITE}')
@@ -117,6 +119,9 @@ def site(link: TeamLink) -> Job[SiteListing]:
                 f'{team.leader} has not published its site within {FIND_S:g} s; that needs '
                 'release 0.3 or later'
             )
+        if history is not None:  # the leader may be about to switch
+            wanted = history.current.file.sha256
+            yield from until(lambda: f'"sha256":"{wanted}"' in heard[-1].data, LATCHED_S)
     finally:
         node.destroy_subscription(subscription)
     try:
@@ -183,6 +188,31 @@ def task(link: TeamLink, task_id: TaskId, wait_s: float) -> Job[Task]:
         while link.observer.tasks is listed and time.monotonic() < deadline:
             link.want_tasks()
             yield
+
+
+def result(link: TeamLink, task_id: TaskId) -> Job[TaskResult]:
+    """Read a task's result from the archives, because ROS messages have no field for it."""
+    state = (yield from task(link, task_id, 0.0)).state
+    if not state.is_final:
+        raise NotFoundError(f'{task_id} is {state.name}; it has a result once it has ended')
+    deadline = time.monotonic() + FIND_S
+    while True:
+        found = yield from read_tasks(link, TaskFilter((task_id,)), 1)
+        if found and found[0].request_id:  # a squad's record may lack the steps of another squad
+            return found[0].result or TaskResult()
+        if time.monotonic() > deadline:
+            raise NotFoundError(f'no archive has {task_id} yet; try again')
+        yield from until(lambda: False, POLL_S / 10)
+
+
+def result_file(link: TeamLink, task_id: TaskId, name: str) -> Job[bytes]:
+    """Fetch one file of a task's result from any robot that has it."""
+    files = {one.name: one for one in (yield from result(link, task_id)).files}
+    if name not in files:
+        listed = ', '.join(files) or 'none'
+        raise NotFoundError(f'the result of {task_id} has no file {name[:80]!r}; it has {listed}')
+    with file_client(link.session.node, (yield from link.found()).team) as client:
+        return (yield from client.fetch(files[name]))
 
 
 def actions(link: TeamLink, task_ids: Sequence[TaskId], limit: int) -> Job[list[Action]]:

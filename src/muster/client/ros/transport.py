@@ -22,10 +22,11 @@ from functools import partial
 from typing import Any, Protocol, TypeVar
 
 from muster.client.errors import NoTeamError
-from muster.client.ros import assistance, queries
+from muster.client.ros import assistance, queries, site_change
 from muster.client.ros.live_runs import team_environment
 from muster.client.ros.request_window import Batch, RequestWindow
 from muster.client.ros.team_link import Job, TeamLink
+from muster.client.sites import SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
     CameraPicture,
     DriveCommand,
@@ -39,7 +40,15 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action
 from muster.core.ledger.task import Task
 from muster.core.rollout.status import Models
-from muster.core.types import Delivery, Request, Response, RobotId, ScheduleStatus, TaskId
+from muster.core.types import (
+    Delivery,
+    Request,
+    Response,
+    RobotId,
+    ScheduleStatus,
+    TaskId,
+    TaskResult,
+)
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 
@@ -156,6 +165,12 @@ class RosTransport:
     async def task(self, task_id: TaskId, wait_s: float) -> Task:
         return await self.run(lambda link: queries.task(link, task_id, wait_s))
 
+    async def result(self, task_id: TaskId) -> TaskResult:
+        return await self.run(lambda link: queries.result(link, task_id))
+
+    async def result_file(self, task_id: TaskId, name: str) -> bytes:
+        return await self.run(lambda link: queries.result_file(link, task_id, name))
+
     async def actions(self, task_ids: Sequence[TaskId], limit: int) -> list[Action]:
         return await self.run(lambda link: queries.actions(link, task_ids, limit))
 
@@ -179,6 +194,15 @@ class RosTransport:
 
     async def site_map(self) -> SiteMap:
         return (await self.run(queries.site)).map
+
+    async def site_file(self, version: int) -> SiteFile:
+        return await self.run(lambda link: site_change.site_file(link, version))
+
+    async def site_versions(self) -> list[SiteRecord]:
+        return await self.run(site_change.versions)
+
+    async def change_site(self, edit: SiteEdit, request_id: str, timeout: float) -> SiteChange:
+        return await site_change.change_site(self, edit, request_id, timeout)
 
     async def deliveries(self) -> list[Delivery]:
         return list((await self.run(queries.controls)).deliveries)

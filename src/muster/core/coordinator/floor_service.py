@@ -74,6 +74,7 @@ class FloorService:
     starts : where the team file has the robots.
     top : the robot's replica of the team's ledger, if it has one.
     seats : the robots that may lead the team.
+    current : the floor of the site that `top` names; None while the robot lacks that version.
     """
 
     def __init__(
@@ -84,6 +85,7 @@ class FloorService:
         rng: random.Random,
         top: Callable[[], Replica | None],
         seats: Callable[[], Collection[RobotId]],
+        current: Callable[[], FloorGraph | None] | None = None,
     ) -> None:
         self.controller: TrafficController | None = None
         """While this robot leads the team."""
@@ -91,7 +93,7 @@ class FloorService:
         self.due = math.inf
         """Steady time at which `tick` is next needed."""
         self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
-        self._starts = starts
+        self._starts, self._current = starts, current or (lambda: graph)
         self._life = rng.getrandbits(31)
         self._gives_up_at = math.inf
         self._request: FloorRequest | None = None
@@ -230,8 +232,15 @@ class FloorService:
             self.controller, self._clients = None, {}
             self._warn(Warn('floor_blocked', False, ''))
             return None
-        if self.controller is None or self._term != top.raft.term:
-            self._term, self._clients = top.raft.term, {}
+        graph, is_new = self._current(), self._term != top.raft.term
+        if graph is None or (
+            (self.controller is None or graph is not self._graph) and top.is_under_way(PROPOSAL)
+        ):
+            # As after an election, the next controller starts from a ledger that has every grant.
+            self.controller, self._clients = None, {}
+            return None
+        if self.controller is None or is_new or graph is not self._graph:
+            self._term, self._clients, self._graph = top.raft.term, {}, graph
             self.controller = TrafficController(self._graph, top.ledger.floor, now)
             if not top.ledger.floor:
                 self.controller.expect(self._starts, now)
@@ -264,7 +273,7 @@ class FloorService:
     def _control(self, now: float) -> None:
         top, controller = self._follow_term(now), self.controller
         known = self._top()
-        is_missing = top is None and known is not None and known.is_settled
+        is_missing = bool(known and known.is_settled and not known.ledger.all_have(Feature.FLOOR))
         self._missing_since = min(self._missing_since, now) if is_missing else math.inf
         self._warn(Warn('floor_unprotected', now - self._missing_since > BLOCKED_S, UNPROTECTED))
         if top is None or controller is None:

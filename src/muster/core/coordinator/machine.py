@@ -23,7 +23,7 @@ import msgspec
 from muster.core.allocation.consensus_bundle import Standings
 from muster.core.allocation.messages import Bids, Call, Offer, Prices, TradeAsk, TradeReply
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.effects import Effect
+from muster.core.coordinator.base.effects import Effect, SwitchSite
 from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
@@ -42,6 +42,7 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Errand
+from muster.core.coordinator.base.sites import SiteLibrary, SitePrepared
 from muster.core.coordinator.base.team_time import SQUAD, TeamTime
 from muster.core.coordinator.base.views import (
     DiskView,
@@ -74,11 +75,14 @@ from muster.core.coordinator.peers.release_alert import ReleaseAlert
 from muster.core.coordinator.peers.terms import terms_of
 from muster.core.coordinator.planning.file_check import FileCheck
 from muster.core.coordinator.planning.rerouting import Rerouting
+from muster.core.coordinator.planning.site_alerts import SiteAlerts
 from muster.core.coordinator.planning.site_rules import areas_in_the_way
 from muster.core.coordinator.planning.unknown import missing_capability
+from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.status.explanation import Explanation, explain
 from muster.core.coordinator.status.learned import with_learned
 from muster.core.coordinator.status.portrait import draw_group, draw_robot, draw_team
+from muster.core.coordinator.status.result_copies import ResultCopies
 from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport
 from muster.core.learning.learner import Memory
 from muster.core.learning.model import Update
@@ -104,7 +108,9 @@ from muster.core.membership.units import (
 from muster.core.membership.watch import Watch
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.rollout.agent import ModelOrder, RolloutAgent
+from muster.core.site.roadmap import Roadmap
 from muster.core.types import (
+    ApplySite,
     Blocker,
     Instant,
     Outcome,
@@ -141,6 +147,7 @@ class Coordinator:
     now : the moment of the start.
     written : sequence of the newest write to the log, if the process has had another coordinator.
     time : of the team, if other machines of the robot go by it too.
+    sites : the versions of the site that the robot has ready, likewise.
 
     Raises
     ------
@@ -156,6 +163,7 @@ class Coordinator:
         now: Instant,
         written: int = 0,
         time: TeamTime | None = None,
+        sites: SiteLibrary | None = None,
     ) -> None:
         roadmap = config.roadmap.copy()
         # Each robot tells for itself by what constants it goes.
@@ -173,6 +181,7 @@ class Coordinator:
         """What all moments are judged by that are not this robot's alone."""
         self.time.read(now)
         self._outbox = Outbox(config.me)
+        self.sites = sites or SiteLibrary()
         self._rerouting = Rerouting(config, self._outbox)
         self._history = HistoryRecorder()
         self.replica = Replica(
@@ -194,8 +203,6 @@ class Coordinator:
         self._accord = Accord(terms, self.replica.ledger, self._outbox)
         self.file_check = FileCheck(config, self.replica.ledger, self._outbox)
         mine = self._rerouting.own_config
-        self.own_roadmap = mine.roadmap
-        """With the restrictions that refuse this robot; for invariant checkers."""
         self._performer = Performer(mine, self.replica, self._outbox, now.steady, self._accord)
         self._name_watch = NameWatch(config.me, now.steady, self.replica, self._outbox)
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)
@@ -207,6 +214,8 @@ class Coordinator:
         self._forecast = Forecast(self.ledger, self._performer.state, self._outbox)
         self._learning = OwnLearning(mine, self.ledger, self._outbox) if config.learning else None
         self._position_alert = PositionAlert(roadmap, self._outbox)
+        self._site_alerts = SiteAlerts(config, self.ledger, self.sites, self._outbox)
+        self.result_copies = ResultCopies(config.me, self.ledger)
         self._clock = ClockReporter(self._outbox, self.time)
         self._leader_in_way: dict[RobotId, Pose2D] = {}
         """Where the newest leader stood by its last grant, if that blocks a lane."""
@@ -273,7 +282,10 @@ class Coordinator:
         return running is not None and running.errand is Errand.MAKE_ROOM
 
     def overhear(self, request: Request, now: Instant) -> None:
-        """A request to evacuate stops leaderless work, even if nobody can record it."""
+        """A request to evacuate stops leaderless work, even if nobody can record it. One that
+        names a world file has every robot get that ready."""
+        if isinstance(request, ApplySite) and not flaw_in_form(request):
+            self.sites.announce(request.file, now.steady)
         if isinstance(request, SetEvacuation) and request.is_evacuating:
             self._performer.state.evacuation.hear_alarm(now.steady)
             self._work_due = -math.inf
@@ -284,6 +296,11 @@ class Coordinator:
         if (grant.make_room_at, grant.is_barred) != (room.spot, state.is_barred):
             room.spot, state.is_barred = grant.make_room_at, grant.is_barred
             self._work_due = -math.inf
+
+    @property
+    def own_roadmap(self) -> Roadmap:
+        """With the restrictions that refuse this robot; for invariant checkers."""
+        return self._rerouting.own_config.roadmap
 
     @property
     def report(self) -> RobotReport:
@@ -384,6 +401,7 @@ class Coordinator:
         self.release_alert.tick(now.steady)
         self._leader_alert.tick(self._leader, now.steady)
         if self._leader:
+            self._site_alerts.tick(now.steady)
             self.file_check.tick(now.steady)
             self._clock.tick(self._leader, self.ledger, self._clock.own_reading)
         self._poll_work(now.steady)
@@ -470,7 +488,7 @@ class Coordinator:
 
     def _on_body_sensed(self, event: BodySensed, now: Instant) -> None:
         report = event.report
-        if trouble := self._name_watch.trouble:
+        if trouble := self._name_watch.trouble or self._site_alerts.unfit_reason:
             report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
         if (rollouts := self.ledger.rollouts).number:
             self._models.body_sensed(report.has_fallen, rollouts)
@@ -490,6 +508,8 @@ class Coordinator:
         match event:
             case ModelsSensed(statuses=statuses):
                 self._models.sensed(statuses)
+            case SitePrepared(file=file):
+                self.sites.prepared[file.sha256] = event
             case RecordsRead(memory=memory):
                 if self._learning is not None:
                     self._learning.recall(memory)
@@ -676,12 +696,29 @@ class Coordinator:
 
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self._revision += 1
+        self._follow_site()
         self._rerouting.follow(self.ledger)
         self._role.applied(result, is_news)
         self._part_if_told(result)
+        self.result_copies.applied(result)
         if self.config.archive_s:
             index, is_top = self.replica.applied_index, not self.config.levels
             self._outbox.archive(self._history.record(self.ledger, result, index, is_top))
+
+    def _follow_site(self) -> None:
+        """Switch to the ledger's version of the site, if the robot has that ready."""
+        history = self.ledger.duty.sites
+        if history is None or (site := self.sites.switch(self.config, self.ledger)) is None:
+            return
+        self._outbox.switch_site(SwitchSite(site, history.former_names))
+        self._rerouting.site_changed()
+        self._rerouting.follow_rules(self.ledger, self.report, self.time.now.node)
+        self._rerouting.follow(self.ledger)
+        self._performer.site_changed(history.former_names)
+        self._position_alert.roadmap = self.config.roadmap
+        if self._leadership is not None:
+            self._leadership.site_changed()
+        self._work_due = -math.inf
 
     def _part_if_told(self, result: Applied) -> None:
         """The ledger says that this robot, not an earlier one of its name, has left; or it knows a
@@ -705,6 +742,7 @@ class Coordinator:
         replica, state, is_busy = self.replica, self.replica.raft.state, True
         while is_busy:
             now = self.time.now
+            self._follow_site()
             if replica.leader != self._leader:
                 self._note_leader(now)
             if self._role.term is not None:
@@ -749,6 +787,7 @@ class Coordinator:
             self.has_authority,
             self._accord,
             self._leader_in_way,
+            self.sites,
         )
 
     def _note_leader(self, now: Instant) -> None:

@@ -35,6 +35,7 @@ from muster.core.coordinator.base.events import (
 )
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica, begin_as_admitted
+from muster.core.coordinator.base.sites import SiteLibrary, is_behind
 from muster.core.coordinator.base.team_time import SQUAD, TeamTime
 from muster.core.coordinator.base.views import (
     Board,
@@ -54,6 +55,7 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.occurrences import schedule_statuses
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
+from muster.core.floor.graph import FloorGraph
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, origin_of, squads_in
 from muster.core.hierarchy.base.unit import Unit
 from muster.core.hierarchy.child.agent import Agent
@@ -72,6 +74,7 @@ from muster.core.membership.units import (
     UnitReport,
 )
 from muster.core.membership.watch import Watch
+from muster.core.model_versions import ModelFile
 from muster.core.raft.messages import Append, AppendReply
 from muster.core.types import (
     GroupId,
@@ -125,6 +128,7 @@ class Host:
         self.time = TeamTime()
         """By which all machines here go. Drivers give moments on the robot's own clocks."""
         self.time.read(now)
+        self.sites = SiteLibrary()
         self._rng = rng
         self._lives: dict[RobotId, int] = {}
         above = groups_above(config.me, groups)
@@ -137,11 +141,17 @@ class Host:
         """None for a body that takes up no room."""
         if config.floor is not None:
             self.traffic = FloorService(
-                config.me, config.floor, config.starts, rng, self._top, self._top_seats
+                config.me,
+                config.floor,
+                config.starts,
+                rng,
+                self._top,
+                self._top_seats,
+                self._top_floor,
             )
         own = tuple(records.get('', ()))
         if not above:
-            self._note_machines(Coordinator(config, own, rng, now, time=self.time))
+            self._note_machines(Coordinator(config, own, rng, now, 0, self.time, self.sites))
             return
         self._floors_due = self._poll_due = -math.inf
         self._led: tuple[Watch, int] | None = None
@@ -158,6 +168,7 @@ class Host:
             rng,
             now,
             self.time,
+            self.sites,
         )
         self._note_machines(self._residence.coordinator)
         for floor in self._floors:
@@ -230,6 +241,28 @@ class Host:
             return self.coordinator.replica
         station = self._floors[-1].station
         return station.replica if station is not None else None
+
+    @property
+    def _top_machine(self) -> Coordinator | Station:
+        """The machine that has the highest of this robot's ledgers."""
+        above = (floor.station for floor in reversed(self._floors))
+        return next(filter(None, above), None) or self.coordinator
+
+    def _top_floor(self) -> FloorGraph | None:
+        """The floor of the team's site; None while the robot lacks that version."""
+        top = self._top_machine
+        return None if is_behind(top.config, top.ledger) else top.config.floor
+
+    def needed_sites(self, now: float) -> tuple[ModelFile, ...]:
+        """The world files that the driver is to fetch and read, the most urgent first."""
+        files = self.sites.needed([one.ledger for one in self.replicas.values()], now)
+        return tuple(one for one in files if one.sha256 not in self.sites.prepared)
+
+    def needed_results(self) -> tuple[ModelFile, ...]:
+        """The files of tasks' results of which the driver is to keep a copy."""
+        machines = (self.coordinator, self._top_machine)
+        lists = (one.result_copies.mine(one.replica.raft.membership.voters) for one in machines)
+        return tuple(dict.fromkeys(file for files in lists for file in files))
 
     def _top_seats(self) -> set[RobotId]:
         """The robots to ask who leads the team. In a team of one squad, each knows that."""
@@ -382,8 +415,8 @@ class Host:
         """Who has which dock, zone and tool; None unless this robot leads the team."""
         if not self.leads_team:
             return None
-        top = self.stations[self._floors[-1].group.name] if self._floors else self.coordinator
-        return draw_resources(self.config, top.ledger)
+        top = self._top_machine
+        return draw_resources(top.config, top.ledger)
 
     def explain(self, task_id: TaskId) -> Explanation | None:
         """Why a task is with those who have it, or why nobody has it: from the lowest ledger here
@@ -434,6 +467,7 @@ class Host:
             floor.outbox,
             partial(self._may_act, None if is_top else self._floors[place + 1]),
             self.time,
+            self.sites,
         )
         self.stations[floor.group.name] = station
         self._note_machines(self.coordinator)
@@ -631,5 +665,6 @@ def _board(group: GroupId, view: TeamView, replica: Replica, config: Coordinator
             closed_lanes=tuple(sorted(replica.ledger.closed_lanes)),
             acknowledgements=replica.ledger.acknowledgements,
             deliveries=replica.ledger.deliveries,
+            sites=replica.ledger.duty.sites,
         ),
     )

@@ -12,7 +12,7 @@ import msgspec
 
 from muster.core.floor.messages import Hold
 from muster.core.learning.model import TeamModel
-from muster.core.model_versions import RolloutAction, RolloutPlan, Rollouts, Stage
+from muster.core.model_versions import ModelFile, RolloutAction, RolloutPlan, Rollouts, Stage
 from muster.core.time_steps import TimeStep
 from muster.core.types import (
     UNREADABLE,
@@ -34,6 +34,7 @@ from muster.core.types import (
     Schedule,
     Standing,
     TaskId,
+    TaskResult,
     TaskSpec,
 )
 
@@ -174,6 +175,21 @@ class AnswerHelp(msgspec.Struct, frozen=True, tag='answer_help'):
     action: HelpAction
     help_id: str
     at: float
+
+
+class SetSite(msgspec.Struct, frozen=True, tag='site'):
+    """The team works with another world file from now on."""
+
+    request_id: RequestId
+    file: ModelFile
+    at: float
+    base: int
+    """The version with which the leader has compared it."""
+    replaces: ModelFile
+    """The leader's own world file, which becomes version 1 at the first change."""
+    renames: dict[str, str] = {}
+    in_use: tuple[str, ...] = ()
+    """Former names of places that the new file uses again."""
 
 
 class ConfirmTask(msgspec.Struct, frozen=True, tag='confirm'):
@@ -424,6 +440,7 @@ class EndTask(msgspec.Struct, frozen=True, tag='end'):
     """Of a task that failed: how often, where a whole squad stands in for the robot."""
     is_impossible: bool = False
     """Of a task that failed: no robot could do it as it is described."""
+    result: TaskResult | None = None
 
 
 class NoteCargo(msgspec.Struct, frozen=True, tag='cargo'):
@@ -725,6 +742,7 @@ Command: TypeAlias = (
     | AmendTask
     | TakeBackTask
     | SetLane
+    | SetSite
     | SetBlockers
     | SetFloor
     | ClearFloor

@@ -34,6 +34,7 @@ from muster.core.ledger import (
     robots,
     rollouts,
     schedules,
+    sites,
     time_steps,
     work,
 )
@@ -52,6 +53,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.AmendTask: requests.amend,
     commands.TakeBackTask: requests.take_back,
     commands.SetLane: requests.set_lane,
+    commands.SetSite: sites.set_site,
     commands.SetBlockers: blockers.set_blockers,
     commands.SetFloor: floor.set_floor,
     commands.ClearFloor: floor.clear_floor,

@@ -54,7 +54,8 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
     if task.state is TaskState.AWARDED:  # word of its start is sent lazily, and may be lost
         task = state.move(task, TaskState.EXECUTING, started_at=command.at)
         changes.append(Change('task_started', task.id, task.attempt, task.robot))
-    task = state.move(task, task.state, progress=progress)
+    result = progress.result.after(task.result) if progress.result else task.result
+    task = state.move(task, task.state, progress=progress, result=result)
     if task.cargo is not None and is_handed_over(task, task.cargo):
         state.move(task, task.state, cargo=None)
     if is_top:

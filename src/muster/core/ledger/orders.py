@@ -14,6 +14,7 @@ from muster.core.ledger.commands import (
     Order,
     TakeOrders,
 )
+from muster.core.ledger.sites import carry_renames_over
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task, first_attempt
 from muster.core.types import Duty, TaskState
@@ -56,6 +57,7 @@ def follow_duty(state: LedgerState, command: FollowDuty) -> Applied:
     if command.duty.number <= state.duty.number:
         return Applied()
     state.duty = command.duty
+    carry_renames_over(state)
     return Applied((Change('duty_followed', detail=in_words(command.duty)),))
 
 
@@ -78,7 +80,8 @@ def in_words(duty: Duty) -> str:
         words.append(f'waiting for help: {", ".join(one.robot for one in duty.inbox)}')
     if duty.at_home:
         words.append(f'at home: {", ".join(duty.at_home)}')
-    return '; '.join(words) or 'all may work'
+    site = f'; version {duty.sites.current.number} of the site' if duty.sites else ''
+    return ('; '.join(words) or 'all may work') + site
 
 
 def _task(order: Order, known: Task | None, at: float) -> Task:

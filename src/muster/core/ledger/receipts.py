@@ -17,7 +17,8 @@ from typing import Any
 
 import msgspec
 
-from muster.core.ledger.commands import AmendTask, Command, RefuseRequest, SetTime
+from muster.core.ledger.commands import AmendTask, Command, RefuseRequest, SetSite, SetTime
+from muster.core.model_versions import ModelFile
 from muster.core.types import RequestId, Response, TaskId
 
 MOST_OF_TASKS = 250_000
@@ -45,6 +46,8 @@ def work_digest(command: Command) -> int:
     """
     if isinstance(command, RefuseRequest) or (isinstance(command, AmendTask) and command.work):
         return command.work
+    if isinstance(command, SetSite):
+        return file_digest(command.file)
     fields: dict[str, Any] = msgspec.to_builtins(command)
     del fields['request_id'], fields['at']
     if isinstance(command, SetTime):
@@ -59,6 +62,11 @@ def work_digest(command: Command) -> int:
     if schedule := fields.get('schedule'):
         schedule['spec'].pop('requester', None)
     return zlib.crc32(_ENCODER.encode(fields)) or 1
+
+
+def file_digest(file: ModelFile) -> int:
+    """Identify a change of the site. The leader works out all else from the file."""
+    return zlib.crc32(file.sha256.encode()) or 1
 
 
 def refusal_of_reuse(first: Response) -> Response:

@@ -17,6 +17,7 @@ from muster.core.types import (
     RequestId,
     RobotId,
     TaskId,
+    TaskResult,
     TaskSpec,
     TaskState,
 )
@@ -117,6 +118,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """Of a mission that a robot has begun."""
     is_interrupted: bool = False
     """An operator has stopped it: it is not awarded until it is resumed."""
+    result: TaskResult | None = None
+    """ROS messages have no field for it, so clients get it with `Client.result`."""
 
     @property
     def revision(self) -> str:

@@ -12,6 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+import msgspec
+
 from muster.core.ledger.commands import (
     Award,
     AwardTasks,
@@ -129,6 +131,10 @@ def end(state: LedgerState, command: EndTask) -> Applied:
     failures = command.failures if command.outcome is Outcome.TASK_FAILED else 0
     if failures and command.is_impossible:
         task = state.move(task, task.state, is_impossible=True)
+    if command.result is not None or not (task.ended or task.spec.steps):
+        # A mission collects those of its steps. Other tasks have that of their last attempt.
+        kept = task.result if task.ended or task.spec.steps else None
+        task = state.move(task, task.state, result=command.result and command.result.after(kept))
     if not trouble and len(task.crew) == 1 and task.amended is None:
         # Whatever it was to stop for, the task was done before it could.
         task = state.move(task, task.state, trouble='')
@@ -265,7 +271,8 @@ def _leave(
         return Applied()
     if not task.trouble:
         done = state.move(task, TaskState.DONE, detail=detail, ended_at=at)
-        return Applied((_of(done, 'task_done', detail, outcome=Outcome.SUCCEEDED.name),))
+        found = {'result': msgspec.to_builtins(done.result)} if done.result else {}
+        return Applied((_of(done, 'task_done', detail, outcome=Outcome.SUCCEEDED.name, **found),))
     if task.is_returned:
         return Applied((_give_back(state, task, task.trouble, at),))
     if not task.failed_by or task.amended is not None:

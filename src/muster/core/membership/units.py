@@ -32,6 +32,7 @@ from muster.core.types import (
     RobotProfile,
     Standing,
     TaskId,
+    TaskResult,
     TaskSpec,
 )
 
@@ -93,6 +94,7 @@ class News(msgspec.Struct, frozen=True, array_like=True):
     failures: int = 0
     is_impossible: bool = False
     """No robot could do it as it is described."""
+    result: TaskResult | None = None
 
 
 class Wish(msgspec.Struct, frozen=True, array_like=True):

@@ -14,9 +14,10 @@ Each lift is a zone: its cabin, and the floor before its doors, on every level t
 
 from __future__ import annotations
 
+import cmath
 import itertools
 import math
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 import numpy as np
@@ -32,6 +33,8 @@ ASIDE_M = 1.5
 """[m] from the end of a zone's lanes to a refuge."""
 LANDING_M = 0.6
 """[m] before a lift's cabin that belong to its zone."""
+PASSES_M, MOST_MOUTH = 0.3, 0.4
+"""[m] at which other lanes pass a zone, and the share of a lane that each end may give up."""
 EDGE = 0.98
 """[1] of its width in which a floor must reach into another to overlap it."""
 CELL_M = 1.0
@@ -275,15 +278,33 @@ def _lift_zone(
     return strips, spots
 
 
-def _strip(places: Mapping[str, Pose2D], ends: Lane, half: float, wide: Container[str]) -> _Strip:
+def _mouth(end: Pose2D, far: Pose2D, others: Iterable[Pose2D], half: float) -> float:
+    """[m] from a junction at which a zone begins, so that the junction's other lanes pass it.
+
+    On a lane that grazed the zone, a body would need the zone or not by the error of its pose. It
+    would then wait for the zone on floor that the robot inside needs in order to leave.
+    """
+    along = complex(far.x - end.x, far.y - end.y)
+    mouth = min(half, max(abs(along), PROBE_M) / 4)
+    for other in others if along else ():
+        angle = abs(cmath.phase(complex(other.x - end.x, other.y - end.y) / along))
+        if 0 < angle < math.pi / 2:
+            clear = (PASSES_M + half * math.cos(angle)) / math.sin(angle)
+            mouth = max(mouth, clear) if clear <= MOST_MOUTH * abs(along) else mouth
+    return mouth
+
+
+def _strip(
+    places: Mapping[str, Pose2D], ends: Lane, half: float, wide: Mapping[str, Sequence[str]]
+) -> _Strip:
     a, b = (places[name] for name in ends)
     length = max(math.hypot(b.x - a.x, b.y - a.y), PROBE_M)
-    mouth = min(half, length / 4)
+    at_a, at_b = ([places[other] for other in wide.get(name, ())] for name in ends)
     return _Strip(
         (a.x, a.y),
         ((b.x - a.x) / length, (b.y - a.y) / length),
-        begins=mouth if ends[0] in wide else -half,
-        ends=length - mouth if ends[1] in wide else length + half,
+        begins=_mouth(a, b, at_a, half) if at_a else -half,
+        ends=length - _mouth(b, a, at_b, half) if at_b else length + half,
         half=half,
         level=a.level,
     )

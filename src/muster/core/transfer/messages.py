@@ -5,10 +5,13 @@
 
 from __future__ import annotations
 
+import hashlib
+import re
 from typing import Annotated, TypeAlias
 
 import msgspec
 
+from muster.core.model_versions import ModelFile
 from muster.core.types import UNREADABLE, ProtocolError
 
 PIECE_BYTES = 256 * 1024
@@ -16,6 +19,7 @@ PIECE_BYTES = 256 * 1024
 MAX_SEGMENT_BYTES = 32 * 1024
 """The most that one message carries. A datagram holds 64 kB."""
 HASH_BYTES = 32
+MAX_NAME_LENGTH = 128
 
 Sha256: TypeAlias = Annotated[str, msgspec.Meta(pattern=r'\A[0-9a-f]{64}\Z')]
 Offset: TypeAlias = Annotated[int, msgspec.Meta(ge=0, le=2**40)]
@@ -68,6 +72,25 @@ def decode_file_message(payload: bytes | memoryview) -> Message:
     except UNREADABLE as error:
         raise ProtocolError(f'not a message about a file: {error}') from error
     return message
+
+
+def describe_bytes(name: str, data: bytes) -> tuple[ModelFile, bytes]:
+    """Return the description of a file that is in memory, and its index."""
+    starts = range(0, len(data), PIECE_BYTES)
+    index = b''.join(hashlib.sha256(data[at : at + PIECE_BYTES]).digest() for at in starts)
+    hashes = hashlib.sha256(data).hexdigest(), hashlib.sha256(index).hexdigest()
+    return ModelFile(name, len(data), *hashes), index
+
+
+def file_flaw(file: ModelFile, most_bytes: int) -> str:
+    """Say why a file cannot be fetched as it is described; empty if it can."""
+    if not all(re.fullmatch('[0-9a-f]{64}', one) for one in (file.sha256, file.index_sha256)):
+        return 'its hashes must have 64 hexadecimal digits in lower case'
+    if not 1 <= file.size <= most_bytes:
+        return f'it has {file.size:,} bytes, but must have 1 to {most_bytes:,}'
+    if not (1 <= len(file.name) <= MAX_NAME_LENGTH and file.name.isprintable()):
+        return f'its name must have 1 to {MAX_NAME_LENGTH} printable characters'
+    return ''
 
 
 def index_bytes(size: int) -> int:

@@ -38,9 +38,14 @@ class RuleKeeper:
     """Of one body. Call `heed` first in each step."""
 
     def __init__(self, world: World, body: FloorConfig) -> None:
+        self._body = body
+        self.take_world(world)
+
+    def take_world(self, world: World) -> None:
+        """Go by the rules of a world. They count as new, so a body can leave their floor."""
         self.packed = b''
         """The rules in force, for the traffic controller."""
-        self._world, self._body = world, body
+        self._world = world
         self._roadmap = world.roadmap() if world.areas or world.restrictions else None
         self._conditions = RouteConditions()
         self._rules: list[Rule] = []

@@ -13,6 +13,8 @@ DATA/ROBOT/learning/
     NAME.npz                the newest version of each
     records.json            the robot's last tasks, from which it learns
     records.damaged-N.json  such files that could not be read
+DATA/ROBOT/sites/files/SHA256       versions of the world file
+DATA/ROBOT/results/files/SHA256     files of tasks' results
 """
 
 from __future__ import annotations

@@ -32,7 +32,13 @@ LONGEST_HOLD_S = 10.0
 class WeightExchange:
     """For one thread. `budgets` are for receiving and for sending; times are steady [s]."""
 
-    def __init__(self, folder: ModelFolder, budgets: tuple[TokenBucket, TokenBucket]) -> None:
+    def __init__(
+        self,
+        folder: ModelFolder,
+        budgets: tuple[TokenBucket, TokenBucket],
+        patience_s: float | None = None,
+    ) -> None:
+        self._patience_s = patience_s
         self.folder = folder
         self.missing: dict[ModelFile, tuple[str, float]] = {}
         """The wanted files that it has given up for now: why, and when."""
@@ -53,14 +59,15 @@ class WeightExchange:
 
     def want(self, files: Sequence[ModelFile], now: float) -> None:
         """Fetch those that the robot lacks, one at a time and in this order."""
-        if self._fetching is not None and now - self._progress_at > PATIENCE_S:
+        patience_s = self._patience_s or PATIENCE_S
+        if self._fetching is not None and now - self._progress_at > patience_s:
             self._give_up('no robot in reach has them', now)
         lacking = [one for one in files if not self.path(one).exists()]
         self.missing = {one: why for one, why in self.missing.items() if one in lacking}
         if self._fetching in lacking:
             return
         untried = [one for one in lacking if one not in self.missing]
-        again = [one for one, (_, at) in self.missing.items() if now - at > PATIENCE_S]
+        again = [one for one, (_, at) in self.missing.items() if now - at > patience_s]
         self._fetching = next(iter(untried + again), None)
         # The next file is at another robot, so the last source is of no use.
         self._downloader = Downloader(self._budget.rate)

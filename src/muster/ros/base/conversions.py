@@ -11,6 +11,7 @@ int where a float belongs.
 
 from __future__ import annotations
 
+import json
 import math
 import typing
 from collections.abc import Iterable, Mapping
@@ -36,6 +37,7 @@ from muster.core.types import (
     AcknowledgeAlert,
     Amend,
     AnswerHelp,
+    ApplySite,
     Cancel,
     Check,
     ClearFloor,
@@ -180,6 +182,12 @@ def request_from_msg(message: ros.TaskRequest) -> Request | str:
                 actions = ', '.join(typing.get_args(HelpAction))
                 return f'spec.kind: {message.spec.kind[:64]!r}, but must be one of {actions}'
             return AnswerHelp(request_id, message.robot, asked, message.task_id)
+        case ros.TaskRequest.APPLY_SITE:
+            try:
+                fields = msgspec.json.decode(message.task_id, type=dict)
+                return msgspec.convert(fields | {'request_id': request_id}, ApplySite)
+            except UNREADABLE as error:
+                return f'task_id: must be a change of the site as JSON: {error}'
         case ros.TaskRequest.LEAVE:
             return Leave(request_id, message.robot)
         case ros.TaskRequest.SEND_HOME:
@@ -256,6 +264,9 @@ def request_to_msg(request: Request) -> ros.TaskRequest:
         case AnswerHelp(robot=robot, action=asked, help_id=help_id):
             message.operation, message.spec.kind = ros.TaskRequest.ANSWER_HELP, asked
             message.robot, message.task_id = text_to_msg(robot), text_to_msg(help_id)
+        case ApplySite():
+            message.operation = ros.TaskRequest.APPLY_SITE
+            message.task_id = json.dumps(msgspec.to_builtins(request))
         case Leave(robot=robot):
             message.operation = ros.TaskRequest.LEAVE
             message.robot = text_to_msg(robot)

@@ -37,6 +37,7 @@ from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.coordinator.driver import Driver
+from muster.ros.rollout.team_files import FileNeeds
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 
@@ -93,6 +94,10 @@ class CoordinatorNode(BaseLifecycleNode):
         """The steps of training that are due, and users' models in the ledger. Any thread."""
         self.trained: deque[ModelTrained] = deque()
         """Steps that have ended, for the next tick. Any thread."""
+        self.files = FileNeeds(produced=authority.results.files)
+        """What is to be fetched and read, and what has been. Any thread."""
+        self.on_sensed: Callable[[], None] = lambda: None
+        """Called on the node's thread, as often as the body is looked at."""
         self._ladders: tuple[LadderStatus, ...] = ()
         super().__init__(names.COORDINATOR_NODE, namespace=f'/{config.me}')
         declare(self, *PARAMETERS)
@@ -186,6 +191,7 @@ class CoordinatorNode(BaseLifecycleNode):
                     self._driver.step(RecordsRead(self.memory))
             while self.trained:
                 self._driver.step(self.trained.popleft())
+            self._exchange_files(machine, now)
             self._driver.step(self._sense())
             now = self._driver.now()  # the machine has seen a later time than the one above
         self._driver.tick(machine, now)
@@ -194,6 +200,7 @@ class CoordinatorNode(BaseLifecycleNode):
         lease_s = machine.robot_view(now).lease_remaining_s
         self._authority.renew(now.steady, lease_s)
         if is_sensing:
+            self.on_sensed()
             own = machine.coordinator
             self.model_state = own.ledger.rollouts, own.model_orders, now.steady + lease_s
             self.learning = own.learning_status()
@@ -211,6 +218,14 @@ class CoordinatorNode(BaseLifecycleNode):
             self._driver.end_alerts()
             self._open()
             self._driver.is_listening = True
+
+    def _exchange_files(self, machine: Host, now: Instant) -> None:
+        files, history = self.files, machine.coordinator.ledger.duty.sites
+        while files.prepared:
+            self._driver.step(files.prepared.popleft())
+        files.sites = machine.needed_sites(now.steady)
+        files.results = machine.needed_results()
+        files.versions = tuple(one.file for one in history.versions) if history else ()
 
     def _start(self, now: Instant) -> Host | None:
         """The machines, once there is a time to start at (simulated time must be heard first) and

@@ -146,7 +146,7 @@ class Driver:
         self._mail = Mail(node, config, fuse, event_log, self._hear, doorkeeper)
         self._mail.on_other_release = self._on_other_release
         self._keep_alive = KeepAlive(config.raft, self._mail.send, fuse)
-        self._skills = SkillClient(node, fuse, self.step)
+        self._skills = SkillClient(node, fuse, self.step, authority.results)
         self._bulletin = Bulletin(node, status_period_s, self._disk_views)
         self._surveyor = Surveyor(node)
         self._desk = RequestDesk(
@@ -179,6 +179,7 @@ class Driver:
             effects.ClearZone: authority.clear,
             effects.GrantFloor: authority.grant_floor,
             effects.Reroute: authority.reroute,
+            effects.SwitchSite: authority.switch_site,
             effects.Search: self._searcher.submit,
             Archive: self._archive.submit,
             effects.Reply: self._desk.reply,

@@ -24,6 +24,7 @@ from rclpy.task import Future
 from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.types import MusterError, Outcome
+from muster.execution.results import ResultBox
 from muster.execution.skills import Trouble
 from muster.execution.values import HELP_CAUSES
 from muster.ros.base import names
@@ -64,7 +65,9 @@ class SkillClient:
         node: LifecycleNode,
         fuse: Fuse,
         on_event: Callable[[SkillProgressed | SkillEnded], None],
+        results: ResultBox | None = None,
     ) -> None:
+        self._results = results or ResultBox()
         self._client: Any = ActionClient(node, ExecuteTask, names.EXECUTE_TASK)
         self._fuse = fuse
         self._on_event = on_event
@@ -166,4 +169,5 @@ class SkillClient:
         task, self._task, self._handle = self._task, None, None
         self._phase = Phase.IDLE
         how = outcome, detail, trouble == Trouble.NOT_POSSIBLE, HELP_CAUSES.get(trouble, '')
-        self._on_event(SkillEnded(task.task_id, task.attempt, *how))
+        result = self._results.take(task.task_id, task.attempt)
+        self._on_event(SkillEnded(task.task_id, task.attempt, *how, result))

@@ -48,8 +48,17 @@ class FileLink:
         self._publishers: dict[str, Publisher[Any]] = {}
         """By recipient, the one used longest ago first."""
         self._to_all = node.create_publisher(Envelope, self._topic(''), qos.SQUAD)
-        for recipient in ('', me):
+        self._subscriptions = [
             node.create_subscription(Envelope, self._topic(recipient), self._hear, qos.INBOX)
+            for recipient in ('', me)
+        ]
+
+    def destroy(self) -> None:
+        """Remove its topics from a node that lives on."""
+        for subscription in self._subscriptions:
+            self._node.destroy_subscription(subscription)
+        for publisher in (self._to_all, *self._publishers.values()):
+            self._node.destroy_publisher(publisher)
 
     def send(self, messages: Iterable[Outgoing]) -> None:
         for recipient, message in messages:

@@ -3,7 +3,8 @@
 
 """The thread of a robot's process that sees to its models, apart from the coordinator's.
 
-It has no ROS node until the robot runs a ladder, or its team learns or has rolled one out.
+It has no ROS node until the robot runs a ladder, or its team learns, has rolled one out, or has
+files of sites or results.
 """
 
 from __future__ import annotations
@@ -40,6 +41,7 @@ from muster.ros.base.spinning import executor_for
 from muster.ros.base.steady import steady_now
 from muster.ros.faults.simulated_radio import SimulatedRadio
 from muster.ros.rollout.file_link import FileLink
+from muster.ros.rollout.team_files import TeamFiles
 
 PERIOD_S = 0.2
 PUBLISH_S, LEARNING_PUBLISH_S = 1.0, 4.0
@@ -64,6 +66,7 @@ class ModelService:
     ----------
     beside : a node of the robot, whose namespace and simulated radio it shares.
     warn : raises and clears the alert that the robot cannot run its team's version.
+    files : the robot's sites and results, which share the thread, the topics and the budgets.
     """
 
     def __init__(
@@ -74,6 +77,7 @@ class ModelService:
         folder: ModelFolder,
         coordination: Coordination,
         warn: Callable[[Warn], None],
+        files: TeamFiles | None = None,
     ) -> None:
         self._beside = beside
         self._team = team
@@ -83,6 +87,10 @@ class ModelService:
         self._supplier = ModelSupplier(folder)
         learning = ModelFolder(folder.path.parents[1], robot, 'learning')
         self._weights = WeightExchange(learning, self._supplier.budgets)
+        self._files = files
+        if files is not None:
+            files.open(self._supplier.budgets)
+        self._exchanges = (self._weights, *(files.shelves if files is not None else ()))
         self._trainer = Trainer(robot, self._weights)
         self._stored: Memory | None = None
         self._is_unwritable = False
@@ -100,6 +108,8 @@ class ModelService:
         """Until the event is set."""
         with contextlib.ExitStack() as self._cleanup:
             self._cleanup.callback(self._trainer.close)
+            if self._files is not None:
+                self._cleanup.callback(self._files.close)
             due = -math.inf
             while not stopping.is_set():
                 now = steady_now()
@@ -108,14 +118,27 @@ class ModelService:
                     self._follow(now)
                     self._train(now)
                     self._store_records()
+                    self._keep_files(now)
                 if self._link is not None:
-                    self._link.send(self._supplier.tick(now) + self._weights.tick(now))
-                next_at = min(due, self._supplier.next_tick(now), self._weights.next_tick(now))
+                    self._link.send(self._supplier.tick(now))
+                    for part in self._exchanges:
+                        self._link.send(part.tick(now))
+                ticks = (one.next_tick(now) for one in self._exchanges)
+                next_at = min(due, self._supplier.next_tick(now), *ticks)
                 wait_s = max(next_at - steady_now(), 0.0)
                 if self._executor is None:
                     stopping.wait(wait_s)
                 else:
                     self._executor.spin_once(timeout_sec=wait_s)
+
+    def _keep_files(self, now: float) -> None:
+        if self._files is None:
+            return
+        self._files.follow(now)
+        if self._link is None and self._files.is_in_use:
+            if self._executor is None:
+                self._open()
+            self._open_link()
 
     def _train(self, now: float) -> None:
         due, models = self._coordination.training
@@ -184,10 +207,11 @@ class ModelService:
         self._link = FileLink(self._node, self._team, self._robot, self._heard, carry)
 
     def _heard(self, sender: str, message: Message) -> list[Outgoing]:
-        part = self._weights if self._weights.concerns(message) else self._supplier
-        if isinstance(message, Query) and part is self._supplier:
-            self._weights.count_query(steady_now())
-        return part.heard(sender, message, steady_now())
+        concerned = next((one for one in self._exchanges if one.concerns(message)), None)
+        for one in self._exchanges if isinstance(message, Query) else ():
+            if one is not concerned:
+                one.count_query(steady_now())
+        return (concerned or self._supplier).heard(sender, message, steady_now())
 
     def _raise_alert(self, rollouts: Rollouts, statuses: tuple[LadderStatus, ...]) -> None:
         """A failure during a roll-out ends it. One after it concerns this robot alone."""

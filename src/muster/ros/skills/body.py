@@ -89,7 +89,7 @@ class Body:
         self.base_frame = 'base_link'
         self._sensed_at = -math.inf
         self._pose = Pose2D(0.0, 0.0, 0.0, level)
-        self._levels = levels
+        self.levels = levels
         self._unknown_level = ''
         self.obstacles: tuple[Pose2D, ...] = ()
         """Those that its skills have met recently."""
@@ -248,7 +248,7 @@ class Body:
         if age > sensing_timeout_s:
             return f'no odometry for more than {sensing_timeout_s:.1f} s'
         if self._unknown_level:
-            known = ', '.join(self._levels)
+            known = ', '.join(self.levels)
             return f'its driver reports the level {self._unknown_level!r}; the world has {known}'
         if self._is_fallen:
             return 'fallen'
@@ -273,7 +273,7 @@ class Body:
         velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
         if pose is not None and all(map(math.isfinite, (velocity.vx, velocity.vy, velocity.wz))):
             level, self.locator.restored_level = self.locator.restored_level, ''
-            level = level if level in self._levels else self._pose.level
+            level = level if level in self.levels else self._pose.level
             self._pose = Pose2D(pose.x, pose.y, pose.yaw, level)
             self._velocity = velocity
             self._extend_track(message.header.stamp.sec + 1e-9 * message.header.stamp.nanosec)
@@ -288,15 +288,15 @@ class Body:
             track.popleft()
 
     def _on_level(self, message: String) -> None:
-        self._unknown_level = '' if message.data in self._levels else message.data
-        if message.data in self._levels:
+        self._unknown_level = '' if message.data in self.levels else message.data
+        if message.data in self.levels:
             self.change_level(message.data)
 
     def _things(self, message: SensedObjects) -> Iterator[tuple[str, Pose2D]]:
         """An object on another level than the robot has `@` and that level after its name."""
         for one in message.objects:
             name, _, level = one.name.rpartition(LEVEL_MARK)
-            if not name or level not in self._levels:
+            if not name or level not in self.levels:
                 name, level = one.name, self._pose.level
             if all(map(math.isfinite, (one.x, one.y, one.yaw))):
                 yield name, Pose2D(one.x, one.y, one.yaw, level)

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Makes a small JPEG of the robot's camera picture, for a person who helps it.
+"""Makes a small JPEG of the robot's camera picture, for a skill or a person who helps it.
 
 The camera is subscribed to only while somebody asks, and only pictures that are asked for are
 decoded.
@@ -30,6 +30,8 @@ TYPES: dict[str, Any] = {
 }
 MOST_PIXELS = 640
 """Of a picture's width and height."""
+FRESH_S = 0.5
+"""[s] age up to which a skill gets a picture."""
 LINGER_S = 5.0
 """[s] after the last question at which the subscription ends."""
 
@@ -67,6 +69,14 @@ class Camera:
             return None
         self._jpeg = self._jpeg or self._encode(self._newest[0])
         return self._jpeg, steady_now() - self._newest[1]
+
+    def fresh_picture(self) -> bytes:
+        """A picture that shows the present; empty if there is none, for whatever reason."""
+        try:
+            found = self.picture()
+        except ConfigurationError:
+            return b''
+        return found[0] if found is not None and found[1] <= FRESH_S else b''
 
     def _subscribe(self) -> None:
         try:

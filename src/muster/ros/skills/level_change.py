@@ -34,7 +34,7 @@ class LevelChange:
     def __init__(self, node: Node, body: Body, world: World) -> None:
         self._node = node
         self._body = body
-        self._world = world
+        self.world = world
         self._client: Any = None
         self._folder: tempfile.TemporaryDirectory[str] | None = None
         self._target = Pose2D(0.0, 0.0)
@@ -49,7 +49,7 @@ class LevelChange:
 
     def begin(self, level: str) -> None:
         """A ride has ended at a level."""
-        body, world = self._body, self._world
+        body, world = self._body, self.world
         body.change_level(level)
         self._target = self._in_cabin(body.pose)
         grid = next((one for one in world.maps if world.level_of(one.level) == level), None)
@@ -80,8 +80,8 @@ class LevelChange:
     def _in_cabin(self, pose: Pose2D) -> Pose2D:
         """The pose in the coordinates of its level. A shaft may lie elsewhere on each map."""
         offers = []
-        for lift in self._world.lifts.values():
-            cabins = [self._world.pose_of(place) for place in lift.places]
+        for lift in self.world.lifts.values():
+            cabins = [self.world.pose_of(place) for place in lift.places]
             for new in (at for at in cabins if at.level == pose.level):
                 if separation(pose, new) <= lift.width / 2:
                     return pose

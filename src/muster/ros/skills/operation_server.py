@@ -84,12 +84,12 @@ class OperationServer:
         self._node = node
         self._robot = robot
         self._body = body
-        self._world = world
+        self.world = world
         self._brake = brake
         self._event_log = event_log
         self._executor = executor
         self._verifier = verifier
-        self._camera = Camera(node, camera_topic, guard)
+        self.camera = Camera(node, camera_topic, guard)
         self._challenge = secrets.token_hex(16)
         self._operations: dict[str, _Operation] = {}
         self._driver: Any = node.create_client(Trigger, names.GET_UP)
@@ -100,7 +100,7 @@ class OperationServer:
 
     def step(self) -> None:
         """Settle the operations that are open."""
-        self._camera.step()
+        self.camera.step()
         for one in self._operations.values():
             if one.outcome is not None:
                 continue
@@ -166,7 +166,7 @@ class OperationServer:
     def _show(self, request: OperateBody.Request, response: OperateBody.Response) -> None:
         """The message is the picture's age [s], a space, and the JPEG in base64. It needs no
         signature, since whoever can call this can also subscribe to the camera."""
-        found = self._camera.picture()
+        found = self.camera.picture()
         response.is_pending = found is None
         if found is not None:
             response.message = f'{found[1]:.2f} {base64.b64encode(found[0]).decode()}'
@@ -218,7 +218,7 @@ class OperationServer:
         return _Operation(lambda: done)
 
     def _pose_of(self, request: OperateBody.Request) -> Pose2D:
-        world, x, y, yaw, level = self._world, request.x, request.y, request.yaw, request.level
+        world, x, y, yaw, level = self.world, request.x, request.y, request.yaw, request.level
         if request.place:
             if request.place not in world.places:
                 raise _RefusedError(f'the world has no place {request.place[:64]!r}')

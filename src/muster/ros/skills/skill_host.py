@@ -97,6 +97,8 @@ class SkillHost:
         self.executor = SkillExecutor(
             world, skills, authority, zones, piloting, floor=floor, max_speed=max_speed
         )
+        self.take_picture: Callable[[], bytes] = bytes
+        """Gives the camera's newest picture, or nothing."""
         self._node = node
         self._body = body
         self._sensors = sensors
@@ -114,9 +116,15 @@ class SkillHost:
         self.drive = Drive(node, body, event_log, motion_timeout_s)
         self._gripper = Switch(node, names.GRIP)
         self._seat = Switch(node, names.SIT)
-        status = self.executor.building
-        self._building = BuildingLink(node, fuse, status) if status is not None else None
+        self._fuse = fuse
+        self._building: BuildingLink | None = None
+        self._link_building()
         self._server = SkillServer(node, fuse, self.executor, self._begin)
+
+    def _link_building(self) -> None:
+        """A site may get its first door or lift while the robot works."""
+        if self._building is None and (status := self.executor.building) is not None:
+            self._building = BuildingLink(self._node, self._fuse, status)
 
     def destroy(self) -> None:
         self._wake.destroy()
@@ -168,9 +176,15 @@ class SkillHost:
             view = replace(view, ranges=sensors.ranges(), fault=view.fault or sensors.problem)
         if self._policies is not None:
             view = replace(view, policies=self._policies.links)
+        if (attempt := self.executor.execution) is not None and attempt.last.takes_picture:
+            view = replace(view, picture=self.take_picture())
         self.executor.keeps_place = self._is_open and not self._is_frozen
         output = self.executor.step(view, self.stepped_at, body.time())
         step, execution = output.step, output.execution
+        if self.executor.world is not self._level_change.world:
+            self._level_change.world = self.executor.world
+            body.levels = tuple(self.executor.world.levels)
+            self._link_building()
         if self._policies is not None and step.joints is not None:
             self._policies.send(step.joints)
         if self._policies is not None and step.outcome is not None:

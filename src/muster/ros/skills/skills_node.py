@@ -250,6 +250,11 @@ class SkillsNode(BaseLifecycleNode):
 
     def _step(self) -> None:
         assert self._host is not None
+        if (switch := self._authority.site) is not None and switch.site.world is not self._world:
+            assert isinstance(switch.site.world, World)
+            self._world = self._operations.world = switch.site.world
+            if self._piloting is not None:
+                self._piloting.world = self._world
         self._operations.step()
         self._host.step()
 
@@ -280,6 +285,7 @@ class SkillsNode(BaseLifecycleNode):
             self._sensors,
             self._policies,
         )
+        self._host.take_picture = self._operations.camera.fresh_picture
         if self._brake.is_pulled:
             self._host.freeze(STOPPED)
         return TransitionCallbackReturn.SUCCESS

@@ -22,6 +22,7 @@ from muster.core.types import (
     AcknowledgeAlert,
     Amend,
     AnswerHelp,
+    ApplySite,
     Cancel,
     Check,
     ClearFloor,
@@ -59,7 +60,7 @@ class Role(str, enum.Enum):
     """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
     OPERATOR = 'operator'
     """Pauses, resumes, closes lanes, clears floor, sends robots home, steers roll-outs, releases
-    stops, ends evacuations, acknowledges alerts, and helps and drives robots."""
+    stops, ends evacuations, acknowledges alerts, changes the site, and helps and drives robots."""
     ADMIN = 'admin'
     """Retires robots, pins them to squads, starts roll-outs and sets team time."""
 
@@ -70,6 +71,7 @@ _ROLES: dict[type, Role] = {
     **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
     **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout, SteerLearning), Role.OPERATOR),
     **dict.fromkeys((ClearFloor, PauseRobot, SetEvacuation, AcknowledgeAlert), Role.OPERATOR),
+    ApplySite: Role.OPERATOR,
     NoteDelivery: Role.DISPATCHER,
     AnswerHelp: Role.OPERATOR,
 }

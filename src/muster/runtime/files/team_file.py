@@ -476,19 +476,29 @@ def read_team(path: Path) -> tuple[Team, World]:
     world = read_world(world_file)
     if mistakes := list(_unknown_to_the_world(team, world)):
         raise file_error(path, mistakes)
+    world = _for_team(team, world, world_file, team.world)
+    for message in with_lines(world_file, blocked_lanes(world)):
+        warn(message)
+    robots = (one.model_copy(update={'level': world.level_of(one.level)}) for one in team.robots)
+    return team.model_copy(update={'robots': tuple(robots)}) if world.levels else team, world
+
+
+def read_world_of(team: Team, path: Path) -> World:
+    """Read another world file for a team; ConfigurationError lists every mistake."""
+    return _for_team(team, read_world(path), path, path.name)
+
+
+def _for_team(team: Team, world: World, world_file: Path, name: str) -> World:
     if len(world.places) > 1 and not (world.lanes or world.lifts):
         raise ConfigurationError(
-            f'{team.world}: lanes: there are none, so nobody gets from one place to another; '
+            f'{name}: lanes: there are none, so nobody gets from one place to another; '
             '`muster sim world roadmap` finds some'
         )
     if world.speed_limits or world.lifts or world.areas:
         world = world.model_copy(update={'planning_speed': team.motion.speed})
     if mistakes := list(blocked_places(world)):
         raise file_error(world_file, mistakes)
-    for message in with_lines(world_file, blocked_lanes(world)):
-        warn(message)
-    robots = (one.model_copy(update={'level': world.level_of(one.level)}) for one in team.robots)
-    return team.model_copy(update={'robots': tuple(robots)}) if world.levels else team, world
+    return world
 
 
 def _unknown_to_the_world(team: Team, world: World) -> Iterator[str]:

@@ -19,6 +19,7 @@ from muster.core.coordinator.base.effects import (
     Reroute,
     StartTask,
     StopTask,
+    SwitchSite,
 )
 from muster.core.coordinator.base.events import Event
 from muster.core.coordinator.execution.right_of_way import way_out_of
@@ -113,6 +114,9 @@ class SimulatedBody(abc.ABC):
     @abc.abstractmethod
     def reroute(self, effect: Reroute) -> None:
         """Take note of closed and blocked lanes."""
+
+    def switch_site(self, effect: SwitchSite) -> None:  # noqa: B027
+        """Work on another version of the site. Only a body with an executor needs to know."""
 
     def process_started(
         self, tell: Callable[[Event], None], link: ProcessLink = ProcessLink()

@@ -23,6 +23,7 @@ from muster.core.coordinator.base.effects import (
     Reroute,
     StartTask,
     StopTask,
+    SwitchSite,
 )
 from muster.core.coordinator.base.events import (
     BodySensed,
@@ -99,6 +100,8 @@ class ExecutorBody(SimulatedBody):
         """An attempt that has ended, while its skill still has something running."""
         self._is_keeping_place = False
         self._due = math.inf
+        self._zones = config.zones
+        """Those of the version of the site that the body works on."""
         self._zone = (pose, config.zones.at(pose))
         self._traffic.comes_to(self.robot, self._zone[1])
         self._terrain.bodies[self.robot] = self
@@ -153,6 +156,10 @@ class ExecutorBody(SimulatedBody):
     def reroute(self, effect: Reroute) -> None:
         self._authority.reroute(effect)
         self._traffic.told(self.robot, effect.conditions)
+
+    def switch_site(self, effect: SwitchSite) -> None:
+        self._authority.switch_site(effect)
+        self._wake(REACTION_S)
 
     def carried_to(self, pose: Pose2D) -> None:
         """A lift has taken the body to another level."""
@@ -303,7 +310,8 @@ class ExecutorBody(SimulatedBody):
         self._report()
         is_impossible = last.trouble is Trouble.NOT_POSSIBLE
         how = last.outcome, last.detail, is_impossible, HELP_CAUSES.get(last.trouble, '')
-        self.tell(SkillEnded(work.task_id, work.attempt, *how))
+        result = self._authority.results.take(work.task_id, work.attempt)
+        self.tell(SkillEnded(work.task_id, work.attempt, *how, result))
 
     def _report(self) -> None:
         executor = self.executor
@@ -334,8 +342,9 @@ class ExecutorBody(SimulatedBody):
             self._referee.execution_ended(self.robot, start)
 
     def _watch_zone(self) -> None:
-        if self.pose is not self._zone[0]:
-            self._zone = (self.pose, self._config.zones.at(self.pose))
+        zones = self.executor.zones if self.executor is not None else self._zones
+        if self.pose is not self._zone[0] or zones is not self._zones:
+            self._zones, self._zone = zones, (self.pose, zones.at(self.pose))
             self._traffic.moved(self.robot, self.pose)
         zone = self._zone[1]
         self._traffic.stands(self.robot)

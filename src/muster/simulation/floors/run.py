@@ -87,7 +87,7 @@ def draw_case(
 def run_case(case: Case) -> RunResult:
     """Play a case until its tasks have ended."""
     run = GivenTeamRun(_team(case), case.seed, case.seconds + DRAIN_S, case.faults)
-    referee = watch_rules(run, case.site.world, _team_file(case)) if case.has_rules else None
+    referee = watch_rules(run, case.site.world, team_file_of(case)) if case.has_rules else None
     features = ', '.join(sorted(case.site.features)) or 'open corridors'
     run.note(f'{len(case.robots)} robots and {len(case.tasks)} tasks on a site with {features}')
     for at, submit in case.tasks:
@@ -176,7 +176,7 @@ def _squads(robots: int) -> int:
     return -(-robots // MOST_IN_SQUAD)
 
 
-def _team_file(case: Case) -> Team:
+def team_file_of(case: Case) -> Team:
     world, count = case.site.world, len(case.robots)
     entries = [
         {
@@ -200,7 +200,7 @@ def _team_file(case: Case) -> Team:
 
 
 def _team(case: Case) -> GivenTeam:
-    team, world = _team_file(case), case.site.world
+    team, world = team_file_of(case), case.site.world
     starts = {_name(number): case.site.starts[number] for number in case.robots}
     return GivenTeam(
         {name: coordinator_config(team, world, name) for name in starts},

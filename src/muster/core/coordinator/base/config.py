@@ -16,9 +16,11 @@ from muster.core.allocation.custom import Cost
 from muster.core.floor.graph import FloorGraph
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.membership.config import MembershipConfig
+from muster.core.model_versions import ModelFile
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
+from muster.core.site_versions import SiteHistory
 from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.spots import Spots
 from muster.core.types import (
@@ -34,6 +36,11 @@ WALK = 'go_to'
 """The kind of task by which bodies go where nobody has sent them: out of zones, home, ahead."""
 ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""
+SITE_FIELDS = (
+    *('roadmap', 'docks', 'zones', 'home', 'obstacle_at'),
+    *('aisles', 'spots', 'floor', 'evacuation_places'),
+)
+"""The fields of a configuration that follow from the world file."""
 DRIVE = 'muster.drive'
 """The kind of work by which a person drives a body. It is no task, and needs no skill."""
 
@@ -60,8 +67,8 @@ def _no_cron(expression: str, time_zone: str, after: float) -> float:
 
 @dataclass(frozen=True)
 class CoordinatorConfig:
-    """Frozen for the life of the process; robots that found a group together must have the same
-    but for `me` and `home`."""
+    """Robots that found a group together must have the same but for `me` and `home`. Only
+    a change of the site changes it, and each machine has a copy of its own for that."""
 
     me: RobotId
     team: str
@@ -123,6 +130,12 @@ class CoordinatorConfig:
     evacuation_places: tuple[tuple[Pose2D, ...], ...] = ()
     """Where robots go in an evacuation: to the first of these groups that they can reach."""
     help: HelpRules = HelpRules()
+    world_file: ModelFile | None = None
+    """The file with which the process was started."""
+    home_places: Mapping[RobotId, str] = field(default_factory=dict)
+    """The places that the team file names as homes."""
+    site_version: int = 0
+    """The ledger's version that the fields in `SITE_FIELDS` are from; 0: `world_file`."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:
@@ -153,6 +166,25 @@ class CoordinatorConfig:
             raise ConfigurationError(
                 f'skills: there are zones, and no {WALK}, by which robots step out of them; add it'
             )
+
+    def take_site(self, other: CoordinatorConfig, history: SiteHistory) -> None:
+        """Replace all that follows from the world file, for every part that has this object."""
+        roadmap = other.roadmap.copy()
+        roadmap.version = self.roadmap.version + 1
+        self.share_site(other, roadmap)
+        object.__setattr__(self, 'site_version', history.current.number)
+        if name := self.home_places.get(self.me):
+            object.__setattr__(self, 'home', self.home_at(history.former_names.get(name, name)))
+
+    def share_site(self, other: CoordinatorConfig, roadmap: Roadmap) -> None:
+        """Have the same site as another configuration, with a roadmap that may be a copy."""
+        for name in (*SITE_FIELDS, 'site_version'):
+            object.__setattr__(self, name, roadmap if name == 'roadmap' else getattr(other, name))
+
+    def home_at(self, place: str) -> Pose2D | None:
+        """Return the pose of a place, if a robot may wait there for long."""
+        pose = self.roadmap.places.get(place)
+        return None if pose is None or self.zones.at(pose) else pose
 
     def can_wait_at(self, pose: Pose2D) -> bool:
         """Robots can go there by themselves, and one that stands there is in nobody's way."""

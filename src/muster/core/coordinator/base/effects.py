@@ -18,6 +18,7 @@ from numpy.typing import NDArray
 
 from muster.core.allocation.problem import Problem
 from muster.core.allocation.search import Plan
+from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import Archive
 from muster.core.site.rules import RouteConditions
@@ -76,7 +77,8 @@ class ClearZone(msgspec.Struct, frozen=True):
     aisles: Permit | None = None
     """None while the team does not reserve aisles, as with robots of release 0.1."""
     is_paused: bool = False
-    """An operator has paused the robot: it may not walk anywhere."""
+    """An operator has paused the robot, or it lacks the team's site: it may not walk anywhere."""
+    lacks_site: bool = False
 
 
 class GrantFloor(msgspec.Struct, frozen=True):
@@ -94,6 +96,14 @@ class Reroute(msgspec.Struct, frozen=True):
     """The body is to plan its routes under these conditions from now on."""
 
     conditions: RouteConditions
+
+
+class SwitchSite(msgspec.Struct, frozen=True):
+    """The body is to work on this version of the site from now on."""
+
+    site: SitePrepared
+    former_names: dict[str, str]
+    """The present names of renamed places, for tasks that were started under the old ones."""
 
 
 class Reply(msgspec.Struct, frozen=True):
@@ -153,6 +163,7 @@ Effect: TypeAlias = (
     | ClearZone
     | GrantFloor
     | Reroute
+    | SwitchSite
     | Reply
     | Report
     | Warn

@@ -10,12 +10,22 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.allocation.search import Plan
+from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.floor.messages import FloorRequest
 from muster.core.learning.learner import Memory
 from muster.core.learning.own_models import StepResult, Training
 from muster.core.rollout.agent import LadderStatus
 from muster.core.traffic.guide import Demand
-from muster.core.types import Cargo, GroupId, Outcome, Request, RobotId, RobotReport, TaskId
+from muster.core.types import (
+    Cargo,
+    GroupId,
+    Outcome,
+    Request,
+    RobotId,
+    RobotReport,
+    TaskId,
+    TaskResult,
+)
 
 
 class EnvelopeReceived(msgspec.Struct, frozen=True):
@@ -95,6 +105,7 @@ class SkillEnded(msgspec.Struct, frozen=True):
     """The task has failed, and would on any robot: it is not possible as it is described."""
     help_cause: str = ''
     """`ASKED`, `STUCK` or `FALLEN`, if the attempt has failed in one of these ways."""
+    result: TaskResult | None = None
 
 
 class ModelsSensed(msgspec.Struct, frozen=True):
@@ -137,4 +148,5 @@ Event: TypeAlias = (
     | ModelsSensed
     | ModelTrained
     | RecordsRead
+    | SitePrepared
 )

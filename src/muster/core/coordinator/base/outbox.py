@@ -26,6 +26,7 @@ from muster.core.coordinator.base.effects import (
     Search,
     StartTask,
     StopTask,
+    SwitchSite,
     Warn,
 )
 from muster.core.coordinator.base.post import Post
@@ -76,6 +77,9 @@ class Outbox:
         self._body.append(effect)
 
     def reroute(self, effect: Reroute) -> None:
+        self._body.append(effect)
+
+    def switch_site(self, effect: SwitchSite) -> None:
         self._body.append(effect)
 
     def report(

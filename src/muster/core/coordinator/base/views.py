@@ -11,6 +11,7 @@ import math
 import msgspec
 
 from muster.core.ledger.task import Task
+from muster.core.site_versions import SiteHistory
 from muster.core.types import (
     WITNESS,
     Acknowledgement,
@@ -221,6 +222,7 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     deliveries: tuple[Delivery, ...] = ()
     help: tuple[HelpRequest, ...] = ()
     """The open requests for help, oldest first."""
+    sites: SiteHistory | None = None
 
     def acknowledgement(self, robot: RobotId, code: str, at: float) -> Acknowledgement | None:
         """Find the acknowledgement of an alert that was raised at team time `at`."""

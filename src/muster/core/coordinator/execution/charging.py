@@ -96,6 +96,7 @@ class _Stay:
     """The charge that the body is at."""
 
     dock: str
+    pose: Pose2D
     number: int
     enough: float
     """[0..1] from here on, the robot goes if there is work or, often, if others wait."""
@@ -143,6 +144,14 @@ class Charging:
 
     # What comes in
 
+    def site_changed(self) -> None:
+        """Use the docks that the planner has now, which may be others than before."""
+        self._team = self._planner.team
+        self._rests = {dock: self._rests.get(dock) or Rest() for dock in self._team.docks}
+        self._open, self._can_charge = (), False
+        self._looked_at = self._mode = None
+        self._look = NOT_LOOKED_AT
+
     def ended(self, running: Running, outcome: Outcome, detail: str, now: float) -> None:
         """The body charges no more, or has never begun."""
         stay = self._stay
@@ -150,7 +159,7 @@ class Charging:
         self._stay = None
         self._over.add(stay.number)
         self._looked_at = self._mode = None
-        rest = self._rests[stay.dock]
+        rest = self._rests.get(stay.dock) or Rest()
         was_stopped = outcome is Outcome.STOPPED and bool(running.stopping_because)
         if (was_stopped and not stay.is_blocked) or outcome is Outcome.SUCCEEDED:
             self._is_hungry = self._is_hungry and was_stopped
@@ -181,7 +190,7 @@ class Charging:
         stay = self._stay
         assert stay is not None, 'the robot is not charging'
         motion, roadmap = self._motion.at(report.pace), self._team.roadmap
-        pose = roadmap.places[stay.dock]
+        pose = stay.pose
         metres = roadmap.distance(report.pose, pose)
         way_s = 0.0 if math.isinf(metres) else metres / max(motion.speed, 1e-3)
         level = max(0.0, report.battery - way_s * motion.walking_w / motion.battery_j)
@@ -353,8 +362,9 @@ class Charging:
             return None
         turn = turns[wish.dock]
         is_for_work = self._look.stopover is not None or prospect.due in self._look.before
+        pose = self._team.roadmap.places[wish.dock]
         self._stay = _Stay(
-            wish.dock, turn.number, wish.until, is_for_work, report.pose, now.steady
+            wish.dock, pose, turn.number, wish.until, is_for_work, report.pose, now.steady
         )
         self._looked_at = None
         waited_s = round(now.steady - self._queued_at.get(turn.number, now.steady), 2)
@@ -372,8 +382,7 @@ class Charging:
         """The body need not move to go on with the charge that it is at."""
         stay = self._stay
         assert stay is not None, 'the robot is not charging'
-        dock = self._team.roadmap.places[stay.dock]
-        return separation(dock, report.pose) <= AT_DOCK_M
+        return separation(stay.pose, report.pose) <= AT_DOCK_M
 
     def reason_to_stop(self, report: RobotReport, has_work: bool) -> str:
         """Why the charge under way has to end; empty when it may go on."""
@@ -381,6 +390,8 @@ class Charging:
         assert stay is not None, 'the robot is not charging'
         if stay.is_blocked:
             return BLOCKED
+        if stay.dock not in self._rests or self._team.roadmap.places[stay.dock] != stay.pose:
+            return f'{stay.dock} has changed with the site'
         turn = self._turns().get(stay.dock)
         if turn is None or turn.number != stay.number or not turn.is_granted:
             return f'{stay.dock} is not its own any more'

@@ -30,6 +30,7 @@ from muster.core.types import (
     Progress,
     RobotId,
     TaskId,
+    TaskResult,
     TaskSpec,
 )
 
@@ -97,25 +98,27 @@ class MissionRun:
     def step_ended(self, event: SkillEnded) -> SkillEnded | None:
         """The body has ended a step."""
         self._is_body_busy = False
+        result = event.result and event.result.of_step(self.step)
         if event.outcome is Outcome.SUCCEEDED:
-            return self._advance(event.detail)
-        return msgspec.structs.replace(event, detail=f'{self._words()}: {event.detail}')
+            return self._advance(event.detail, result)
+        detail = f'{self._words()}: {event.detail}'
+        return msgspec.structs.replace(event, detail=detail, result=result)
 
     def holds(self, cargo: Cargo) -> bool:
         """Whether a parcel was taken up by an earlier step, and no step has dropped it."""
         is_ours = cargo.attempt == self.running.attempt and not cargo.left_at
         return is_ours and open_pick(self._steps, self._index) == cargo.step
 
-    def _advance(self, detail: str) -> SkillEnded | None:
+    def _advance(self, detail: str, result: TaskResult | None = None) -> SkillEnded | None:
         if self._index + 1 == len(self._steps):
-            return self._end(Outcome.SUCCEEDED, detail)
+            return msgspec.structs.replace(self._end(Outcome.SUCCEEDED, detail), result=result)
         self._index += 1
         self._waits_since = None
-        self._note()
+        self._note(result)
         return None
 
-    def _note(self) -> None:
-        running, progress = self.running, self._progress()
+    def _note(self, result: TaskResult | None = None) -> None:
+        running, progress = self.running, msgspec.structs.replace(self._progress(), result=result)
         self._claims.make(NoteStep(running.task_id, running.attempt, self._me, progress))
         is_confirm = self._steps[self._index].kind == CONFIRM
         self._show(0.0, 'waiting for a confirmation' if is_confirm else 'starting')

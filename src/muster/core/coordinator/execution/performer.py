@@ -12,7 +12,7 @@ the body is told to stop.
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 import msgspec
 
@@ -48,10 +48,12 @@ from muster.core.ledger.commands import (
     NoteCargo,
     ReadyForTask,
 )
+from muster.core.ledger.features import Feature
 from muster.core.ledger.state import DOCK, TOOL
 from muster.core.ledger.task import Task
 from muster.core.membership.lease import AuthorityLease
 from muster.core.membership.messages import Grant
+from muster.core.site.renames import renamed_spec
 from muster.core.types import (
     Cargo,
     Instant,
@@ -122,6 +124,18 @@ class Performer:
         self.state.report = report
         return is_news
 
+    def site_changed(self, former_names: Mapping[str, str]) -> None:
+        """Go on with the site that the configuration has now."""
+        self.state.planner.take_site()
+        self.state.charging.site_changed()
+        self.state.evacuation.reset()
+        self._way.site_changed()
+        files = file_digests(self._config)
+        self._description = msgspec.structs.replace(self._description, files=files)
+        self._described_at = -1
+        if (running := self.state.running) is not None:
+            running.spec = renamed_spec(running.spec, former_names)
+
     def carried(self, task_id: TaskId, cargo: Cargo) -> None:
         """The body has taken up a task's parcel, or has left it."""
         if (task_id, cargo) != self._cargo:
@@ -158,6 +172,8 @@ class Performer:
         running = self.state.matching(event.task_id, event.attempt)
         if running is None:
             return
+        if event.result is not None and not self._replica.ledger.all_have(Feature.CONTROLS):
+            event = msgspec.structs.replace(event, result=None)  # some replicas would drop it
         state, step = self.state, self._mission.step if self._mission is not None else 0
         if state.help.request is not None:
             state.help.drive_ended(now)
@@ -233,7 +249,13 @@ class Performer:
         else:
             me, is_impossible = self._config.me, event.is_impossible
             end = EndTask(
-                event.task_id, event.attempt, me, outcome, detail, is_impossible=is_impossible
+                event.task_id,
+                event.attempt,
+                me,
+                outcome,
+                detail,
+                is_impossible=is_impossible,
+                result=event.result,
             )
             self.state.claims.make(end)
 

@@ -21,7 +21,7 @@ class PositionAlert:
     """Watches one robot's reported pose."""
 
     def __init__(self, roadmap: Roadmap, outbox: Outbox) -> None:
-        self._roadmap = roadmap
+        self.roadmap = roadmap
         self._outbox = outbox
         self._due = -math.inf
         self._off_since = math.inf
@@ -29,11 +29,11 @@ class PositionAlert:
 
     def sensed(self, report: RobotReport, now: float) -> None:
         """Check a report. An unfit robot may not know where it is, and is not judged."""
-        if now < self._due or not report.is_fit or not self._roadmap.lanes:
+        if now < self._due or not report.is_fit or not self.roadmap.lanes:
             return
         self._due = now + PERIOD_S
         pose = report.pose
-        is_on = self._roadmap.is_reachable(pose)
+        is_on = self.roadmap.is_reachable(pose)
         self._off_since = math.inf if is_on else min(self._off_since, now)
         is_off = now - self._off_since >= PATIENCE_S
         if is_off == self._is_raised:
@@ -42,7 +42,7 @@ class PositionAlert:
         level = f' on {pose.level}' if pose.level else ''
         text = (
             f'at ({pose.x:.1f}, {pose.y:.1f}){level} it can reach no lane within '
-            f'{self._roadmap.access_m:g} m, and gets no work: check its localisation, or move it '
+            f'{self.roadmap.access_m:g} m, and gets no work: check its localisation, or move it '
             'to a lane'
         )
         self._outbox.warn(Warn('off_roadmap', is_off, text if is_off else 'on the roadmap again'))

@@ -19,12 +19,15 @@ back. It stands still, and is the next to have it, before all that wait outside.
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running, walk
+from muster.core.coordinator.base.sites import is_behind
 from muster.core.coordinator.execution.aisle_claims import AisleClaims
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.ledger.commands import FreeResources, ReserveResources
@@ -48,8 +51,7 @@ class RightOfWay:
         self, config: CoordinatorConfig, ledger: Ledger, claims: Claims, outbox: Outbox
     ) -> None:
         self._me = config.me
-        self._zones = config.zones
-        self._roadmap = config.roadmap
+        self._config = config
         self._ledger = ledger
         self._claims = claims
         self._outbox = outbox
@@ -59,6 +61,7 @@ class RightOfWay:
         """Of the newest word to the body."""
         self._is_paused: bool | None = None if ledger.duty.number else False
         """As the body was told; None if it may have been told otherwise in another squad."""
+        self._lacks_site = False
         self._asked_for = ''
         self._passed: tuple[TaskId, int] | None = None
         """The newest attempt during which the body was in a zone."""
@@ -77,8 +80,15 @@ class RightOfWay:
 
     def sensed(self, whereabouts: Whereabouts) -> bool:
         """The body has told where it is among the zones; returns whether that is news."""
+        if whereabouts.zone and whereabouts.zone not in self._config.zones.names:
+            # The body still goes by an earlier version of the site.
+            whereabouts = replace(whereabouts, zone='', is_inside=False)
         before, self._seen = self._seen, whereabouts
         return whereabouts != before
+
+    def site_changed(self) -> None:
+        """Forget a zone that the site has no more."""
+        self.sensed(self._seen)
 
     @property
     def is_stuck(self) -> bool:
@@ -100,8 +110,10 @@ class RightOfWay:
         is_present : the ledger knows this life of this robot.
         is_fit : the body could walk. One that cannot keeps no exit from an aisle.
         """
-        if (is_paused := self._me in self._ledger.duty.paused) != self._is_paused:
-            self._is_paused = is_paused
+        lacks_site = is_behind(self._config, self._ledger)
+        is_paused = lacks_site or self._me in self._ledger.duty.paused
+        if (is_paused, lacks_site) != (self._is_paused, self._lacks_site):
+            self._is_paused, self._lacks_site = is_paused, lacks_site
             self._tell()
         if (
             self._has_aisles
@@ -117,7 +129,7 @@ class RightOfWay:
             self._aisles.release()
             self._permit = None
             self._tell()
-        if not self._zones:
+        if not (self._config.zones or self._config.site_version):
             return
         if not is_present:
             self._clear('')
@@ -190,9 +202,8 @@ class RightOfWay:
 
     def _tell(self) -> None:
         self._order += 1
-        self._outbox.clear(
-            ClearZone(self._cleared, self._order, self._permit, bool(self._is_paused))
-        )
+        stands = bool(self._is_paused), self._lacks_site
+        self._outbox.clear(ClearZone(self._cleared, self._order, self._permit, *stands))
 
     # Making way
 
@@ -210,8 +221,8 @@ class RightOfWay:
         if next_task is None or not can_begin:
             return True
         stops = next_task.spec.stops
-        pose = self._roadmap.pose_of(stops[0]) if stops else None
-        stays = pose is None or self._zones.at(pose) == zone
+        pose = self._config.roadmap.pose_of(stops[0]) if stops else None
+        stays = pose is None or self._config.zones.at(pose) == zone
         mine = self._ledger.reservation_of(self._me, ZONE)
         return stays and (mine is None or mine.standing is not Standing.HAS)
 
@@ -224,8 +235,8 @@ class RightOfWay:
         if self._seen.is_riding:  # the nearest refuge is on the level where the ride ends
             return None
         self._ways_made = max(self._ways_made + 1, mine.number)
-        distance = self._roadmap.distance
-        refuge = min(self._zones.refuges(zone), key=lambda spot: distance(here, spot))
+        distance = self._config.roadmap.distance
+        refuge = min(self._config.zones.refuges(zone), key=lambda spot: distance(here, spot))
         return walk(way_out_of(zone), self._ways_made, refuge, self._me, Errand.WAY_OUT)
 
     def stepped_out(self, outcome: Outcome, now: float) -> None:

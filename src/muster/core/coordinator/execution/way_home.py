@@ -28,7 +28,7 @@ class WayHome:
     def __init__(self, config: CoordinatorConfig, ledger: Ledger, incarnation: int) -> None:
         self._me = config.me
         self._ledger = ledger
-        self._home = config.home if WALK in config.skills else None
+        self._config = config
         self._name = f'{WAY_HOME}{incarnation}'
         self._ways = 0
         self._rest = Rest()
@@ -41,7 +41,7 @@ class WayHome:
     def set_out(self, here: Pose2D, now: float) -> Running | None:
         """What the body is to be at in order to come home; None when it need not walk, or should
         not yet."""
-        home = self._home
+        home = self._config.home if WALK in self._config.skills else None
         if home is None or not self.is_wanted or now < self._rest.until:
             return None
         if separation(home, here) <= AT_HOME_M:

@@ -20,6 +20,7 @@ from msgspec.structs import replace
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.oblivion import Oblivion
 from muster.core.coordinator.leader.timekeeper import Timekeeper
@@ -94,6 +95,7 @@ class LeaderTerm(abc.ABC):
         outbox: Outbox,
         time: TeamTime,
         is_top: bool,
+        sites: SiteLibrary | None = None,
     ) -> None:
         self._config = config
         self._replica = replica
@@ -103,8 +105,13 @@ class LeaderTerm(abc.ABC):
         self._is_top = is_top
         self.timekeeper = Timekeeper(replica, outbox, time, is_top)
         self._has_caught_up = False
+        self._spelling = Spelling(config)
         self._reception = Reception(
-            replica, outbox, self._reason_to_refuse, Spelling(config).corrected
+            replica,
+            outbox,
+            self._reason_to_refuse,
+            lambda request: self._spelling.corrected(request),
+            (config, sites or SiteLibrary()),
         )
         self._rescue = Rescue(replica.ledger) if STAND_BY in config.skills else None
         self._oblivion = Oblivion(replica.ledger, config.request_memory_s)
@@ -119,6 +126,10 @@ class LeaderTerm(abc.ABC):
         """Answer an operator."""
         is_ready = self._is_ready()
         self._reception.requested(request, self._time.now, is_ready)
+
+    def site_changed(self) -> None:
+        """Judge and plan by the site that the configuration has now."""
+        self._spelling = Spelling(self._config)
 
     def heard_update(
         self, member: str, update: Update, now: Instant, most_robots: int = MAX_ROBOTS

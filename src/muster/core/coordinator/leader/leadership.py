@@ -24,6 +24,7 @@ from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.auctioneer import Auctioneer
 from muster.core.coordinator.leader.blockers import BlockerSearch
@@ -100,8 +101,9 @@ class Leadership(LeaderTerm):
         has_authority: Callable[[float], bool],
         accord: Accord,
         leader_in_way: Mapping[RobotId, Pose2D],
+        sites: SiteLibrary | None = None,
     ) -> None:
-        super().__init__(config, replica, outbox, time, is_top=not config.levels)
+        super().__init__(config, replica, outbox, time, not config.levels, sites)
         self.watch = Watch(config.membership, time.now.steady, replica.raft.others_until)
         self._has_authority = has_authority
         self._accord = accord
@@ -235,6 +237,11 @@ class Leadership(LeaderTerm):
         super().applied(result)
         if result.changes:
             self._wake()
+
+    def site_changed(self) -> None:
+        super().site_changed()
+        self._planner.take_site()
+        self._wake()
 
     def common_features(self) -> int:
         return self._roster.common_features()

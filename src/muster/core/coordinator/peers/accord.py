@@ -18,7 +18,7 @@ import msgspec
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
-from muster.core.coordinator.peers.terms import difference
+from muster.core.coordinator.peers.terms import difference, shared_terms
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId, Terms
 
@@ -38,10 +38,11 @@ class Accord:
 
     def look(self) -> None:
         """See what the robots go by, and tell people if this one goes by something else."""
-        basis = (self._ledger.members, self._ledger.roster)
+        basis = (self._ledger.members, self._ledger.roster, self._ledger.duty.sites is None)
         if basis == self._basis:
             return
-        self._basis = (dict(basis[0]), dict(basis[1]))
+        self._basis = (dict(basis[0]), dict(basis[1]), basis[2])
+        self._mine = shared_terms(self._mine, self._ledger)
         self._common = self._find_common()
         trouble = difference(self._mine, self._common) if self._common is not None else ''
         if trouble != self.trouble:
@@ -76,13 +77,13 @@ class Accord:
 
     def _terms_of(self, robot: RobotId) -> Terms | None:
         has = self._ledger.members.get(robot)
-        return has.terms if has is not None else None
+        return shared_terms(has.terms, self._ledger) if has and has.terms else None
 
     def _find_common(self) -> Terms | None:
         """What most robots have that are there. Of two that are as common, the one with the
         shorter lease: longer ones may follow it, and nobody waits too short a time."""
         told = Counter(
-            has.terms
+            shared_terms(has.terms, self._ledger)
             for robot, has in self._ledger.members.items()
             if has.terms is not None and self._ledger.is_present(robot)
         )

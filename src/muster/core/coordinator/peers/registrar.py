@@ -15,7 +15,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.peers.accord import Accord
 from muster.core.coordinator.peers.seats import plan_seats
-from muster.core.coordinator.peers.terms import difference, terms_of
+from muster.core.coordinator.peers.terms import difference, shared_terms, terms_of
 from muster.core.ledger.commands import (
     AdmitRobot,
     ForgetRobot,
@@ -71,7 +71,8 @@ class Registrar:
         ours = self._config.profile.squad
         if application.profile.squad != ours:
             return self._sent_on(application, now)
-        if reason := difference(application.terms, terms_of(self._config)):
+        both = (shared_terms(one, ledger) for one in (application.terms, terms_of(self._config)))
+        if reason := difference(*both):
             return JoinAnswered(ticket=ticket, reason=reason)
         if reason := shortfall(ledger.enabled, application.features):
             return JoinAnswered(ticket=ticket, reason=reason)

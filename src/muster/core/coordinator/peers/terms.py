@@ -15,6 +15,7 @@ import msgspec
 from msgspec.structs import astuple
 
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.ledger.ledger import Ledger
 from muster.core.types import Terms
 
 
@@ -36,6 +37,11 @@ def terms_of(config: CoordinatorConfig) -> Terms:
         world=zlib.crc32(world),
         levels=config.levels,
     )
+
+
+def shared_terms(terms: Terms, ledger: Ledger) -> Terms:
+    """Leave out the robot's own world file once the ledger names the site."""
+    return terms if ledger.duty.sites is None else msgspec.structs.replace(terms, world=0)
 
 
 def difference(theirs: Terms, ours: Terms) -> str:

@@ -23,6 +23,7 @@ from muster.core.allocation.mission_profile import kinds_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.sites import is_behind
 from muster.core.coordinator.planning.unknown import UnknownWork, missing_capability
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId
@@ -37,7 +38,8 @@ def file_digests(config: CoordinatorConfig) -> dict[str, int]:
     """The entries that all robots should have alike, such as `skill 'go_to'`, each with a digest
     of its settings."""
     entries = {skill_entry(kind): _digest(skill) for kind, skill in config.skills.items()}
-    for kind, names in (('tool', config.tools), ('dock', config.docks), ('cost', config.costs)):
+    docks = () if config.site_version else config.docks  # the ledger's site is the same for all
+    for kind, names in (('tool', config.tools), ('dock', docks), ('cost', config.costs)):
         entries |= {f'{kind} {name!r}': 0 for name in names}
     return dict(sorted(entries.items()))
 
@@ -77,13 +79,13 @@ class FileCheck:
         self._config = config
         self._ledger = ledger
         self._outbox = outbox
-        self._own = file_digests(config)
+        self._own = config.site_version, file_digests(config)
         self._due = -math.inf
         self._of_peers = self._of_tasks = ''
 
     def tick(self, now: float) -> None:
         """Compare, if it is time. Call it only while the ledger follows a leader."""
-        if now < self._due:
+        if now < self._due or is_behind(self._config, self._ledger):
             return
         open_tasks = len(self._ledger.tasks) - self._ledger.count_ended
         self._due = now + max(PERIOD_S, PER_TASK_S * open_tasks)
@@ -98,9 +100,12 @@ class FileCheck:
 
     def _peer_differences(self) -> list[str]:
         peers: dict[str, list[RobotId]] = {}
+        if self._own[0] != self._config.site_version:
+            self._own = self._config.site_version, file_digests(self._config)
+        own = self._own[1]
         for robot, files in sorted(self._ledger.files.items()):
-            if files != self._own and robot != self._config.me and self._ledger.is_present(robot):
-                for difference in _differences(self._own, files):
+            if files != own and robot != self._config.me and self._ledger.is_present(robot):
+                for difference in _differences(own, files):
                     peers.setdefault(difference, []).append(robot)
         return [f'{difference} {", ".join(robots)}' for difference, robots in peers.items()]
 

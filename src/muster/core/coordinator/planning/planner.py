@@ -63,22 +63,8 @@ class Planner:
     def __init__(
         self, config: CoordinatorConfig, ledger: Ledger, own: OwnCosts | None = None
     ) -> None:
-        self.team = TeamProfile(
-            roadmap=config.roadmap,
-            motion=config.motion,
-            skills=config.skills,
-            auction=config.auction,
-            robots=Roster(config, ledger),
-            docks=config.docks if CHARGE in config.skills else (),
-            can_wait_at=config.can_wait_at,
-            learned=self._learned if config.learning else lambda: STATED,
-            radius_m=body_of(config).radius_m,
-        )
+        self._config = config
         self._corrections = STATED
-        self.team_alone = dataclasses.replace(self.team, can_wait_at=lambda pose: False)
-        """Where nobody leads: then no robot goes anywhere before it is time."""
-        self.docks = self.team.docks
-        """Those that this robot can use at present."""
         self._me = config.me
         self._motion = config.own_motion
         self._ledger = ledger
@@ -90,9 +76,29 @@ class Planner:
         """Of the running task, and what it was worked out from."""
         self._unknown = UnknownWork(config)
         self._declined: set[TaskId] = set()
+        self._checked_with: RobotProfile | None = None
+        self.take_site()
+
+    def take_site(self) -> None:
+        """Plan on the site that the configuration has now."""
+        config = self._config
+        self.team = TeamProfile(
+            roadmap=config.roadmap,
+            motion=config.motion,
+            skills=config.skills,
+            auction=config.auction,
+            robots=Roster(config, self._ledger),
+            docks=config.docks if CHARGE in config.skills else (),
+            can_wait_at=config.can_wait_at,
+            learned=self._learned if config.learning else lambda: STATED,
+            radius_m=body_of(config).radius_m,
+        )
+        self.team_alone = dataclasses.replace(self.team, can_wait_at=lambda pose: False)
+        """Where nobody leads: then no robot goes anywhere before it is time."""
+        self.docks = self.team.docks
+        """Those that this robot can use at present."""
         self._checked: set[tuple[TaskId, int]] = set()
         """Attempts for which the robot has all that its own files ask."""
-        self._checked_with: RobotProfile | None = None
 
     def _learned(self) -> Corrections:
         """The ledger's model; the same object until that changes."""

@@ -26,15 +26,24 @@ class Rerouting:
     """Changes the roadmaps of the configurations, and tells the body."""
 
     def __init__(self, config: CoordinatorConfig, outbox: Outbox) -> None:
-        self._book = config.roadmap.rules.local
-        self.own_config = config
+        self.own_config = dataclasses.replace(config)
         """For the robot's own work. Its roadmap also has the restrictions that refuse this robot,
         whereas that of `config` serves to plan for all."""
-        if self._book.restrictions:
-            self.own_config = dataclasses.replace(config, roadmap=config.roadmap.copy())
         self._config = config
         self._outbox = outbox
-        self._conditions = RouteConditions()
+        self._conditions: RouteConditions | None = RouteConditions()
+        self._take_rules()
+
+    def site_changed(self) -> None:
+        """Go by the site that the configuration has now. Call `follow_rules` next."""
+        self._conditions = None
+        self._take_rules()
+
+    def _take_rules(self) -> None:
+        config = self._config
+        self._book = config.roadmap.rules.local
+        own = config.roadmap.copy() if self._book.restrictions else config.roadmap
+        self.own_config.share_site(config, own)
         self._basis: tuple[object, ...] = ()
         self._areas = self._refusing = frozenset[str]()
         self._areas_hold = (math.inf, -math.inf)

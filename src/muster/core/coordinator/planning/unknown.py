@@ -30,10 +30,13 @@ class UnknownWork:
 
     def __init__(self, config: CoordinatorConfig) -> None:
         self._config = config
+        self._site_version = config.site_version
         self._results: dict[TaskId, tuple[TaskSpec, str]] = {}
 
     def of(self, task: Task) -> str:
         """The first thing that the task needs and the files lack; empty if they have all."""
+        if self._site_version != self._config.site_version:
+            self._site_version, self._results = self._config.site_version, {}
         result = self._results.get(task.id)
         if result is None or result[0] is not task.spec:
             if len(self._results) >= REMEMBERED:

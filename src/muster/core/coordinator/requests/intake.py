@@ -39,10 +39,12 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.missions import from_step, step_spec
 from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
+from muster.core.transfer.messages import file_flaw
 from muster.core.types import (
     CONFIRM,
     MISSION,
     AcknowledgeAlert,
+    ApplySite,
     NoteDelivery,
     Pose2D,
     Request,
@@ -58,6 +60,7 @@ MAX_REQUEST_BYTES = 16 * 1024
 MAX_NOTE_BYTES = 640
 """The size limit for requests whose content every snapshot and every status repeats."""
 MAX_ID_LENGTH = 128
+MAX_WORLD_BYTES = 64_000_000
 SECONDS_AND_JOULES = (
     'duration_s',
     'duration_spread_s',
@@ -90,6 +93,8 @@ def flaw_in_form(request: Request) -> str:
             f'the request is {size} bytes long, but at most {MAX_REQUEST_BYTES} are allowed; '
             'hand large data to the skill by reference'
         )
+    if isinstance(request, ApplySite) and (flaw := file_flaw(request.file, MAX_WORLD_BYTES)):
+        return f'file: {flaw}'
     if isinstance(request, SetTime) and not EARLIEST_DATE <= request.to < LATEST_DATE:
         return f'to: {request.to}, but must be a moment from 2020 to 2199, in seconds since 1970'
     if isinstance(request, AcknowledgeAlert | NoteDelivery) and size > MAX_NOTE_BYTES:
@@ -161,7 +166,7 @@ def _objections(
     yield from _tools(spec, config)
     yield from _amounts(spec)
     yield from objections_to_company(spec, config, ledger)
-    yield from _places(spec, config, robots_at)
+    yield from objections_to_places(spec, config, robots_at)
     yield from objections_of_rules(spec, config, ledger, robots_at)
     yield from _predecessors(spec, ledger)
 
@@ -269,9 +274,10 @@ def _tools(spec: TaskSpec, config: CoordinatorConfig) -> Iterator[str]:
         )
 
 
-def _places(
+def objections_to_places(
     spec: TaskSpec, config: CoordinatorConfig, robots_at: Collection[Pose2D]
 ) -> Iterator[str]:
+    """Say why a task's stops do not fit the site."""
     roadmap = config.roadmap
     poses: list[Pose2D] = []
     for index, stop in enumerate(spec.stops):

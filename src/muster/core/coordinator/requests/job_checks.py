@@ -16,6 +16,7 @@ from muster.core.types import (
     AcknowledgeAlert,
     Amend,
     AnswerHelp,
+    ApplySite,
     Check,
     Confirm,
     Interrupt,
@@ -125,6 +126,5 @@ def needs_controls(request: Request) -> bool:
     """Whether a team without `Feature.CONTROLS` would misread a request."""
     if isinstance(request, SetSchedule):
         return request.schedule.skips_if_open
-    return isinstance(
-        request, AnswerHelp | PauseRobot | SetEvacuation | AcknowledgeAlert | NoteDelivery
-    )
+    of_operators = AnswerHelp, ApplySite, PauseRobot, SetEvacuation, AcknowledgeAlert
+    return isinstance(request, (*of_operators, NoteDelivery))

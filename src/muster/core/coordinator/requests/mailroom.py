@@ -21,7 +21,7 @@ from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.requests.job_checks import needs_controls, needs_missions
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Check, NoteDelivery, Patch, Request, RequestId, RobotId
+from muster.core.types import ApplySite, Check, NoteDelivery, Patch, Request, RequestId, RobotId
 
 CAPACITY = 2048
 FIRST_FORWARD_S = 0.3
@@ -58,6 +58,8 @@ class Mailroom:
         is_known = request.request_id in self._letters or ledger.answer_to(request.request_id)
         if is_known or isinstance(request, Check | NoteDelivery) or flaw_in_form(request):
             return
+        if isinstance(request, ApplySite):
+            return  # the operator repeats it for as long as it serves the file
         if needs_missions(request) and not ledger.all_have(Feature.MISSIONS):
             return  # a leader of an earlier release would misread it; the operator repeats it
         if isinstance(request, Patch) and not ledger.all_have(Feature.PATCHES):

@@ -13,8 +13,10 @@ from itertools import islice
 from msgspec.structs import replace
 
 from muster.core import types
+from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.sites import SiteLibrary, is_behind
 from muster.core.coordinator.requests.amendment import as_amendment, needs_review, patch_flaws
 from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.requests.job_checks import (
@@ -22,6 +24,7 @@ from muster.core.coordinator.requests.job_checks import (
     needs_controls,
     needs_missions,
 )
+from muster.core.coordinator.requests.site_change import NAMING_PLACES, review, with_present_names
 from muster.core.cron_forms import plain_cron
 from muster.core.ledger.commands import (
     AcknowledgeAlert,
@@ -53,10 +56,12 @@ from muster.core.ledger.commands import (
     encode_command,
 )
 from muster.core.ledger.features import Feature
-from muster.core.ledger.receipts import refusal_of_reuse, work_digest
+from muster.core.ledger.receipts import file_digest, refusal_of_reuse, work_digest
 from muster.core.rollout.plans import plan_flaws
+from muster.core.site.rules import lane
 from muster.core.types import (
     Amend,
+    ApplySite,
     Cancel,
     Check,
     Instant,
@@ -111,6 +116,8 @@ class Reception:
     ----------
     reason_to_refuse : why those who would have to do it cannot; empty when they can.
     corrected : gives a request the team's spelling of names.
+    site : the configuration by which requests are judged, and the versions of the site that the
+        robot has ready.
     """
 
     def __init__(
@@ -119,7 +126,9 @@ class Reception:
         outbox: Outbox,
         reason_to_refuse: Callable[[Request, Instant], str],
         corrected: Callable[[Request], Request] = lambda request: request,
+        site: tuple[CoordinatorConfig, SiteLibrary] | None = None,
     ) -> None:
+        self._site = site
         self._corrected = corrected
         self._replica = replica
         self._outbox = outbox
@@ -129,7 +138,8 @@ class Reception:
         self._turn_due = -math.inf
         self._proposed_at: deque[float] = deque(maxlen=STREAM_REQUESTS)
         self._waiting: dict[RequestId, Request] = {}
-        """For `_joining` to be agreed on."""
+        """For `_joining`, or a change of the site, to be agreed on."""
+        self._site_key = ''
         self._joining = ''
         """The newest request that ties tasks to each other, by its key. The next must be judged
         with it: together they may take too many robots, or have tasks wait in a circle."""
@@ -156,22 +166,55 @@ class Reception:
                 self._take_up(self._backlog.pop(request_id), now)
 
     def _take_up(self, request: Request, now: Instant) -> None:
-        request = self._corrected(request)
+        ledger, as_asked = self._replica.ledger, self._corrected(request)
+        request = with_present_names(as_asked, ledger)
         is_early = now.steady < self._replica.raft.elected_at + STARTING_S
         if is_early and self._lacks_feature(request):
             return  # the operator repeats it
-        if isinstance(request, Check):
+        if self._site and is_behind(self._site[0], ledger) and isinstance(request, NAMING_PLACES):
+            return  # likewise
+        if self._must_wait_for_site(request):
+            self._waiting.setdefault(request.request_id, as_asked)
+        elif isinstance(request, Check):
             self._outbox.reply(self._checked(request, now))
         elif (known := self._recall(request.request_id)) is not None:
             answer, work = known
-            if not self._is_repeat(request, work, now):
+            if not any(self._is_repeat(one, work, now) for one in (request, as_asked)):
                 self._refuse_unrecorded(request.request_id, refusal_of_reuse(answer).reason)
             else:
                 self._outbox.reply(replace(answer, request_id=request.request_id))
         elif _ties_tasks(request) and self._replica.is_under_way(self._joining):
             self._waiting.setdefault(request.request_id, request)
+        elif isinstance(request, ApplySite) and self._site and not self._lacks_feature(request):
+            self._consider_site(request, *self._site, now)
         else:
             self._consider(request, now)
+
+    def _must_wait_for_site(self, request: Request) -> bool:
+        """A new site is checked against all earlier requests, and later ones against that site."""
+        if isinstance(request, ApplySite):
+            return not request.is_check and self._replica.count_under_way(REQUEST_KEY) > 0
+        return isinstance(request, NAMING_PLACES) and (
+            self._replica.is_under_way(self._site_key)
+            or any(isinstance(one, ApplySite) for one in self._waiting.values())
+        )
+
+    def _consider_site(
+        self, request: ApplySite, config: CoordinatorConfig, library: SiteLibrary, now: Instant
+    ) -> None:
+        """Until this robot has read the file there is no answer, and the operator asks again."""
+        site, request_id = library.prepared.get(request.file.sha256), request.request_id
+        if site is None:
+            return
+        command: Command | str = review(request, site, config, self._replica.ledger, now.node)
+        if request.is_check:
+            reason = command if isinstance(command, str) else ''
+            self._outbox.reply(Response(request_id, not reason, reason=reason or site.warnings))
+            return
+        if isinstance(command, str):
+            command = RefuseRequest(request_id, command, now.node, _work_of(request, now))
+        self._site_key = REQUEST_KEY + request_id
+        self._replica.propose(self._site_key, command)
 
     def _consider(self, request: Request, now: Instant) -> None:
         key = REQUEST_KEY + request.request_id
@@ -239,6 +282,12 @@ class Reception:
     def _reason(self, request: Request, now: Instant) -> str:
         if missing := self._lacks_feature(request):
             return missing
+        if (
+            isinstance(request, types.SetLane)
+            and not request.is_closed
+            and lane(request.a, request.b) in self._replica.ledger.closed_lanes
+        ):
+            return ''  # even if the world file has lost that lane
         if isinstance(request, Patch):
             ledger = self._replica.ledger
             whole = as_amendment(request, ledger)
@@ -282,6 +331,8 @@ def _ties_tasks(request: Request) -> bool:
 
 def _work_of(request: Request, now: Instant) -> int:
     """The digest that replicas compute: they see the command after its decoding."""
+    if isinstance(request, ApplySite):
+        return file_digest(request.file)
     try:
         return work_digest(decode_command(encode_command(_command_for(request, now))))
     except types.ProtocolError:
@@ -290,8 +341,8 @@ def _work_of(request: Request, now: Instant) -> int:
 
 def _command_for(request: Request, now: Instant) -> Command:
     match request:
-        case Check():
-            raise AssertionError('a check is never recorded')
+        case Check() | ApplySite():
+            raise AssertionError('a check is never recorded, and a site needs a review')
         case Submit(request_id=request_id, spec=spec, times=times):
             return SubmitTask(request_id, spec, now.node, times)
         case Cancel(request_id=request_id, task_id=task_id):

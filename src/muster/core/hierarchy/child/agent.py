@@ -455,7 +455,8 @@ def _ended(task: Task) -> News:
     """What the group above is told of a task that is over here. One that has failed and then found
     no robot any more counts as failed."""
     if task.state is TaskState.DONE:
-        return News(task.id, task.order, Stage.ENDED, Outcome.SUCCEEDED, task.detail)
+        end = Stage.ENDED, Outcome.SUCCEEDED, task.detail
+        return News(task.id, task.order, *end, result=task.result)
     outcome = Outcome.TASK_FAILED if task.failures else Outcome.STOPPED
     return News(
         task.id,
@@ -465,4 +466,5 @@ def _ended(task: Task) -> News:
         task.detail,
         task.failures,
         task.is_impossible,
+        task.result,
     )

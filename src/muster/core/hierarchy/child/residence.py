@@ -30,6 +30,7 @@ from muster.core.coordinator.base.events import (
 )
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import squad_of
+from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.machine import Coordinator
 from muster.core.hierarchy.base.plan import UpperGroup, origin_of, squads_of
@@ -66,7 +67,9 @@ class Residence:
         rng: random.Random,
         now: Instant,
         time: TeamTime,
+        sites: SiteLibrary | None = None,
     ) -> None:
+        self._sites = sites
         self._time = time
         self._config = config
         self._group = group
@@ -167,7 +170,7 @@ class Residence:
         self.squad = squad
         """That of the team file, or the one that has taken the robot in."""
         self.coordinator = Coordinator(
-            config, records, self._rng, now, self._moves_with, self._time
+            config, records, self._rng, now, self._moves_with, self._time, self._sites
         )
         self.coordinator.has_authority = self._has_authority
         self.orphan = Orphan(

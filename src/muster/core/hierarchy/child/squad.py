@@ -65,10 +65,16 @@ class Squad:
         self.replica = coordinator.replica
         self._roster = Roster(coordinator.config, coordinator.ledger)
         self._watch = watch
-        self._planner = Planner(coordinator.config, coordinator.ledger)
+        self._planning = Planner(coordinator.config, coordinator.ledger)
         self._sizes = sizes
         self._parted: tuple[frozenset[RobotId], tuple[RobotId, ...]] = (frozenset(), ())
         """For whom the surplus was worked out, and what it is."""
+
+    @property
+    def _planner(self) -> Planner:
+        if self._planning.team.roadmap is not self._config.roadmap:
+            self._planning.take_site()
+        return self._planning
 
     @property
     def name(self) -> GroupId:

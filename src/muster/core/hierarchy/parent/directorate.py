@@ -21,6 +21,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.events import SearchEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leader.help_notes import help_notes
 from muster.core.coordinator.leader.leader_term import (
@@ -102,7 +103,7 @@ TOLD_AT_THE_TOP = frozenset(
         *('task_resumed', 'schedule_set', 'schedule_removed', 'schedule_missed'),
         *('rollout_started', 'rollout_steered', 'rollout_advanced', 'rollout_rolled_back'),
         *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended'),
-        *('alert_acknowledged', 'schedule_skipped'),
+        *('alert_acknowledged', 'schedule_skipped', 'site_changed'),
         *OF_HELP,
         *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
     }
@@ -110,7 +111,7 @@ TOLD_AT_THE_TOP = frozenset(
 """What concerns operators. That a task is done, its squad has told, unless a person did it."""
 OF_DUTY = (
     *('team_paused', 'team_resumed', 'robot_sent_home', 'robot_called_back', 'duty_followed'),
-    *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended'),
+    *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended', 'site_changed'),
     *OF_HELP,
 )
 """Changes that all units are to hear of."""
@@ -137,8 +138,9 @@ class Directorate(LeaderTerm):
         has_authority: Callable[[float], bool],
         squads: Sequence[CoordinatorConfig],
         time: TeamTime,
+        sites: SiteLibrary | None = None,
     ) -> None:
-        super().__init__(config, replica, outbox, time, is_top=bool(squads))
+        super().__init__(config, replica, outbox, time, bool(squads), sites)
         self._squads = squads
         self._judged_by: tuple[Crews, tuple[CoordinatorConfig, ...]] | None = None
         """Who belongs to the squads, and their configurations with these robots."""
@@ -324,6 +326,12 @@ class Directorate(LeaderTerm):
             elif change.robot:
                 self._stale.add(change.robot)
 
+    def site_changed(self) -> None:
+        super().site_changed()
+        self._judged_by = None
+        self._plan.team = Planner(self._config, self._ledger).team
+        self._dealer.wake()
+
     def _reason_to_refuse(self, request: Request, now: Instant) -> str:
         crews = self.crews()
         if self._judged_by is None or self._judged_by[0] is not crews:
@@ -475,6 +483,7 @@ class Directorate(LeaderTerm):
                 now.node,
                 news.failures,
                 news.is_impossible,
+                news.result,
             )
             if news.outcome is not Outcome.SUCCEEDED:
                 self._dealer.returned(news.task_id, unit, now)

@@ -19,6 +19,7 @@ from muster.core.allocation.messages import Prices
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.views import TeamView
 from muster.core.coordinator.base.wire import (
@@ -31,6 +32,7 @@ from muster.core.coordinator.leader.leader_role import LeaderRole
 from muster.core.coordinator.planning.site_rules import areas_in_the_way
 from muster.core.coordinator.planning.unknown import UnknownWork
 from muster.core.coordinator.status.explanation import Explanation, explain
+from muster.core.coordinator.status.result_copies import ResultCopies
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.parent.directorate import Directorate
 from muster.core.hierarchy.parent.portrait import draw_units
@@ -69,17 +71,23 @@ class Station:
         outbox: Outbox,
         has_authority: Callable[[float], bool],
         time: TeamTime,
+        sites: SiteLibrary | None = None,
     ) -> None:
+        config, *squads = map(dataclasses.replace, (config, *squads))
+        self._squads, self._sites = squads, sites or SiteLibrary()
         self.group = group
         self.revision = 0
-        self._config = config
+        self.config = config
+        """It has the site of this group's ledger."""
         self._outbox = outbox
         self._archives = bool(squads and config.archive_s)
         self._history = HistoryRecorder()
         self._role = LeaderRole(
             config.me,
             outbox,
-            lambda: Directorate(config, group, self.replica, outbox, has_authority, squads, time),
+            lambda: Directorate(
+                config, group, self.replica, outbox, has_authority, squads, time, self._sites
+            ),
         )
         election_min_s = config.raft.election_min_s
         raft = dataclasses.replace(
@@ -100,6 +108,7 @@ class Station:
             is_of_units=True,
             features=config.features,
         )
+        self.result_copies = ResultCopies(config.me, self.ledger)
 
     @property
     def ledger(self) -> Ledger:
@@ -152,9 +161,10 @@ class Station:
         ----------
         slowdown : how many times longer than usual to wait with signs of life.
         """
+        self._follow_site()
         self.replica.raft.slow_down(slowdown)
         self.replica.tick(now.steady)
-        if (self.replica.leader == self._config.me) != (self._role.term is not None):
+        if (self.replica.leader == self.config.me) != (self._role.term is not None):
             self._note_leader(now)
         self._role.forward_due(self.replica.leader, self.replica, now)
         if self._role.term is not None:
@@ -169,7 +179,7 @@ class Station:
         if self.directorate is None:
             return None
         attendance = self.directorate.attendance
-        return draw_units(self._config, self.group, self.replica, attendance, now)
+        return draw_units(self.config, self.group, self.replica, attendance, now)
 
     def explain(self, task_id: TaskId, at: float) -> Explanation | None:
         """Why a task is with the squad that has it, or with none.
@@ -179,22 +189,31 @@ class Station:
         at : [s] node time.
         """
         task = self.ledger.tasks.get(task_id)
-        missing = UnknownWork(self._config).of(task) if task is not None else ''
-        barred = areas_in_the_way(task.spec, self._config, at) if task is not None else ''
+        missing = UnknownWork(self.config).of(task) if task is not None else ''
+        barred = areas_in_the_way(task.spec, self.config, at) if task is not None else ''
         return explain(self.ledger, task_id, at, None, missing, barred)
 
     def _note_leader(self, now: Instant) -> None:
         if self._role.follow(self.replica, now):
             self._outbox.report(
                 'group_leader_elected',
-                subject=self._config.me,
+                subject=self.config.me,
                 detail=f'leads {self.group.name} in term {self.replica.raft.term}',
                 data={'group': self.group.name, 'term': self.replica.raft.term},
             )
 
+    def _follow_site(self) -> None:
+        if self._sites.switch(self.config, self.ledger) is not None:
+            for config in self._squads:
+                self._sites.switch(config, self.ledger)
+            if self.directorate is not None:
+                self.directorate.site_changed()
+
     def _on_applied(self, result: Applied, is_news: bool) -> None:
         self.revision += 1
+        self._follow_site()
         self._role.applied(result, is_news)
+        self.result_copies.applied(result)
         if self._archives:
             index = self.replica.applied_index
             self._outbox.archive(self._history.record(self.ledger, result, index, is_top=True))

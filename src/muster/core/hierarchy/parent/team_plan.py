@@ -84,7 +84,7 @@ class TeamPlan:
         crews: Crews,
         outbox: Outbox,
     ) -> None:
-        self._team = team
+        self.team = team
         self.learned = team.learned
         self._group = group
         self._ledger = replica.ledger
@@ -137,7 +137,7 @@ class TeamPlan:
             for robot, route in enumerate(plan.routes)
             for position, slot in enumerate(route)
         )
-        is_worth_trading = one.before.cost - plan.cost >= self._team.auction.stability_s
+        is_worth_trading = one.before.cost - plan.cost >= self.team.auction.stability_s
         self._squads, self._asked_back, self._valid_until = {}, [], now.steady + VALID_S
         for _, robot, slot in visits:
             task, squad = one.tasks[slot], one.robots[robot].squad
@@ -157,7 +157,7 @@ class TeamPlan:
             task_id: at for task_id, at in self._traded_at.items() if now.steady - at < SETTLES_S
         }
         robots, is_everybody = self._robots(now)
-        if len({one.squad for one in robots}) < 2 or self._team.auction.trade_budget_s <= 0:
+        if len({one.squad for one in robots}) < 2 or self.team.auction.trade_budget_s <= 0:
             return
         tasks: list[Task] = []
         routes: list[range] = []
@@ -184,7 +184,7 @@ class TeamPlan:
         if math.isfinite(before.cost):
             self._number += 1
             self._search = _Search(self._number, robots, tasks, before, holds_until)
-            budget_s, mask = self._team.auction.trade_budget_s, np.array(movable, dtype=np.bool_)
+            budget_s, mask = self.team.auction.trade_budget_s, np.array(movable, dtype=np.bool_)
             budget_s = BATCH_SEARCH_S if holds_until > now.steady else budget_s
             self._outbox.search(Search(self._number, problem, before, mask, budget_s, self._group))
 
@@ -217,7 +217,7 @@ class TeamPlan:
         return [task for task in first if self._has_place(task)]
 
     def _has_place(self, task: Task) -> bool:
-        outline = self._team.outlines.of(task.spec)
+        outline = self.team.outlines.of(task.spec)
         return outline.is_known and outline.entry is not None
 
     def _is_movable(self, task: Task, robot: _Robot) -> bool:
@@ -231,7 +231,7 @@ class TeamPlan:
     def _problem(
         self, robots: Sequence[_Robot], tasks: Sequence[Task], routes: Sequence[range]
     ) -> Problem:
-        team, auction = self._team, self._team.auction
+        team, auction = self.team, self.team.auction
         outlines = [team.outlines.of(task.spec) for task in tasks]
         poses = [one.schedule.free_at for one in robots]
         poses += [pose for one in outlines for pose in (one.entry, one.exit) if pose is not None]
@@ -281,7 +281,7 @@ class TeamPlan:
         for spec in (task.spec for task in tasks):
             key = (kinds_of(spec), spec.capabilities, tuple(spec.quantities.items()))
             if key not in known:
-                skill = skill_of(spec, self._team.skills) or UNKNOWN_SKILL
+                skill = skill_of(spec, self.team.skills) or UNKNOWN_SKILL
                 known[key] = [
                     not shortfall(spec, skill, None, has.capabilities, has.quantities)
                     for _, has, _ in robots

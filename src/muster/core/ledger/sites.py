@@ -1,0 +1,57 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Applies a new version of the site, and carries renamed places over to all that names them."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from muster.core.ledger.commands import SetSite
+from muster.core.ledger.requests import accept, reject
+from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.site.renames import renamed_blocker, renamed_lane, renamed_spec, renamed_stop
+from muster.core.site_versions import SiteHistory, SiteVersion
+from muster.core.types import asked_by
+
+
+def set_site(state: LedgerState, command: SetSite) -> Applied:
+    """Record the next version, if the present one is still that which the leader compared."""
+    if (known := state.answer_to(command.request_id)) is not None:
+        return Applied(response=known)
+    history = state.duty.sites or SiteHistory((SiteVersion(1, command.replaces),))
+    number = history.current.number
+    if command.base != number:
+        return reject(state, command.request_id, changed_meanwhile(command.base, number))
+    version = SiteVersion(number + 1, command.file, asked_by(command.request_id), command.at)
+    state.change_duty(sites=history.extended(version, command.renames, command.in_use))
+    carry_renames_over(state)
+    data = {'version': version.number, 'sha256': command.file.sha256, 'renames': command.renames}
+    change = Change('site_changed', detail=f'version {version.number}', data=data)
+    return accept(state, command.request_id, '', change)
+
+
+def changed_meanwhile(base: int, number: int) -> str:
+    """Say why a change that was made for another version is refused."""
+    return (
+        f'the change was made for version {base} of the site, but the team has version {number}; '
+        'get that with `muster site get`, and make the change again'
+    )
+
+
+def carry_renames_over(state: LedgerState) -> None:
+    """Replace former names of places in open tasks, schedules, closed lanes and blockers."""
+    names = state.duty.sites.former_names if state.duty.sites is not None else {}
+    if not names:
+        return
+    for task in state.open_tasks():
+        spec, cargo = renamed_spec(task.spec, names), task.cargo
+        amended = task.amended and renamed_spec(task.amended, names)
+        if spec is not task.spec or amended is not task.amended:
+            cargo = cargo and replace(cargo, source=renamed_stop(cargo.source, names))
+            state.move(task, task.state, spec=spec, amended=amended, cargo=cargo)
+    for name, entry in state.schedules.items():
+        schedule = replace(entry.schedule, spec=renamed_spec(entry.schedule.spec, names))
+        state.schedules[name] = replace(entry, schedule=schedule)
+    state.closed_lanes = frozenset(renamed_lane(ends, names) for ends in state.closed_lanes)
+    state.blockers = tuple(renamed_blocker(one, names) for one in state.blockers)

@@ -1,0 +1,81 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What a skill has found out, and how that gets from the body to the coordinator."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import deque
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from muster.core.transfer.messages import describe_bytes
+from muster.core.types import TaskId, TaskResult
+
+MOST_VALUE_BYTES, MOST_FILES, MOST_FILE_BYTES = 2048, 8, 16_000_000
+"""The limits of one step: its values as JSON, the number of its files, and their size in all."""
+FILE_NAME = re.compile(r'[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}')
+
+
+@dataclass(frozen=True)
+class Result:
+    """The result of a skill, given with its last step as `SkillStep.result`."""
+
+    values: Mapping[str, Any] = field(default_factory=dict)
+    """Anything that JSON can hold, by name. The ledger records them."""
+    files: Mapping[str, bytes] = field(default_factory=dict)
+    """Contents by file name, such as `picture.jpg`. The ledger records only their hashes."""
+
+
+def result_flaw(result: object) -> str:
+    """Say why a result cannot be recorded; empty if it can."""
+    if not isinstance(result, Result) or not all(
+        isinstance(one, Mapping) and all(isinstance(name, str) for name in one)
+        for one in (result.values, result.files)
+    ):
+        return 'a result that is no Result of values and files by name'
+    try:
+        text = json.dumps(dict(result.values), allow_nan=False, ensure_ascii=False)
+        size = len(text.encode())
+        json.loads(text, parse_int=_small_integer)
+    except (TypeError, ValueError, RecursionError) as error:
+        return f'values that JSON cannot hold: {error}'
+    if size > MOST_VALUE_BYTES:
+        return f'values of {size:,} bytes, but {MOST_VALUE_BYTES:,} is the most: use a file'
+    for name, data in result.files.items():
+        if not FILE_NAME.fullmatch(name):
+            return f'the file name {name[:80]!r}: use up to 64 letters, digits, ".", "_" and "-"'
+        if not (isinstance(data, bytes) and data):
+            return f'the file {name} without content: give its bytes'
+    if len(result.files) > MOST_FILES or sum(map(len, result.files.values())) > MOST_FILE_BYTES:
+        return f'more than {MOST_FILES} files, or more than {MOST_FILE_BYTES:,} bytes of them'
+    return ''
+
+
+def _small_integer(text: str) -> int:
+    if not -(2**63) <= int(text) < 2**63:
+        raise ValueError(f'{text[:40]} needs more than 64 bits')
+    return int(text)
+
+
+class ResultBox:
+    """The skill server's thread puts results in. Other threads take their parts out."""
+
+    def __init__(self) -> None:
+        self.files: deque[tuple[str, bytes]] = deque(maxlen=8 * MOST_FILES)
+        """Names and contents, until the driver has stored them."""
+        self._newest: dict[tuple[TaskId, int], TaskResult] = {}
+
+    def put(self, task_id: TaskId, attempt: int, result: Result) -> None:
+        """Take a result that has no flaw, before its attempt is reported to have ended."""
+        files = tuple(describe_bytes(name, data)[0] for name, data in result.files.items())
+        values = json.loads(json.dumps(dict(result.values)))
+        self.files += result.files.items()
+        self._newest = {(task_id, attempt): TaskResult(values, files)}
+
+    def take(self, task_id: TaskId, attempt: int) -> TaskResult | None:
+        """Return the result with which an attempt or its step has just ended, once."""
+        return self._newest.pop((task_id, attempt), None)

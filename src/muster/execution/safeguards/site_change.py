@@ -1,0 +1,69 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Decides whether an attempt can go on after the site has changed.
+
+A skill keeps the world with which it was built. It goes on until its path comes near something
+that has changed. The attempt then stops without using a retry, and the task is awarded again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from itertools import groupby
+
+from msgspec.structs import replace
+
+from muster.core.floor import geometry
+from muster.core.site.renames import renamed_blocker, renamed_lane
+from muster.core.site.rules import RouteConditions
+from muster.core.types import Pose2D, TaskSpec
+from muster.runtime.files.world_file import World
+from muster.runtime.world_difference import changed_floor, has_moved
+
+CHANGED = 'the site has changed on its route'
+NEAR_M = 0.5
+"""[m] from a change within which a path is affected: a body's radius and a margin."""
+
+
+class OutdatedAttempt:
+    """Watches one attempt that began in the `old` world."""
+
+    def __init__(
+        self, spec: TaskSpec, old: World, new: World, former_names: Mapping[str, str]
+    ) -> None:
+        renames = {name: former_names[name] for name in old.places if name in former_names}
+        self._old = old
+        self._old_names = {name: was for was, name in renames.items()}
+        self._outlines = changed_floor(old, new, renames)
+        places = (stop.place for stop in spec.stops if stop.place in old.places)
+        self._has_moved_stop = any(has_moved(one, old, new, renames) for one in places)
+        self._checked: Sequence[Pose2D] | None = None
+
+    def in_old_names(self, conditions: RouteConditions) -> RouteConditions:
+        """Return closed and blocked lanes by the names that the skill knows."""
+        names = self._old_names
+        if not names:
+            return conditions
+        return replace(
+            conditions,
+            closed=frozenset(renamed_lane(ends, names) for ends in conditions.closed),
+            blockers=tuple(renamed_blocker(one, names) for one in conditions.blockers),
+        )
+
+    def is_affected(self, here: Pose2D, path: Sequence[Pose2D]) -> bool:
+        """Whether the attempt must stop, given the path that its skill reports."""
+        if self._has_moved_stop:
+            return True
+        if not path or path == self._checked:
+            return False
+        self._checked = path
+        for level, poses in groupby((here, *path), lambda at: self._old.level_of(at.level)):
+            legs = geometry.segments([complex(at.x, at.y) for at in poses])
+            for outline in self._outlines:
+                sides = geometry.segments(outline.line) if outline.level == level else []
+                if not outline.line or any(
+                    geometry.is_near(*leg, *side, NEAR_M) for leg in legs for side in sides
+                ):
+                    return True
+        return False
