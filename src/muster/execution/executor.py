@@ -317,7 +317,7 @@ class SkillExecutor:
             top_speed=min(view.top_speed, self._max_speed),
         )
         step = self._access.lead_out(self._step_attempt(execution, view, now), view)
-        step = self._rules.judge(step, execution.spec, here, execution.task_id)
+        step = self._rules.judge(step, execution, here)
         if is_paused and (step.path or step.command != STANDING):
             why = LACKS_SITE if self._authority.lacks_site else PAUSED
             step = replace(step, command=STANDING, path=(), stops=(), activity=why)

@@ -37,6 +37,27 @@ OPTIONS = (
         metavar='ID',
         help='LIF: the vehicle type whose nodes and edges are read.  [default: all]',
     ),
+    click.option(
+        '--restrict-types',
+        is_flag=True,
+        help='LIF: a lane admits only robots with a capability named after its vehicle types.',
+    ),
+    click.option(
+        '--keepout-mask',
+        type=click.Path(dir_okay=False, path_type=Path),
+        help="Nav2 map or route graph: the map YAML of a keepout filter's mask.",
+    ),
+    click.option(
+        '--speed-mask',
+        type=click.Path(dir_okay=False, path_type=Path),
+        help="Nav2 map or route graph: the map YAML of a speed filter's mask.",
+    ),
+    click.option(
+        '--speed-filter',
+        type=(int, float, float),
+        metavar='TYPE BASE MULTIPLIER',
+        help='The parameters of that filter, such as 1 100 -1. Type 1 is percent, 2 is m/s.',
+    ),
 )
 
 

@@ -17,7 +17,10 @@ from click.core import ParameterSource
 from muster.cli.arguments.import_options import import_options
 from muster.cli.terminal.output import echo
 
-IMPORT_OPTIONS = ('graph', 'keep_offset', 'map_file', 'vehicle_type')
+IMPORT_OPTIONS = (
+    *('graph', 'keep_offset', 'map_file', 'vehicle_type', 'restrict_types'),
+    *('keepout_mask', 'speed_mask', 'speed_filter'),
+)
 OPTIONS = (
     click.option(
         '--site',

@@ -19,7 +19,8 @@ from muster.core.floor.config import FloorConfig
 from muster.core.site.local_rules import InForce, Rule, in_words
 from muster.core.site.regions import TOLERANCE_M, Region
 from muster.core.site.rules import RouteConditions
-from muster.core.types import Outcome, Pose2D, TaskId, TaskSpec, separation
+from muster.core.types import Outcome, Pose2D, TaskId, separation
+from muster.execution.execution import Execution
 from muster.execution.held_floor import SHARES, stopping_point
 from muster.execution.skills import SkillStep, Trouble, Twist2D
 from muster.execution.speed_limit import no_faster_than
@@ -106,12 +107,12 @@ class RuleKeeper:
         assert rule is not None
         return replace(step, command=Twist2D(wz=wish.wz), activity=f'waiting before {rule.words}')
 
-    def judge(self, step: SkillStep, spec: TaskSpec, here: Pose2D, task: TaskId) -> SkillStep:
+    def judge(self, step: SkillStep, execution: Execution, here: Pose2D) -> SkillStep:
         """End an attempt that the rules leave no way for. It uses no retry, so its task waits."""
         if self._roadmap is None or not self._rules:
             return step
         has_failed = step.outcome is Outcome.TASK_FAILED and step.trouble in OF_THE_WAY
-        stops = [at for at in map(self._roadmap.pose_of, spec.stops) if at is not None]
+        stops = [at for at in map(self._roadmap.pose_of, execution.spec.stops) if at is not None]
         if step.outcome is None and not step.path:
             here = self._roadmap.on_level(here)
             stops = [at for at in stops if self._leaving and separation(at, here) < AT_STOP_M]
@@ -121,12 +122,15 @@ class RuleKeeper:
             return step
         if not stops:
             return step
-        self._roadmap.set_conditions(self.for_skill(task))
+        self._roadmap.set_conditions(self.for_skill(execution.task_id))
         rules = self._roadmap.rules_against((here, *stops))
         if not rules:
             return step
         detail = f'its way is barred by {in_words(rules)}'
-        return SkillStep(outcome=Outcome.STOPPED, progress=step.progress, detail=detail)
+        if has_failed:
+            return replace(step, outcome=Outcome.STOPPED, detail=detail, trouble=Trouble.NONE)
+        execution.stop_reason = execution.stop_reason or detail
+        return step
 
     def _near(
         self, line: Sequence[complex], more_m: float = 0.0
