@@ -304,6 +304,15 @@ def test_nobody_can_drive_a_robot_into_a_teammate():
     assert team.pose('r1').x < team.pose('r2').x
 
 
+@pytest.mark.parametrize(('bounds', 'edge'), [((-4, -9, 34, 3), 2.65), ((-4, -9, 34, 9), 3.0)])
+def test_a_driven_robot_stops_before_a_wall_and_where_the_roadmap_ends(bounds, edge):
+    team = driven(world=World.model_validate(dict(hall()) | {'bounds': bounds}))
+    team.drive('r1', Twist2D(0.0, 0.2), 8.0)
+    assert edge - 0.5 < team.pose('r1').y < edge
+    team.drive('r1', Twist2D(0.0, -0.4), 4.0)
+    assert team.pose('r1').y < 2.0
+
+
 def test_a_driven_robot_has_an_automatic_door_open():
     door = {'name': 'gate', 'posts': [(1.0, 0.8), (3.0, 0.8)], 'automatic': True}
     team = driven(world=World.model_validate(dict(hall()) | {'doors': [door]}))
@@ -407,6 +416,6 @@ def check_generated_site(seed, robots):
 
 @pytest.mark.slow
 def test_no_invariant_breaks_when_people_answer_and_drive_among_faults(breadth):
-    seeds = range(breadth(2, soak=200))
+    seeds = range(breadth(3, soak=200))
     seen = sum((check_generated_site(one, (3, 4, 5, 9)[one % 4]) for one in seeds), Counter())
     assert all(seen[one] for one in ('requests', 'commands', 'crashes', 'falls')), seen

@@ -8,17 +8,26 @@ import math
 import pytest
 
 from muster.core.coordinator.base.config import DRIVE
+from muster.core.floor.config import FloorConfig
 from muster.core.types import ConfigurationError, Pose2D, TaskSpec
 from muster.execution.safeguards.dead_man import HOLD_S, TURN_RATE, DeadMan
+from muster.execution.safeguards.drive_bounds import DriveBounds
 from muster.execution.skills import BodyView, Twist2D
+from muster.runtime.files.world_file import World
 
 AHEAD, STANDING = Twist2D(0.2), Twist2D()
+WORLD = World.model_validate(
+    {'name': 'hall', 'bounds': (-9, -9, 9, 9), 'places': {'a': {'x': 0, 'y': 0}}}
+)
 
 
 @pytest.fixture
 def control():
     """It has issued the ticket `a` at 10 s."""
-    made = DeadMan(TaskSpec(kind=DRIVE, parameters='{"by": "ann", "speed": 0.4}'))
+    made = DeadMan(
+        TaskSpec(kind=DRIVE, parameters='{"by": "ann", "speed": 0.4}'),
+        DriveBounds(WORLD, FloorConfig()),
+    )
     assert not made.command(AHEAD, '', 'a', 10.0)
     return made
 
@@ -56,4 +65,4 @@ def test_speed_and_turn_rate_are_limited(control):
 
 def test_a_goal_without_terms_is_refused():
     with pytest.raises(ConfigurationError):
-        DeadMan(TaskSpec(kind=DRIVE))
+        DeadMan(TaskSpec(kind=DRIVE), DriveBounds(WORLD, FloorConfig()))

@@ -53,6 +53,7 @@ from muster.execution.floor_guard import FloorGuard
 from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.dead_man import DeadMan, path_for_doors
+from muster.execution.safeguards.drive_bounds import DriveBounds
 from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
@@ -228,7 +229,8 @@ class SkillExecutor:
         if self._site is not None:  # the site may have changed since the attempt was sent
             spec = renamed_spec(spec, self._site.former_names)
         self._begun_with, self._outdated = (spec, self.world), None
-        self.dead_man = DeadMan(spec) if spec.kind == DRIVE else None
+        is_driven = spec.kind == DRIVE
+        self.dead_man = DeadMan(spec, DriveBounds(self.world, self._body)) if is_driven else None
         skill = self.dead_man or self._skill_for(spec)
         self.execution = Execution(
             task_id, attempt, spec, skill, self._authority, limits, self._places

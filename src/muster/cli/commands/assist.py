@@ -102,7 +102,7 @@ def drive(
 
     The robot keeps to its speed limits and to the floor that it holds. It stops within half a
     second if this command is interrupted or loses its connection. Watch the robot: without range
-    sensors it does not stop before walls or people.
+    sensors it does not stop before people, or anything else that the map lacks.
     """
     from muster.client import Client
 

@@ -52,6 +52,8 @@ class Watch:
         self._since = now
         self._others_until = others_until
         self._sightings: dict[RobotId, Sighting] = {}
+        self.asking: dict[RobotId, HelpRequest] = {}
+        """The requests for help in the newest heartbeats."""
 
     def heard(self, robot: RobotId, incarnation: int, beat: Heartbeat, now: float) -> bool:
         """Take a heartbeat; returns False for one that is doubled or late: it is no sign of life,
@@ -59,6 +61,10 @@ class Watch:
         last = self._sightings.get(robot)
         if last and (incarnation, beat.sent_at) <= (last.incarnation, last.sent_at):
             return False
+        if beat.report.help is not None and beat.report.help.robot == robot:
+            self.asking[robot] = beat.report.help
+        elif robot in self.asking:
+            del self.asking[robot]
         self._sightings[robot] = Sighting(
             now,
             incarnation,
@@ -91,11 +97,6 @@ class Watch:
             for one in seen.report.models
             if one.robot == robot and self.is_alive(robot, now)
         )
-
-    def help_requests(self) -> list[HelpRequest]:
-        """The requests for help in the newest heartbeats."""
-        asked = ((robot, seen.report.help) for robot, seen in self._sightings.items())
-        return [one for robot, one in asked if one is not None and one.robot == robot]
 
     def silence(self, robot: RobotId, now: float) -> float:
         """[s] since the robot was heard, or since the watch began."""

@@ -10,7 +10,6 @@ held up on its way, or is sent again, moves nothing.
 
 from __future__ import annotations
 
-import cmath
 import math
 from typing import Annotated
 
@@ -18,6 +17,7 @@ import msgspec
 
 from muster.core.types import UNREADABLE, ConfigurationError, Pose2D, TaskSpec
 from muster.execution.pilot import STANDING
+from muster.execution.safeguards.drive_bounds import DriveBounds, ahead
 from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.execution.speed_limit import no_faster_than
 
@@ -39,13 +39,14 @@ class _Terms(msgspec.Struct):
 class DeadMan:
     """The skill that a person is. The executor limits its commands like those of any other."""
 
-    def __init__(self, spec: TaskSpec) -> None:
+    def __init__(self, spec: TaskSpec, bounds: DriveBounds) -> None:
         try:
             terms = msgspec.json.decode(spec.parameters, type=_Terms)
         except UNREADABLE as error:
             raise ConfigurationError(f'the terms of driving cannot be read: {error}') from error
         self.person = terms.by
         self._speed = terms.speed
+        self._bounds = bounds
         self._ticket = ('', -math.inf)
         self._wish = STANDING
         self._until = -math.inf
@@ -76,12 +77,10 @@ class DeadMan:
         wish = self._wish
         command = Twist2D(wish.vx, wish.vy, min(max(wish.wz, -TURN_RATE), TURN_RATE))
         step = SkillStep(command=command, activity=activity, wake_s=self._left_s)
-        return no_faster_than(step, min(self._speed, body.top_speed))
+        step = no_faster_than(step, min(self._speed, body.top_speed))
+        return self._bounds.limit(step, body.pose)
 
 
 def path_for_doors(here: Pose2D, command: Twist2D) -> tuple[Pose2D, ...]:
     """Where a command leads. It is no path of the step, or the body would be led along it."""
-    if not (command.vx or command.vy):
-        return ()
-    ahead = cmath.rect(DOORS_M, here.yaw + math.atan2(command.vy, command.vx))
-    return (Pose2D(here.x + ahead.real, here.y + ahead.imag, 0.0, here.level),)
+    return (ahead(here, command, DOORS_M),) if command.vx or command.vy else ()

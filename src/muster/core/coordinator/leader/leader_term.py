@@ -206,8 +206,8 @@ class LeaderTerm(abc.ABC):
             standing = set(self._heard_robots(now)) - fallen.keys()
             for key, command in self._rescue.due(fallen, standing, now):
                 self._replica.propose(key, command)
-        for note in self.help_notes(now) if self._ledger.all_have(Feature.CONTROLS) else ():
-            if is_help_news(self._ledger, note):
+        for note in self.help_notes(now):
+            if self._ledger.all_have(Feature.CONTROLS) and is_help_news(self._ledger, note):
                 self._replica.propose(f'help {note.request.robot}', replace(note, at=now.node))
         blockers = self.blockers(now)
         if blockers != self._ledger.blockers and self._ledger.all_have(Feature.BLOCKERS):

@@ -259,7 +259,9 @@ class Leadership(LeaderTerm):
         return self.watch.model_reports(now.steady)
 
     def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
-        return help_notes(self._ledger, self.watch.help_requests(), self._is_top, now.node)
+        if not (self.watch.asking or self._ledger.duty.help):
+            return ()
+        return help_notes(self._ledger, self.watch.asking.values(), self._is_top, now.node)
 
     def _heard_robots(self, now: Instant) -> list[RobotId]:
         return [robot for robot in self._roster if self.watch.is_alive(robot, now.steady)]

@@ -132,7 +132,7 @@ class Squad:
 
     def help_notes(self, now: Instant) -> tuple[NoteHelp, ...]:
         """The requests for help that its robots make, and those that are over."""
-        return help_notes(self.replica.ledger, self._watch.help_requests(), False, now.node)
+        return help_notes(self.replica.ledger, self._watch.asking.values(), False, now.node)
 
     def mean_update(self, now: Instant) -> Update | None:
         """The average of what the robots beneath have learned."""
