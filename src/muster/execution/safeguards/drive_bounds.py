@@ -19,6 +19,7 @@ from muster.execution.skills import SkillStep, Twist2D
 from muster.execution.speed_limit import no_faster_than
 from muster.runtime.files.floor import BODY_M, floor_of
 from muster.runtime.files.world_file import World
+from muster.runtime.routes import roadmap_of
 
 SPARE_M = 0.2
 """[m] beyond its stopping distance that a body must still be on the roadmap."""
@@ -31,7 +32,7 @@ class DriveBounds:
 
     def __init__(self, world: World, body: FloorConfig) -> None:
         self._world = world
-        self._roadmap = world.roadmap()
+        self._roadmap = roadmap_of(world)
         self._body = body
         self._was_on_roadmap = False
 
