@@ -167,7 +167,9 @@ class SkillExecutor:
             self._take_world(world)
             self._rules.take_world(world)
             self._next_building = switch.site.config
-            if self.execution is not None and self.dead_man is None:
+            if self.dead_man is not None:
+                self.dead_man.bounds = DriveBounds(world, self._body)
+            elif self.execution is not None:
                 self._outdated = OutdatedAttempt(*self._begun_with, world, switch.former_names)
                 self.execution.rename_places(switch.former_names)
         if (config := self._next_building) is not None and not self._access.is_riding:

@@ -46,7 +46,7 @@ class DeadMan:
             raise ConfigurationError(f'the terms of driving cannot be read: {error}') from error
         self.person = terms.by
         self._speed = terms.speed
-        self._bounds = bounds
+        self.bounds = bounds
         self._ticket = ('', -math.inf)
         self._wish = STANDING
         self._until = -math.inf
@@ -78,7 +78,7 @@ class DeadMan:
         command = Twist2D(wish.vx, wish.vy, min(max(wish.wz, -TURN_RATE), TURN_RATE))
         step = SkillStep(command=command, activity=activity, wake_s=self._left_s)
         step = no_faster_than(step, min(self._speed, body.top_speed))
-        return self._bounds.limit(step, body.pose)
+        return self.bounds.limit(step, body.pose)
 
 
 def path_for_doors(here: Pose2D, command: Twist2D) -> tuple[Pose2D, ...]:
