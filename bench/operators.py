@@ -34,6 +34,7 @@ from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.simulation.floors.site_changes import run_site_changes
 from muster.sites.derivation import derive_roadmap
 from muster_sim.worlds.warehouse import warehouse
 
@@ -45,9 +46,12 @@ CHROMIUM = shutil.which('chromium')
 ETA_S, QUICK_ETA_S = 420.0, 90.0
 """[s] of virtual time."""
 EVACUATIONS, WEBHOOK_KILLS, LINK_CUTS = 10, 20, 20
+SITE_CHANGES, SITE_SEED, SITE_ROBOTS = 20, 0, 6
 AIMS = {
     'evacuation_start_s': 1.0,
     'teleop_stop_s': 0.5,
+    'site_change_lost_tasks': 0.0,
+    'site_change_violations': 0.0,
     'webhooks_lost': 0.0,
     'eta_error': 0.15,
     'page_ms_per_frame': 16.0,
@@ -84,6 +88,7 @@ def main() -> None:
     if not chosen.quick:
         report.figures |= control_figures(EVACUATIONS, WEBHOOK_KILLS)
         report.figures |= teleoperation_figures(LINK_CUTS)
+    report.figures |= site_change_figures(2 if chosen.quick else SITE_CHANGES)
     report.figures |= recording_figures(seconds)
     report.figures |= eta_figures(QUICK_ETA_S if chosen.quick else ETA_S)
     for name, tasks in (('', 0), ('_500_tasks', 500), ('_5000_tasks', 5000)):
@@ -98,6 +103,8 @@ def main() -> None:
         'A stop ends when the last of three simulated robots is sent zero velocity. '
         '`teleop_stop_s` is the longest of 20 times from the last command of a driver over HTTP '
         'to a zero velocity. '
+        '`site_change_*` is one run in virtual time: six robots on a generated site, 20 changes '
+        'and kills; a contact is a violation. '
         '`eta_error` is the median error of the end expected at the start of a task, as a share '
         'of its duration, for 16 robots with 32 open tasks in virtual time. '
         'Recording takes that share of one core. `status_bytes_s` is what a leader of 50 robots '
@@ -105,6 +112,19 @@ def main() -> None:
         '5,000 tasks behind it.'
     )
     publish(report, chosen.json)
+
+
+def site_change_figures(changes: int) -> dict[str, float]:
+    """What a team loses while its site changes and its robots are killed."""
+    run = run_site_changes(SITE_SEED, SITE_ROBOTS, changes)
+    return {
+        'site_change_lost_tasks': run.lost_tasks,
+        'site_change_violations': float(bool(run.violation)),
+        'site_change_failed_attempts': run.failed_attempts,
+        'site_change_changes': run.changes,
+        'site_change_tasks': run.tasks,
+        'site_change_kills': run.counts['crashes'],
+    }
 
 
 def measured(seconds: float, robots: int, tasks: int) -> dict[str, float]:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections import Counter
 from contextlib import suppress
 from pathlib import Path
@@ -29,7 +30,7 @@ SAMPLES = {
     'docs/api.md': 1,  # tests/api/test_real_team.py
     'docs/architecture.md': 1,
     'docs/deploying.md': 1,  # test_own_robot.py
-    'docs/extending.md': 5,  # the last two: test_own_cost.py
+    'docs/extending.md': 6,  # the last two: test_own_cost.py
     'docs/inference.md': 2,
     'docs/policies.md': 1,
     'docs/rollouts.md': 1,
@@ -94,6 +95,14 @@ def test_a_skill_asks_for_help() -> None:
     skill = run(DOCS / 'extending.md', 2)['Weigh']()
     step = skill.step(BodyView(0.0, Pose2D(0.0, 0.0), Twist2D(), 1.0, is_fallen=False))
     assert step.trouble is Trouble.NEEDS_HELP
+
+
+def test_a_skill_gives_a_result() -> None:
+    skill = run(DOCS / 'extending.md', 3)['Photograph']()
+    blind = BodyView(0.0, Pose2D(0.0, 0.0), Twist2D(), 0.5, is_fallen=False)
+    assert skill.step(blind).takes_picture
+    result = skill.step(dataclasses.replace(blind, picture=b'jpeg')).result
+    assert (result.values, result.files) == ({'battery': 0.5}, {'view.jpg': b'jpeg'})
 
 
 @pytest.mark.parametrize('page', ['inference.md', 'rollouts.md'])

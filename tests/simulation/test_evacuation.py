@@ -26,7 +26,7 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.simulation.faults import Crash
-from muster.simulation.floors.run import _team, draw_case
+from muster.simulation.floors.run import draw_case, given_team
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import REAL_SKILLS
 
@@ -139,7 +139,7 @@ def check_generated_site(seed):
     }
     world = World.model_validate(dict(world) | {'places': world.places | marked})
     case = replace(case, site=replace(case.site, world=world))
-    run = GivenTeamRun(_team(case), seed, 1200.0, case.faults)
+    run = GivenTeamRun(given_team(case), seed, 1200.0, case.faults)
     for at, submit in case.tasks:
         ask(run, at, submit)
     ask(run, rng.uniform(10.0, 60.0), SetEvacuation('alarm', True))

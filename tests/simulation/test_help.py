@@ -38,7 +38,7 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 from muster.simulation.faults import BodyFault, Crash, Partition
-from muster.simulation.floors.run import _team, draw_case
+from muster.simulation.floors.run import draw_case, given_team
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import REAL_SKILLS
 from muster.skills.pick_drop import Drop, Pick
@@ -373,7 +373,7 @@ def test_a_request_ends_with_its_attempt(squads, cause):
 def check_generated_site(seed, robots):
     """Among the nemesis's faults, skills ask, and two people answer and drive at random."""
     case, rng = draw_case(seed, robots, 120.0, False), random.Random(seed)
-    given = _team(case)
+    given = given_team(case)
     rules = HelpRules(when=('stuck', 'fallen', 'out_of_retries'))
     configs = {name: replace(one, help=rules) for name, one in given.configs.items()}
 

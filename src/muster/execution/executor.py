@@ -26,7 +26,7 @@ from msgspec import structs
 from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
 from muster.core.coordinator.base.effects import ClearZone, SwitchSite
 from muster.core.coordinator.base.events import Whereabouts
-from muster.core.coordinator.base.sites import LACKS_SITE
+from muster.core.coordinator.base.sites import CHANGED, LACKS_SITE
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.messages import FloorRequest
 from muster.core.site.obstacles import ObstacleMemory
@@ -58,7 +58,7 @@ from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
-from muster.execution.safeguards.site_change import CHANGED, OutdatedAttempt
+from muster.execution.safeguards.site_change import OutdatedAttempt
 from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.runtime.files.world_file import World

@@ -58,6 +58,16 @@ def test_a_newcomer_knows_the_time_and_energy_of_its_kind():
     assert team.model.errors[-1].learned < 0.05 < 0.3 < team.model.errors[-1].stated
 
 
+def test_a_long_wait_in_a_short_walk_does_not_make_the_team_slow():
+    team = Federation(['g1'] * 3)
+    step = Job('go_to', (HERE, Pose2D(1.6, 1.0)), (1.1,), walking_w=350.0)
+    for seconds in (11.0, 2.0, 2.0):
+        team.learners[0].add(Record(step, seconds, 300 * seconds))
+        team.rounds()
+    far = Job('go_to', (HERE, THERE), (55.0,))
+    assert all(one.seconds(far) < 2 * 55 for one in (*team.learners, team.newcomer('g1')))
+
+
 def test_a_slow_floor_and_a_load_are_told_from_the_robot():
     rng, team = random.Random(1), Federation(['g1'] * 3)
     cases = [(2.0, HERE, 0.0), (3.0, THERE, 0.0), (2.0, HERE, 1.0)]

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import cmath
 import math
 import random
 
@@ -120,3 +121,15 @@ def test_a_pose_is_in_the_zone_whose_floor_it_is_on_for_any_lane(seed):
     expected = zones.at_points(points, '', 0.0)
     assert 'narrow' in expected
     assert [zones.at(Pose2D(x, y)) for x, y in points.tolist()] == expected
+
+
+@pytest.mark.parametrize('degrees', [40, 45, 50, 60, 75, 90])
+def test_other_lanes_of_a_junction_pass_a_zone_at_a_distance(degrees):
+    aside = cmath.rect(3.0, math.radians(degrees))
+    places = {'a': Pose2D(0, 0), 'b': Pose2D(5, 0), 'c': Pose2D(9, 0)}
+    places['spur'] = Pose2D(aside.real, aside.imag)
+    zones = Zones(places, [('a', 'b'), ('b', 'c'), ('a', 'spur')], {'z': Narrows((('a', 'b'),))})
+    for step in range(31):
+        at = step / 30 * aside - 0.25j * aside / abs(aside)  # a body strays towards the zone
+        assert zones.at(Pose2D(at.real, at.imag)) == ''
+    assert zones.at(Pose2D(1.5, 0)) == zones.at(Pose2D(4.2, 0)) == 'z'

@@ -25,6 +25,9 @@ MIN_S = 0.5
 """[s] below which a duration is mostly the delay of messages."""
 MAX_RATIO = 50.0
 """A duration further than this from the stated one is a fault of the clock."""
+SHOWS_S = 5.0
+"""[s] of stated walking that it takes to learn that walks last one more time as long. Otherwise a
+wait in one short walk could make a team plan so slowly that no battery lasts for any task."""
 MIN_GAIN = 0.002
 """In mean relative error; for less a robot does not vote."""
 _OWN = (model.WALK, model.WALK_POWER, model.SPREAD, model.POWER_SPREAD)
@@ -183,6 +186,10 @@ class Learner:
     ) -> dict[str, Parameter]:
         kind, records = self.kind, self._records
         found, spread = fit([time for _, time in records], team, fixed, team_sd=team_sd)
+        if (walk := key(kind, model.WALK)) in found:
+            walked_s = sum(sum(one.job.legs_s) for one, _ in records)
+            most = max(math.log1p(walked_s / SHOWS_S), team.get(walk, 0.0))
+            found[walk] = Parameter(min(found[walk].value, most), found[walk].weight)
         times = values_of(found)
         samples = [*filter(None, (one.energy_sample(kind, time, times) for one, time in records))]
         powers, power_spread = fit(samples, team, fixed, team_sd=team_sd)

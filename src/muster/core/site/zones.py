@@ -14,7 +14,6 @@ Each lift is a zone: its cabin, and the floor before its doors, on every level t
 
 from __future__ import annotations
 
-import cmath
 import itertools
 import math
 from collections.abc import Iterable, Mapping, Sequence
@@ -287,7 +286,8 @@ def _mouth(end: Pose2D, far: Pose2D, others: Iterable[Pose2D], half: float) -> f
     along = complex(far.x - end.x, far.y - end.y)
     mouth = min(half, max(abs(along), PROBE_M) / 4)
     for other in others if along else ():
-        angle = abs(cmath.phase(complex(other.x - end.x, other.y - end.y) / along))
+        turned = complex(other.x - end.x, other.y - end.y) / along
+        angle = abs(math.atan2(turned.imag, turned.real))
         if 0 < angle < math.pi / 2:
             clear = (PASSES_M + half * math.cos(angle)) / math.sin(angle)
             mouth = max(mouth, clear) if clear <= MOST_MOUTH * abs(along) else mouth

@@ -21,7 +21,6 @@ from muster.core.types import Pose2D, TaskSpec
 from muster.runtime.files.world_file import World
 from muster.runtime.world_difference import changed_floor, has_moved
 
-CHANGED = 'the site has changed on its route'
 NEAR_M = 0.5
 """[m] from a change within which a path is affected: a body's radius and a margin."""
 

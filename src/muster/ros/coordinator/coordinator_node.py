@@ -30,6 +30,7 @@ from muster.core.types import Instant, RobotId, StorageError
 from muster.execution.authority import Authority
 from muster.ros.base import names
 from muster.ros.base.event_log import EventLog
+from muster.ros.base.file_needs import FileNeeds
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.nodes import BaseLifecycleNode
 from muster.ros.base.parameters import AUTOSTART, Number, declare, number
@@ -37,7 +38,6 @@ from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.coordinator.driver import Driver
-from muster.ros.rollout.team_files import FileNeeds
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 

@@ -9,10 +9,8 @@ The coordinator's thread says what is needed, and takes the sites that have been
 from __future__ import annotations
 
 import math
-from collections import deque
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
-from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.coordinator.base.effects import Warn
@@ -21,28 +19,13 @@ from muster.core.model_versions import ModelFile
 from muster.core.transfer.pacing import TokenBucket
 from muster.models.rollout.file_shelf import FileShelf
 from muster.models.rollout.folder import ModelFolder
+from muster.ros.base.file_needs import FileNeeds
 
 EXPIRE_S = 60.0
 """[s] between two searches for old files."""
 LEAST_AGE_S = 3600.0
 """[s] for which a file stays at least, unless there are too many."""
 MOST_SITE_BYTES, MOST_RESULT_BYTES = 500_000_000, 2_000_000_000
-
-
-@dataclass
-class FileNeeds:
-    """What the threads of one robot tell each other about files. Fields are replaced whole."""
-
-    sites: tuple[ModelFile, ...] = ()
-    """The world files to fetch and read, the most urgent first."""
-    versions: tuple[ModelFile, ...] = ()
-    """The world files that the ledger lists."""
-    results: tuple[ModelFile, ...] = ()
-    """The files of results of which this robot is to have a copy."""
-    prepared: deque[SitePrepared] = field(default_factory=deque)
-    """For the coordinator."""
-    produced: deque[tuple[str, bytes]] = field(default_factory=deque)
-    """The files that the robot's skills have made, by name, until they are stored."""
 
 
 class TeamFiles:

@@ -86,7 +86,7 @@ def draw_case(
 
 def run_case(case: Case) -> RunResult:
     """Play a case until its tasks have ended."""
-    run = GivenTeamRun(_team(case), case.seed, case.seconds + DRAIN_S, case.faults)
+    run = GivenTeamRun(given_team(case), case.seed, case.seconds + DRAIN_S, case.faults)
     referee = watch_rules(run, case.site.world, team_file_of(case)) if case.has_rules else None
     features = ', '.join(sorted(case.site.features)) or 'open corridors'
     run.note(f'{len(case.robots)} robots and {len(case.tasks)} tasks on a site with {features}')
@@ -177,6 +177,7 @@ def _squads(robots: int) -> int:
 
 
 def team_file_of(case: Case) -> Team:
+    """Return the team file of a case."""
     world, count = case.site.world, len(case.robots)
     entries = [
         {
@@ -199,7 +200,8 @@ def team_file_of(case: Case) -> Team:
     )
 
 
-def _team(case: Case) -> GivenTeam:
+def given_team(case: Case) -> GivenTeam:
+    """Return the robots of a case, ready to run."""
     team, world = team_file_of(case), case.site.world
     starts = {_name(number): case.site.starts[number] for number in case.robots}
     return GivenTeam(

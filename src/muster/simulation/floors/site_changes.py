@@ -33,7 +33,7 @@ from muster.core.types import (
 from muster.execution.skills import SkillStep
 from muster.runtime.files.world_file import DOCK, World
 from muster.simulation import faults
-from muster.simulation.floors.run import DRAIN_S, _team, draw_case, team_file_of
+from muster.simulation.floors.run import DRAIN_S, draw_case, given_team, team_file_of
 from muster.simulation.given_team import GivenTeamRun
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.referees.route_referee import RouteReferee
@@ -132,7 +132,7 @@ class _Run:
         self._rng = rng = random.Random(f'{seed}/changes')
         self._first, self._team, self._wanted = case.site.world, team_file_of(case), changes
         self._worlds: dict[str, tuple[_Version, World]] = {}
-        given, own = _team(case), self._store(_Version())
+        given, own = given_team(case), self._store(_Version())
         configs = {name: replace(one, world_file=own) for name, one in given.configs.items()}
         kills = (
             faults.Crash(at + rng.uniform(0, 4), rng.uniform(1, 20), (rng.choice([*configs]),))

@@ -14,6 +14,7 @@ from collections.abc import Hashable, Iterable
 from muster.core.allocation.capabilities import shortfall, slots, unfilled
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
+from muster.core.coordinator.base.sites import is_behind
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
@@ -181,6 +182,7 @@ class ProgressReferee:
             < config.auction.schedule_capacity
             and self._shared.robots[robot].body.battery.level > CHARGED_ENOUGH
             and not _is_held_up(self._shared.robots[robot])
+            and not _lacks_site(self._shared.robots[robot])
             and not (len(parts) > 1 and _is_promised(robot, ledger))
         ]
         able = [
@@ -236,6 +238,12 @@ def _is_barred(robot: SimulatedRobot, task: Task) -> bool:
     docks = [roadmap.places[name] for name in robot.config.docks]
     has_no_dock = docks and all(roadmap.rules_against((*stops[-1:], dock)) for dock in docks)
     return bool(has_no_dock) or any(roadmap.rules_against((at, *stops)) for at in starts)
+
+
+def _lacks_site(robot: SimulatedRobot) -> bool:
+    """A robot may not move until it has the team's version of the site."""
+    machine = robot.coordinator
+    return machine is not None and is_behind(machine.config, machine.ledger)
 
 
 def _is_held_up(robot: SimulatedRobot) -> bool:

@@ -19,6 +19,8 @@ from muster.core.model_versions import ModelFile
 ANNOUNCED_S = 120.0
 """[s] after an operator's last request for which a robot keeps that file ready."""
 MOST_ANNOUNCED = 3
+CHANGED = 'the site has changed on its route'
+"""Why a body has stopped an attempt by itself."""
 LACKS_SITE = "waiting for the team's version of the site"
 
 

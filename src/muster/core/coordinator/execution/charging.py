@@ -34,6 +34,7 @@ from muster.core.coordinator.base.claims import Claims
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.base.sites import CHANGED
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.coordinator.planning.endurance import Endurance, Stopover, endurance
 from muster.core.coordinator.planning.planner import CHARGE, Planner
@@ -160,7 +161,9 @@ class Charging:
         self._over.add(stay.number)
         self._looked_at = self._mode = None
         rest = self._rests.get(stay.dock) or Rest()
-        was_stopped = outcome is Outcome.STOPPED and bool(running.stopping_because)
+        was_stopped = outcome is Outcome.STOPPED and bool(
+            running.stopping_because or detail == CHANGED
+        )
         if (was_stopped and not stay.is_blocked) or outcome is Outcome.SUCCEEDED:
             self._is_hungry = self._is_hungry and was_stopped
             rest.forget()

@@ -16,6 +16,7 @@ from muster.core.coordinator.base.events import SkillEnded
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.base.sites import is_behind
 from muster.core.coordinator.execution.training import OwnTraining
 from muster.core.learning import model
 from muster.core.learning.averaging import sampled
@@ -125,6 +126,8 @@ class OwnLearning:
         elif self._measurement is None or self._measurement.running is not running:
             job = self._job(running, report)
             self._measurement = _Measurement(running, job, now.node, report, report.battery)
+        if self._measurement is not None and self._is_held(self._measurement):
+            self._measurement.job = None
         self._is_enabled = self._is_enabled or self._ledger.all_have(Feature.LEARNING)
         if not self._is_enabled:
             return
@@ -135,6 +138,16 @@ class OwnLearning:
         if leader and (number := round(now.node / ROUND_S)) != self._round:
             self._round = number
             self._take_part(leader, now)
+
+    def _is_held(self, measurement: _Measurement) -> bool:
+        """Whether the attempt waits for people, or for a change of the site."""
+        duty, config = self._ledger.duty, self._config
+        asked, running = duty.help_for(config.me), measurement.running
+        return (
+            config.me in duty.paused
+            or is_behind(config, self._ledger)
+            or (asked is not None and asked.task_id == running.task_id)
+        )
 
     def _refresh(self) -> None:
         self.pace = self._learner.pace(self._deviations)

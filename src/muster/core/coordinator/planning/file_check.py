@@ -87,6 +87,8 @@ class FileCheck:
         """Compare, if it is time. Call it only while the ledger follows a leader."""
         if now < self._due or is_behind(self._config, self._ledger):
             return
+        if any(one.duty.sites != self._ledger.duty.sites for one in self.ledgers_above):
+            return  # their tasks name places differently for a moment
         open_tasks = len(self._ledger.tasks) - self._ledger.count_ended
         self._due = now + max(PERIOD_S, PER_TASK_S * open_tasks)
         if (text := _listed(self._peer_differences())) != self._of_peers:

@@ -37,10 +37,12 @@ class SiteAlerts:
         is_late = is_behind(self._config, self._ledger)
         self._behind_since = min(self._behind_since, now) if is_late else math.inf
         self.unfit_reason = self._lack() if now - self._behind_since > PATIENCE_S else ''
-        self._set('site_outdated', self.unfit_reason, "it has the team's site")
-        self._set('site_file_unused', self._unused_file(), 'its world file is a known version')
+        self._set(Warn('site_outdated', True, self.unfit_reason), "it has the team's site")
+        self._set(Warn('site_file_unused', True, self._unused_file()), 'its world file is known')
         if not is_late:
-            self._set('closure_unknown', self._unknown_closures(), 'all closed lanes are known')
+            self._set(
+                Warn('closure_unknown', True, self._unknown_closures()), 'all lanes are known'
+            )
 
     def _lack(self) -> str:
         site = self._library.next_for(self._config, self._ledger)
@@ -72,7 +74,8 @@ class SiteAlerts:
             'a place was renamed, close the lane by its new name; then `muster lane open` the old'
         )
 
-    def _set(self, code: str, text: str, when_cleared: str) -> None:
-        if text != self._raised.get(code, ''):
-            self._raised[code] = text
-            self._outbox.warn(Warn(code, bool(text), text or when_cleared))
+    def _set(self, alert: Warn, when_cleared: str) -> None:
+        """Raise an alert, or clear it if it has no text, where that is news."""
+        if alert.text != self._raised.get(alert.code, ''):
+            self._raised[alert.code] = alert.text
+            self._outbox.warn(alert if alert.text else Warn(alert.code, False, when_cleared))
