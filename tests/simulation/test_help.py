@@ -313,6 +313,13 @@ def test_a_driven_robot_stops_before_a_wall_and_where_the_roadmap_ends(bounds, e
     assert team.pose('r1').y < 2.0
 
 
+def test_a_driven_robot_keeps_out_of_a_forbidden_area():
+    press = {'kind': 'keep_out', 'polygon': [(1.5, 0.6), (2.5, 0.6), (2.5, 0.9), (1.5, 0.9)]}
+    team = driven(world=World.model_validate(dict(hall()) | {'areas': {'press': press}}))
+    team.drive('r1', Twist2D(0.0, -0.2), 12.0)
+    assert 0.9 < team.pose('r1').y < 1.9
+
+
 def test_a_driven_robot_has_an_automatic_door_open():
     door = {'name': 'gate', 'posts': [(1.0, 0.8), (3.0, 0.8)], 'automatic': True}
     team = driven(world=World.model_validate(dict(hall()) | {'doors': [door]}))
