@@ -264,7 +264,9 @@ def test_a_robot_that_falls_is_unfit_and_leaves_its_task(stage: Stage) -> None:
     stage.walk()
     stage.is_fallen = True
     stage.until(lambda: stage.ends)
-    assert stage.ends == [SkillEnded('t', 1, Outcome.ROBOT_FAILED, 'fell while walking')]
+    assert stage.ends == [
+        SkillEnded('t', 1, Outcome.ROBOT_FAILED, 'fell while walking', help_cause='fallen')
+    ]
     assert stage.skills.report().unfit_reason == 'fallen'
     assert stage.skills.report().pose == Pose2D(0.0, 0.0, 0.0)
 
