@@ -62,6 +62,7 @@ def test_a_fire_alarm_stops_work_until_an_operator_ends_the_evacuation(serve):
             alarm.publish(Bool(data=False))
             muster(served, 'pause', '--robot', 'r1')
             assert by_http.status().is_evacuating
+            assert 'muster evacuate --end' in muster(served, 'status')
             muster(served, 'evacuate', '--end')
             wait_for(lambda: not by_http.status().is_evacuating, 'the end')
             assert by_http.status().paused == ('r1',)

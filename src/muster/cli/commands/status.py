@@ -14,7 +14,10 @@ from muster.cli.terminal.output import json_option, print_json, print_rich
 from muster.client.exits import NoTeamError
 
 if TYPE_CHECKING:
+    from rich.text import Text
+
     from muster.client.ros.team_link import TeamLink
+    from muster.core.coordinator.base.views import Controls
     from muster.core.types import RobotId
     from muster.dashboard.talk_table import Rates
 
@@ -62,7 +65,7 @@ def status(is_about_talk: bool, as_json: bool) -> None:
         observer.check_alerts()
         link.session.spin_until(lambda: not observer.two_teams.is_undecided, TWO_LEADERS_S)
         team = observer.team
-        robots = dict(observer.robots)
+        robots, controls = dict(observer.robots), observer.controls
         rates = _rates(link) if is_about_talk else {}
     assert team is not None
     if is_about_talk:
@@ -75,10 +78,23 @@ def status(is_about_talk: bool, as_json: bool) -> None:
     else:
         print_rich(
             team_line(team),
+            *_control_lines(controls),
             *alert_lines(observer.alerts.values()),
             robots_table(team, robots, observer.tasks),
             consensus_table(robots[name] for name in sorted(robots)),
         )
+
+
+def _control_lines(controls: Controls) -> list[Text]:
+    """What operators have set beyond a pause, and who waits for one of them."""
+    from rich.text import Text
+
+    lines = [f'{one.robot} asks for help: see `muster assist list`' for one in controls.help]
+    if controls.paused:
+        lines.append(f'paused by an operator: {", ".join(controls.paused)}')
+    if controls.is_evacuating:
+        lines.insert(0, 'EVACUATION: `muster evacuate --end` lets work resume')
+    return [Text(line, style='bold yellow') for line in lines]
 
 
 def _rates(link: TeamLink) -> dict[RobotId, Rates]:
