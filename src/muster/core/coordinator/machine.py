@@ -393,7 +393,8 @@ class Coordinator:
         """Let time pass. Early and repeated calls do no harm."""
         now = self.time.read(now)
         self._tick_due = now.steady + TICK_S
-        self._rerouting.follow_rules(self.ledger, self.report, now.node)
+        if self._rerouting.has_rules:
+            self._rerouting.follow_rules(self.ledger, self.report, now.node)
         self.replica.tick(now.steady)
         self._role.forward_due(self._leader, self.replica, now)
         self._lookout.tick(self.watch, self.slowdown, now.steady)
@@ -401,7 +402,8 @@ class Coordinator:
         self.release_alert.tick(now.steady)
         self._leader_alert.tick(self._leader, now.steady)
         if self._leader:
-            self._site_alerts.tick(now.steady)
+            if self.ledger.duty.sites or self.ledger.closed_lanes or self._site_alerts.raised:
+                self._site_alerts.tick(now.steady)
             self.file_check.tick(now.steady)
             self._clock.tick(self._leader, self.ledger, self._clock.own_reading)
         self._poll_work(now.steady)
@@ -510,6 +512,7 @@ class Coordinator:
                 self._models.sensed(statuses)
             case SitePrepared(file=file):
                 self.sites.prepared[file.sha256] = event
+                self._follow_site()
             case RecordsRead(memory=memory):
                 if self._learning is not None:
                     self._learning.recall(memory)
@@ -742,7 +745,6 @@ class Coordinator:
         replica, state, is_busy = self.replica, self.replica.raft.state, True
         while is_busy:
             now = self.time.now
-            self._follow_site()
             if replica.leader != self._leader:
                 self._note_leader(now)
             if self._role.term is not None:
@@ -751,6 +753,7 @@ class Coordinator:
             known = (replica.applied_index, state.term, state.leader, replica.is_awake)
             if known != self._known:
                 self._known = known
+                self._follow_site()
                 self._rerouting.follow(self.ledger)
                 self._accord.look()
                 self._work_due = -math.inf

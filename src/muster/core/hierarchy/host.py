@@ -222,7 +222,7 @@ class Host:
 
     def next_tick(self) -> float:
         """Steady time at which `tick` is next needed, if nothing else happens."""
-        due = self._next_tick()
+        due = self._next_tick() if self._floors else self.coordinator.next_tick()
         return due if self.traffic is None or due < self.traffic.due else self.traffic.due
 
     def _with_traffic(self, effects: tuple[Effect, ...], now: Instant) -> tuple[Effect, ...]:

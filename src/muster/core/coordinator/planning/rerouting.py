@@ -42,6 +42,7 @@ class Rerouting:
     def _take_rules(self) -> None:
         config = self._config
         self._book = config.roadmap.rules.local
+        self.has_rules = bool(self._book)
         own = config.roadmap.copy() if self._book.restrictions else config.roadmap
         self.own_config.share_site(config, own)
         self._basis: tuple[object, ...] = ()

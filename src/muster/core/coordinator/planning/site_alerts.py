@@ -30,7 +30,8 @@ class SiteAlerts:
         self._library = library
         self._outbox = outbox
         self._behind_since = math.inf
-        self._raised: dict[str, str] = {}
+        self.raised: dict[str, str] = {}
+        """The texts of the active alerts, by code."""
 
     def tick(self, now: float) -> None:
         """Look at the ledger. Call it only while that follows a leader."""
@@ -76,6 +77,8 @@ class SiteAlerts:
 
     def _set(self, alert: Warn, when_cleared: str) -> None:
         """Raise an alert, or clear it if it has no text, where that is news."""
-        if alert.text != self._raised.get(alert.code, ''):
-            self._raised[alert.code] = alert.text
+        before = self.raised.pop(alert.code, '')
+        if alert.text:
+            self.raised[alert.code] = alert.text
+        if alert.text != before:
             self._outbox.warn(alert if alert.text else Warn(alert.code, False, when_cleared))
