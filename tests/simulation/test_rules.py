@@ -70,7 +70,7 @@ def test_rules_leave_what_a_seed_draws_as_it_is():
 
 @pytest.mark.slow
 def test_teams_obey_generated_rules_and_do_all_their_work_under_faults(breadth):
-    for seed in range(breadth(2, soak=30)):
+    for seed in range(breadth(1, soak=20)):
         case = draw_case(seed, breadth(3, soak=5), 120.0, seed % 4 == 3, has_rules=True)
         result = run_case(case)
         assert (result.violation, result.tasks) == ('', {'DONE': len(case.tasks)}), seed

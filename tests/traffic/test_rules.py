@@ -125,6 +125,22 @@ def test_a_robot_that_starts_in_one_area_leaves_through_the_next(tmp_path):
     site.until_all_done(20)
 
 
+def test_a_robot_between_an_area_and_a_wall_finds_its_way_out(tmp_path):
+    """The spots near it are all in the area."""
+    places = {'hall': (0, 0), 'north': (-2.4, 2.4), 'south': (0, -2.4)}
+    polygon = [[-0.61, -2.19], [-0.54, -1.15], [-1.3, -0.31], [-2.35, -1.12], [-1.99, -2.58]]
+    world = {
+        'name': 'w',
+        'bounds': [-3, -3, 3, 3],
+        'places': {name: {'x': x, 'y': y} for name, (x, y) in places.items()},
+        'lanes': [['hall', 'north'], ['hall', 'south']],
+    }
+    site = team(tmp_path, world | keep_out(polygon), [(-2.4, -1.2)])
+    site.until(lambda: site.pose('r0').y > 0.0, 20)
+    site.submit('north')
+    site.until_all_done(20)
+
+
 def test_a_robot_turns_back_when_an_area_begins_on_the_floor_that_it_holds(tmp_path):
     site = team(tmp_path, ladder(2, **keep_out(box(5, 1, 0.5), **from_20_s_on(600))), [(1, 1)])
     wait(site, 16.0)

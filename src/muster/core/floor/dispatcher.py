@@ -254,7 +254,7 @@ class Dispatcher:
                 continue
             if self._claims(other, walker.stops) and not self._is_movable(other):
                 query = self._rest_query(walker)
-                metres, spots = self._to(end.b, query), self._spots_at(query.start, query.level)
+                metres, spots = self._to(end.b, query), self._spots_at(query.start, query)
                 if any(query.at + metres[spot] / query.speed < end.ends for spot in spots):
                     self.drop_plan(other)
 
@@ -474,7 +474,7 @@ class Dispatcher:
             graph.to_rest_s,
             obstacles=obstacles,
             forbidden=self.rules.spots(request.rules),
-            allows=partial(self.rules.allows, request),
+            links=partial(self.rules.links, request),
         )
 
     def _query(self, walker: Walker) -> Query | None:
@@ -537,19 +537,22 @@ class Dispatcher:
     def _to(self, goal: complex, query: Query) -> list[float]:
         """The metres from every spot to a goal."""
         spots = self._graph.spots
-        targets = {spot: abs(spots[spot] - goal) for spot in self._spots_at(goal, query.level)}
+        targets = {
+            spot: abs(spots[spot] - goal) for spot in self._spots_at(goal, query, is_start=False)
+        }
         return list(self._graph.distances(query.metres, targets).tolist())
 
-    def _spots_at(self, point: complex, level: str) -> Sequence[int]:
+    def _spots_at(self, point: complex, query: Query, is_start: bool = True) -> Sequence[int]:
         spot = self._graph.spot_at.get(point)
-        return self._graph.links(point, level) if spot is None else (spot,)
+        request = self._walkers[query.robot].request
+        return self.rules.links(request, point, is_start) if spot is None else (spot,)
 
     def _connects(
         self, query: Query, goals: Sequence[complex], to_goals: Sequence[Sequence[float]]
     ) -> bool:
         """Whether distances lead from the start through all goals."""
         for at, to_goal in zip((query.start, *goals), to_goals, strict=False):
-            spots = list(self._spots_at(at, query.level))
+            spots = list(self._spots_at(at, query))
             if at == query.start and len(spots) == 1:  # it may have to step away from somebody
                 arcs = self._graph.arcs(spots[0])
                 spots += (arc.to for arc in arcs if query.metres[arc.number] < math.inf)

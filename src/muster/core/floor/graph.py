@@ -119,7 +119,8 @@ class FloorGraph:
         """The keys of the moves and spots within a distance of a segment, each with whether it is
         also that near to the segment's end."""
         self.links = lru_cache(512)(self._links)
-        """The spots that a body can walk to in a straight line from a point off the graph."""
+        """The spots that a body can walk to in a straight line from a point off the graph: those
+        within one move of it, unless there are none or it asks for far ones."""
         self.arcs = lru_cache(None)(self._arcs)
         """The arcs that leave a spot."""
         self.parking = {self.spot_at[self.point(poses[name])] for name in parking}
@@ -271,11 +272,11 @@ class FloorGraph:
         keys = np.array(near, dtype=np.intp)
         return list(keys[between_all(a, b, self._a[keys], self._b[keys]) < reach_m].tolist())
 
-    def _links(self, point: complex, level: str) -> tuple[int, ...]:
+    def _links(self, point: complex, level: str, is_far: bool = False) -> tuple[int, ...]:
         here, room = point - self._shift(level), partial(self._room, level)
         least_m = min(ROOM_M, float(room(np.array([here]))[0])) - 0.08
         zone = self._zones.at(Pose2D(here.real, here.imag, 0.0, level))
-        for reach_m in (MOVE_M, self._roadmap.access_m + MOVE_M):
+        for reach_m in (MOVE_M, self._roadmap.access_m + MOVE_M)[is_far:]:
             near = self._spot_tree.query_ball_point((point.real, point.imag), reach_m)
             spots = sorted(near, key=lambda spot: (abs(self.spots[spot] - point), spot))[:16]
             there = np.array([self.spots[spot] for spot in spots]) - self._shift(level)

@@ -28,6 +28,7 @@ class RuleCosts:
         self._body_m = graph.config.apart_m / 2
         self._obeyed = lru_cache(64)(self._unpack)
         self._extra_m = lru_cache(256)(self._arc_extras)
+        self._links = lru_cache(512)(self._allowed_links)
         self._spots = lru_cache(256)(self._spots_of)
         self.spots = lru_cache(64)(self._forbidden_spots)
         """The spots on which a robot with some packed rules may not wait."""
@@ -43,6 +44,12 @@ class RuleCosts:
         level, line = self._graph.local(request.held.level, (a, b))
         return not (request.rules and self._obeyed(request.rules).against(level, line))
 
+    def links(self, request: FloorRequest, point: complex, is_start: bool) -> Sequence[int]:
+        """The spots to which a robot may walk from a point off the graph, or from which to it."""
+        if not request.rules:
+            return self._graph.links(point, request.held.level)
+        return self._links(request.rules, request.held.level, point, is_start)
+
     def is_near(self, request: FloorRequest, line: Sequence[complex], more_m: float) -> bool:
         """Whether a line comes nearer to forbidden floor than routes do, plus some metres."""
         if not (request.rules and line):
@@ -50,6 +57,20 @@ class RuleCosts:
         return bool(
             self._obeyed(request.rules).near(*self._graph.local(request.held.level, line), more_m)
         )
+
+    def _allowed_links(
+        self, rules: bytes, level: str, point: complex, is_start: bool
+    ) -> list[int]:
+        graph, obeyed, order = self._graph, self._obeyed(rules), 1 if is_start else -1
+
+        def allowed(spots: Sequence[int]) -> list[int]:
+            walks = ((spot, (point, graph.spots[spot])[::order]) for spot in spots)
+            return [spot for spot, line in walks if not obeyed.against(*graph.local(level, line))]
+
+        near = allowed(graph.links(point, level))
+        if self.spots(rules).issuperset(near):  # the way out may lead to no spot nearby
+            return list(dict.fromkeys((*near, *allowed(graph.links(point, level, True)))))
+        return near
 
     def _unpack(self, rules: bytes) -> Obeyed:
         return Obeyed(self._graph.rulebook.unpacked(rules), self._body_m, 0.0)

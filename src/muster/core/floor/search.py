@@ -62,8 +62,9 @@ class Query:
     """The plan ends at the last goal, unless another robot is to pass there after the stay."""
     forbidden: Container[int] = ()
     """Spots at which the plan may not end."""
-    allows: Callable[[complex, complex], bool] = lambda a, b: True
-    """Whether the site's rules allow a walk off the graph. For arcs, `metres` says so."""
+    links: Callable[[complex, bool], Sequence[int]] | None = None
+    """The spots that the site's rules allow to join a point off the graph, as a start or a goal.
+    For arcs, `metres` says what they allow."""
 
 
 class _Windows(NamedTuple):
@@ -207,7 +208,7 @@ class Search:
         if spot < 0:
             if stage < len(self._goals) and spot == self._goals[stage]:
                 return self._later[stage]
-            links = self._graph.links(self._extra[spot], query.level)
+            links = self._links(self._extra[spot], is_start=True)
             return min((self._estimate(one, stage) for one in links), default=0.0)
         if stage == len(self._goals):
             return query.to_rest_s[spot]
@@ -279,6 +280,10 @@ class Search:
         arcs = self._graph.arcs(spot) if spot >= 0 else ()
         return (*arcs, *self._extra_arcs[spot]) if spot in self._extra_arcs else arcs
 
+    def _links(self, point: complex, is_start: bool) -> Sequence[int]:
+        links = self._query.links
+        return links(point, is_start) if links else self._graph.links(point, self._query.level)
+
     def _point(self, spot: int) -> complex:
         return self._graph.spots[spot] if spot >= 0 else self._extra[spot]
 
@@ -290,14 +295,13 @@ class Search:
             return known[0]
         number = -1 - len(self._extra)
         self._extra[number], self._extra_arcs[number] = point, []
-        for spot in self._graph.links(point, self._query.level):
-            there, query = self._graph.spots[spot], self._query
-            heading = (there - point) / abs(there - point)
-            is_free = not any(meets(point, there, at) for at in query.obstacles)
-            if is_free and query.allows(point, there):
+        for spot in self._links(point, is_start=True):
+            heading = (self._graph.spots[spot] - point) / abs(self._graph.spots[spot] - point)
+            if not any(meets(point, self._graph.spots[spot], at) for at in self._query.obstacles):
                 self._extra_arcs[number].append(Arc(spot, -1, -1, heading))
-            if not is_start and query.allows(there, point):
-                self._extra_arcs.setdefault(spot, []).append(Arc(number, -1, -1, -heading))
+        for spot in () if is_start else self._links(point, is_start=False):
+            heading = (self._graph.spots[spot] - point) / abs(self._graph.spots[spot] - point)
+            self._extra_arcs.setdefault(spot, []).append(Arc(number, -1, -1, -heading))
         return number
 
     def _steps(self, state: _State) -> list[Step]:
