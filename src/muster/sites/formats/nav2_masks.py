@@ -122,7 +122,7 @@ def _limits(
 def _add(masks: Masks, kind: str, image: MapImage, cells: Mask, speed: float | None) -> None:
     cells = cells & image.is_opaque
     is_open = np.zeros_like(cells)
-    middles = _in_map_frame(image, np.argwhere(cells)[:, ::-1] + 0.5)
+    middles = _in_map_frame(image, np.argwhere(cells)[:, ::-1].astype(np.float64) + 0.5)
     is_open[cells] = masks.floor.clearance(middles) > OPEN_M if len(middles) else False
     for polygon in _polygons(image, cells, is_open, 0, 0):
         if len(masks.areas) >= MOST_AREAS:
@@ -179,7 +179,8 @@ def _in_map_frame(image: MapImage, cells: Array) -> Array:
 def _border(patch: Mask) -> list[tuple[int, int]]:
     """The column and row of each cell corner on a walk around a patch, which ends where it began;
     empty if that walk misses a part of the border, such as that of a hole."""
-    padded, following, count = np.pad(patch, 1), {}, 0
+    following: dict[tuple[int, int], tuple[int, int]] = {}
+    padded, count = np.pad(patch, 1), 0
     for (x0, y0), (x1, y1) in itertools.pairwise(((0, 0), (1, 0), (1, 1), (0, 1), (0, 0))):
         beyond = np.roll(padded, (x1 - x0, y0 - y1), axis=(0, 1))[1:-1, 1:-1]
         cells = np.argwhere(patch & ~beyond).tolist()
