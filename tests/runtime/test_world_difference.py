@@ -46,6 +46,7 @@ def test_differences_name_each_entry_and_leave_out_what_follows_from_a_rename():
         (HALL + 'walls: [{start: [2, -1], end: [2, 1]}]\n', 'wall'),
         (HALL.replace('[c, d]', '[c, e]'), 'new.yaml'),
         ('- no world', 'new.yaml'),
+        ('{image: depot.pgm, resolution: 0.05}', 'muster import'),
     ],
 )
 def test_a_file_in_which_robots_cannot_work_is_a_conflict(text, named):

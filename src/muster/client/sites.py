@@ -117,7 +117,10 @@ def compare(
     try:
         new = world_of(edit.text, edit.name)
     except ConfigurationError as error:
-        return SiteChange(version=current.version, conflicts=tuple(str(error).splitlines()))
+        mistakes = tuple(str(error).splitlines())
+        if {f'{edit.name}: {field}: is missing' for field in ('bounds', 'places')} <= {*mistakes}:
+            mistakes = (f'{edit.name}: it is no world file; `muster import` makes one of a map',)
+        return SiteChange(version=current.version, conflicts=mistakes)
     old = world_of(current.text, current.name)
     poses = ({name: one.pose_of(name) for name in one.places} for one in (old, new))
     renames = find_renames(next(poses), next(poses), edit.renames, former_names)

@@ -75,6 +75,7 @@ def versions(as_json: bool) -> None:
     from datetime import datetime
 
     from muster.client import Client
+    from muster.runtime.files.moments import YEAR_2001_S
 
     with Client() as team:
         found = team.site_versions()
@@ -82,7 +83,9 @@ def versions(as_json: bool) -> None:
         print_json(found)
         return
     for one in found:
-        when = datetime.fromtimestamp(one.at).astimezone().isoformat(' ', 'seconds')
+        when = f'at {one.at:.1f} s'
+        if one.at > YEAR_2001_S:
+            when = datetime.fromtimestamp(one.at).astimezone().isoformat(' ', 'seconds')
         origin = f'{when}  {one.by}' if one.at else 'from the start'
         echo(f'{one.version:3}  {one.sha256[:12]}  {one.name}  {origin}')
 
