@@ -6,16 +6,23 @@
 from __future__ import annotations
 
 import asyncio
+import io
 import threading
 from collections.abc import Callable, Collection, Sequence
 from pathlib import Path
 from types import TracebackType
 
 from aiohttp import web
+from msgspec.structs import replace
+from PIL import Image
 
-from muster.client.transport import Status
+from muster.client.errors import NotFoundError, RefusedError
+from muster.client.sites import SiteFile, compare
+from muster.client.transport import CameraPicture, DriveState, EventPage, Status
 from muster.core.coordinator.status.explanation import Explanation, PricedOffer
+from muster.core.ledger.history import Event
 from muster.core.ledger.task import Task
+from muster.core.transfer.messages import describe_bytes
 from muster.core.types import (
     MusterError,
     Request,
@@ -24,6 +31,7 @@ from muster.core.types import (
     Stop,
     Submit,
     TaskId,
+    TaskResult,
     TaskSpec,
     TaskState,
 )
@@ -31,12 +39,16 @@ from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.web.access import Access
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.deeds import Deeds
+from muster.dashboard.web.help_desk import add_help
 from muster.dashboard.web.history import add_history
 from muster.dashboard.web.merge_patch import Document
+from muster.dashboard.web.results import add_results
 from muster.dashboard.web.server import application
+from muster.dashboard.web.site_desk import add_site
 from muster.runtime.access.house_key import HouseKey
 from muster.runtime.access.operators import OperatorsFile
 from muster.runtime.faults.failures import Failure
+from muster.runtime.files.share import find_config
 from muster.runtime.storage.archive import TaskFilter
 
 from .invented_team import InventedTeam
@@ -53,6 +65,7 @@ class MadeUpArchive:
         self.team: InventedTeam | None = None
         self.records: list[Task] = []
         self.pages_read = 0
+        self.happened: list[Event] = []
 
     async def status(self) -> Status:
         if self.team is None:
@@ -62,6 +75,63 @@ class MadeUpArchive:
     async def tasks(self, wanted: TaskFilter, limit: int, is_archived: bool) -> list[Task]:
         self.pages_read += 1
         return wanted.select(self.records)[-limit:]
+
+    async def events(self, cursor: str, wait_s: float) -> EventPage:
+        page = self.happened[int(cursor) :][:3]
+        return EventPage(tuple(page), str(int(cursor) + len(page)))
+
+
+def picture(kind: str = 'JPEG') -> bytes:
+    file = io.BytesIO()
+    Image.linear_gradient('L').resize((320, 240)).save(file, kind)
+    return file.getvalue()
+
+
+class MadeUpRobots:
+    """The part of a client's transport that serves sites, help and results."""
+
+    def __init__(self) -> None:
+        text = find_config('warehouse', 'worlds').read_text()
+        self.sites = [SiteFile(version=1, name='warehouse.yaml', sha256='', text=text)]
+        self.applied = []
+        self.driven = []
+        self.has_camera = self.is_reachable = True
+        self.values, self.files = {}, {}
+
+    async def site_file(self, version):
+        return self.sites[version - 1]
+
+    async def site_versions(self):
+        return self.sites
+
+    async def change_site(self, edit, request_id, timeout):
+        change = compare(self.sites[-1], edit, {}, False)
+        if edit.dry_run:
+            return change
+        if edit.base != change.version:
+            raise RefusedError(f'the team has version {change.version}')
+        self.applied.append((edit, request_id))
+        self.sites.append(replace(self.sites[-1], version=change.version + 1, text=edit.text))
+        return replace(change, version=change.version + 1, is_applied=True)
+
+    async def drive(self, robot, command, by):
+        is_obeyed = command.ticket == f'ticket {len(self.driven)}'
+        self.driven.append((command, is_obeyed, by))
+        if not self.is_reachable:
+            raise MusterError(f'{robot} cannot be reached')
+        return DriveState(f'ticket {len(self.driven)}', is_obeyed, f'driven by {by}')
+
+    async def help_picture(self, robot):
+        if not self.has_camera:
+            raise NotFoundError(f'{robot} has no camera')
+        return CameraPicture('image/jpeg', picture(), 0.1)
+
+    async def result(self, task_id):
+        files = tuple(describe_bytes(name, data)[0] for name, data in self.files.items())
+        return TaskResult(values=self.values, files=files)
+
+    async def result_file(self, task_id, name):
+        return self.files[name]
 
 
 class MadeUpContact:
@@ -73,6 +143,7 @@ class MadeUpContact:
         self.stopped_by: list[str] = []
         self.is_deaf = False
         self.archive = MadeUpArchive()
+        self.robots = MadeUpRobots()
 
     async def spec_of(self, task_id: TaskId) -> TaskSpec:
         if task_id == 'task_9999':
@@ -124,6 +195,7 @@ class PageStage:
     def __init__(self, port: int = 0, operators: Path = NOBODY, public_url: str = '') -> None:
         self.contact = MadeUpContact()
         self.port = port
+        self._beat: asyncio.TimerHandle | None = None
         self._access = Access(OperatorsFile(operators), KEY, 'owner', public_url=public_url)
         self._loop = asyncio.new_event_loop()
         self._thread = threading.Thread(target=self._loop.run_forever, daemon=True)
@@ -154,12 +226,23 @@ class PageStage:
         return f'{self.address}#{KEY.token}'
 
     def show(self, document: Document) -> None:
-        self._loop.call_soon_threadsafe(self._audience.show, document)
+        self._loop.call_soon_threadsafe(self._show, document)
+
+    def _show(self, document: Document) -> None:
+        """A real server speaks all the time, and the page takes a silent one for lost."""
+        self._audience.show(document)
+        if self._beat is not None:
+            self._beat.cancel()
+        again = {**document, 'beat': document.get('beat', 0) + 1}
+        self._beat = self._loop.call_later(3.0, self._show, again)
 
     async def _open(self) -> None:
         self._audience = Audience()
         app = application(self._audience, self.contact, self._access, Deeds(None, None))
         add_history(app, self.contact.archive, fresh_s=0.0)
+        add_site(app, self.contact.robots, Deeds(None, None))
+        add_help(app, self.contact.robots)
+        add_results(app, self.contact.robots)
         self._runner = web.AppRunner(app, shutdown_timeout=0.1, access_log=None)
         await self._runner.setup()
         await web.TCPSite(self._runner, '127.0.0.1', self.port).start()

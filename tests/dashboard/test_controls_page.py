@@ -17,6 +17,7 @@ from pathlib import Path
 
 import pytest
 import requests
+from msgspec.structs import replace
 
 from muster.core.coordinator.base.views import Controls
 from muster.core.types import (
@@ -31,7 +32,9 @@ from muster.invariants.record import ALERT_RAISED
 
 from .page_hands import playwright
 from .page_stage import KEY, PageStage
+from .test_help_page import STUCK, ask
 from .test_page import Show, browser, complaints, page, stage  # noqa: F401
+from .test_site_page import Hand
 
 expect = playwright.expect
 NGINX = shutil.which('nginx', path=f'{os.environ["PATH"]}:/usr/sbin')
@@ -140,7 +143,7 @@ def test_the_page_works_behind_nginx_as_the_manual_configures_it(browser, tmp_pa
         while not (tmp_path / 'pid').exists():
             assert proxy.poll() is None
             assert time.monotonic() < deadline
-        Show(stage)
+        show = Show(stage)
         page = stack.enter_context(browser.new_context()).new_page()
         page.goto(f'{url}#{KEY.token}')
         expect(page.locator('#who')).to_have_text('owner')
@@ -148,3 +151,12 @@ def test_the_page_works_behind_nginx_as_the_manual_configures_it(browser, tmp_pa
         page.locator('#stop-all').click()
         expect(page.locator('.message')).to_have_count(1)
         assert stage.contact.stopped == [(set(), True)]
+        hand = Hand(page)
+        hand.press('Add place')
+        assert hand.submit(name='desk') == 200
+        ask(show, replace(STUCK, helper='owner'))
+        page.locator('#tab-help').click()
+        expect(page.locator('.request canvas')).to_be_visible()
+        page.locator('.pad button').first.focus()
+        page.keyboard.down('ArrowUp')
+        expect(page.locator('.pad p')).to_contain_text('driven by owner')

@@ -11,11 +11,12 @@ import os
 import re
 import subprocess
 import sys
+import uuid
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import urljoin, urlsplit
 
 import pytest
 
@@ -43,6 +44,7 @@ places:
   middle: {x: 0.0, y: 0.0}
   east: {x: 4.0, y: 0.0}
 lanes: [[west, middle], [middle, east]]
+parcels: [{name: box, place: middle}]
 """
 TRIO = """
 team: trio
@@ -53,6 +55,9 @@ robots:
   - {name: r3, start: [4.0, 2.0, 0.0], tier: kinematic}
 skills:
   go_to: {stops: [1, 8]}
+  pick: {}
+  inspect: {duration_s: 0.5}
+help: {when: [out_of_retries]}
 """
 Serve = Callable[[int], AbstractContextManager[str]]
 
@@ -182,3 +187,64 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
             )
     if scraper is None:
         pytest.skip(f'the page works, but {prometheus.ABSENT}')
+
+
+def test_an_operator_changes_the_site_and_helps_a_robot(serve: Serve) -> None:
+    with open_browser() as browser, serve(0) as address:
+        page = browser.new_page(viewport={'width': 1280, 'height': 720})
+        page.set_default_timeout(PATIENCE_MS)
+        expect.set_options(timeout=PATIENCE_MS)
+        page.goto(address)
+        expect(page.locator('#team-leader')).to_have_text(re.compile('leads'))
+
+        def press(*names: str) -> None:
+            for name in names:
+                page.get_by_role('button', name=name, exact=True).click()
+
+        def ask(**request: Any) -> None:
+            request['request_id'] = uuid.uuid4().hex
+            answer = page.request.post(urljoin(address, 'requests'), data=request).json()
+            assert answer['accepted'], answer
+
+        ask(type='set_lane', is_closed=True, a='middle', b='east')
+        page.keyboard.press('9')
+        press('Edit the site')
+        page.get_by_label('Selected').select_option(label='east')
+        page.get_by_label('Name', exact=True).fill('store')
+        page.get_by_label('y (m)').fill('1')
+        press('Change', 'Apply …', 'Apply')
+        expect(page.locator('.version')).to_have_count(2)
+        for _ in range(600):  # the map follows when the server has fetched the file
+            click_map(page, (-5, -3, 5, 3), 3.0, 0.75)
+            if page.locator('#details').is_visible():
+                break
+        expect(page.locator('#details')).to_contain_text(re.compile('store.*Closed'))
+        page.keyboard.press('Escape')
+        press('Roll back … version 1', 'Roll back')
+        expect(page.locator('.version')).to_have_count(3)
+
+        ask(type='submit', spec={'kind': 'pick', 'retries': 0, 'stops': [{'place': 'west'}]})
+        page.locator('.figure', has_text='to help').click()
+        expect(page.locator('.request canvas')).to_be_visible()
+        press('Take and drive')
+        expect(page.get_by_role('button', name='Ahead')).to_be_focused()
+        page.keyboard.down('ArrowUp')
+        expect(page.locator('.pad p')).to_contain_text('driven by')
+        page.keyboard.up('ArrowUp')
+        press('Mark done …', 'Mark done')
+        expect(page.locator('.request')).to_have_count(0)
+        page.locator('#tab-history').click()
+        expect(page.locator('.wait-row', has_text='marked done')).to_contain_text('1')
+
+        ask(
+            type='submit',
+            spec={
+                'kind': 'inspect',
+                'parameters': '{"picture": true}',
+                'stops': [{'place': 'west'}],
+            },
+        )
+        page.locator('#tab-tasks').click()
+        page.locator('.chip', has_text='Done').click()
+        page.locator('.task-row', has_text='inspect').click()
+        expect(page.locator('.result img')).not_to_have_js_property('naturalWidth', 0)

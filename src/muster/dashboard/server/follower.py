@@ -28,6 +28,7 @@ from muster.dashboard.markers import markers_of
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
 from muster.dashboard.resources import ResourceObserver
+from muster.dashboard.server.site_follower import SiteFollower
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
@@ -64,6 +65,7 @@ class Follower:
         self._floor_of = floor_of
         self.transport = RosTransport({}, self)
         self.client = AsyncClient(transport=self.transport)
+        self._site = SiteFollower(self.transport)
         self._link: TeamLink | None = None
         self._knows_lanes = False
         """The leader has told which lanes are closed; events do from then on."""
@@ -80,10 +82,12 @@ class Follower:
     async def follow(self) -> None:
         """Until it is cancelled."""
         self._loop = asyncio.get_running_loop()
+        fetching = asyncio.create_task(self._site.follow())
         try:
             await self.transport.open()
             await asyncio.wrap_future(self.transport.ended)
         finally:
+            fetching.cancel()
             await self.transport.close()
 
     # On the transport's thread
@@ -151,6 +155,11 @@ class Follower:
         document, heard, steady = self._document, link.observer, time.monotonic()
         document.hear_schedules(heard.schedules)
         document.hear_controls(heard.controls)
+        if heard.team is not None:
+            sites = heard.controls.sites
+            version = (link, heard.team.team, sites.current if sites is not None else None)
+            if (world := self._site.take(version)) is not None:
+                document.hear_world(heard.team.team, world)
         document.hear_models(heard.models.models())
         shown = document.write(heard, link.now, steady, survey.queues)
         # A former leader's latched status would set the counters back.

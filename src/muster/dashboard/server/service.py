@@ -30,9 +30,12 @@ from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.blame import LOGGER
 from muster.dashboard.web.deeds import Deeds
 from muster.dashboard.web.floor import Floor, shipped_floor
+from muster.dashboard.web.help_desk import add_help
 from muster.dashboard.web.history import add_history
 from muster.dashboard.web.patience import IDLE_S, Patience, make_room
+from muster.dashboard.web.results import add_results
 from muster.dashboard.web.server import application
+from muster.dashboard.web.site_desk import add_site
 from muster.runtime.access.house_key import house_key
 from muster.runtime.access.operators import OperatorsFile
 from muster.runtime.access.webhooks import WebhooksFile
@@ -71,9 +74,13 @@ async def serve(
     webhooks.all()
     key = house_key(folder)
     access = Access(operators, key, account(), host, public_url=public_url)
-    app = application(audience, follower, access, _deeds(folder))
+    deeds = _deeds(folder)
+    app = application(audience, follower, access, deeds)
     add_api(app, follower.transport, Tokens(operators, key, account()))
     add_history(app, follower.transport)
+    add_site(app, follower.transport, deeds)
+    add_help(app, follower.transport)
+    add_results(app, follower.transport)
     patience = Patience()
     patience.attend(app)
     make_room()

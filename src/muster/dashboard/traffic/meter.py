@@ -104,8 +104,8 @@ class TrafficMeter:
     def __init__(self, world: World | None, task_of: TaskLookup, *, is_rolling: bool) -> None:
         self.waited_s = {cause.value: 0.0 for cause in Cause}
         """Since the start, also where the figures are of the last hour."""
-        self._classifier = Classifier(world, task_of)
-        self._levels = tuple(world.levels) if world is not None else ()
+        self._task_of = task_of
+        self.change_world(world)
         self._is_rolling = is_rolling
         self._tracks: dict[RobotId, _Track] = {}
         self._recent: dict[TaskId, None] = {}
@@ -115,6 +115,11 @@ class TrafficMeter:
         self._start_s = 0.0
         """Of the first bucket."""
         self._elapsed_s = 0.0
+
+    def change_world(self, world: World | None) -> None:
+        """Go on in another version of the site; what has been measured stays."""
+        self._classifier = Classifier(world, self._task_of)
+        self._levels = tuple(world.levels) if world is not None else ()
 
     def add_done(self, task_id: TaskId, robot: RobotId) -> None:
         """Count a finished task, once however many leaders report it."""

@@ -74,7 +74,7 @@ class Desk:
 
     async def sign_in(self, request: web.Request) -> web.StreamResponse:
         """Have the browser bring a proof of who it is from now on."""
-        wanted = understood(await _body_of(request), SignIn)
+        wanted = understood(await body_of(request), SignIn)
         wait_s = self._tries.wait_s(request.remote)
         if wait_s:
             raise TooOftenError(wait_s)
@@ -103,7 +103,7 @@ class Desk:
     async def request(self, request: web.Request) -> web.StreamResponse:
         """Put a request to the team. Its body is the request itself, so that asking again with
         the same `request_id` does nothing twice."""
-        wanted: Request = understood(await _body_of(request), Request)
+        wanted: Request = understood(await body_of(request), Request)
         name = request[VISITOR].name
         wanted = msgspec.structs.replace(wanted, request_id=f'{name}/{wanted.request_id}')
         if isinstance(wanted, Submit) and not wanted.spec.requester:
@@ -120,7 +120,7 @@ class Desk:
 
     async def estop(self, request: web.Request) -> web.StreamResponse:
         """Stop robots, or let them go on."""
-        wanted = understood(await _body_of(request), Estop)
+        wanted = understood(await body_of(request), Estop)
         if wanted.is_stopped:
             self._check(request, wanted, reason_not_to_stop, is_urgent=True)
         else:
@@ -131,7 +131,7 @@ class Desk:
 
     async def body(self, request: web.Request) -> web.StreamResponse:
         """Locate a robot, or have it get up."""
-        wanted = understood(await _body_of(request), BodyOperation)
+        wanted = understood(await body_of(request), BodyOperation)
         self._check(request, wanted)
         if wanted.operation == 'locate' and not wanted.where:
             raise ConfigurationError('say where the robot stands: a place, or x,y,yaw')
@@ -145,7 +145,7 @@ class Desk:
 
     async def failure(self, request: web.Request) -> web.StreamResponse:
         """Have the simulator break something."""
-        wanted = understood(await _body_of(request), Failure)
+        wanted = understood(await body_of(request), Failure)
         self._check(request, wanted)
         wrong = [f'{field} {why}' for field, why in offences(wanted)]
         if wrong:
@@ -171,7 +171,7 @@ class Desk:
             raise TooOftenError(wait_s)
 
 
-async def _body_of(request: web.Request) -> bytes:
+async def body_of(request: web.Request) -> bytes:
     """What somebody wants. Forms of other web sites cannot send this type without being asked
     first."""
     if request.content_type != 'application/json':
@@ -180,5 +180,7 @@ async def _body_of(request: web.Request) -> bytes:
         return await asyncio.wait_for(request.read(), BODY_S)
     except asyncio.TimeoutError:
         raise RefusalError(f'the request took longer than {BODY_S:g} s', status=408) from None
+    except web.HTTPRequestEntityTooLarge as error:
+        raise RefusalError(f'the request is too long: {error.text}', status=413) from error
     except web.RequestPayloadError as error:
         raise RefusalError(f'the request cannot be read: {error}', status=400) from error

@@ -16,7 +16,7 @@
     cut_off    pending tasks to which closed lanes leave no way, by id
     schedules  by `#` and name
     parcels    by name: where each was last seen, or else where the world file puts it
-    controls   the evacuation, paused robots, and who has acknowledged which alert
+    controls   the evacuation, paused robots, acknowledgements, requests for help, site versions
     alerts     that have not ended, by robot and code
     events     the newest, by a number of the page's own; see `EventList`
     walked     where each robot has been lately
@@ -75,6 +75,7 @@ from muster.dashboard.web.tail import Tail
 from muster.dashboard.web.traffic import LiveTraffic
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, LedgerTask, Record
 from muster.invariants.retelling import Retelling
+from muster.runtime.files.world_file import World
 
 STEP_M = 0.25
 """[m] between points of a walked path."""
@@ -134,6 +135,8 @@ class TeamDocument:
         self._floor: Floor | None = None
         self._floor_drawn: Document = {}
         self._floor_name = ''
+        self._areas_at = math.nan
+        """The second of team time for which the areas are marked."""
         self._now = 0.0
         self._closed: Document = {}
         self._blocked: Document = {}
@@ -185,6 +188,20 @@ class TeamDocument:
     def hear_controls(self, controls: Controls) -> None:
         """Take in what operators have set."""
         self._controls = controls
+
+    def hear_world(self, team: str, world: World) -> None:
+        """Take in the world that the team works with. It replaces that of the team file."""
+        if team != self._floor_name:
+            self._find_floor(team)
+        self._floor = self._floor.with_world(world) if self._floor else Floor(None, world)
+        self._floor_drawn, self._areas_at = self._floor.drawn(), math.nan
+        self._parcels = self._parcels.with_world(world)
+        self._traffic.meter.change_world(world)
+        if self._controls.sites is not None:
+            names = self._controls.sites.former_names
+            self._blockers = {_renamed(one, names): it for one, it in self._blockers.items()}
+            self._closed = {'|'.join(ends): list(ends) for ends in self._controls.closed_lanes}
+        self._set_closed(self._closed)
 
     def hear_models(self, models: Models) -> None:
         """Take in the roll-outs and the robots' ladders."""
@@ -251,6 +268,7 @@ class TeamDocument:
         team = heard.team
         if team is not None and team.team != self._floor_name:
             self._find_floor(team.team)
+        self._mark_areas()
         self._write_tasks(heard.tasks)
         robots = self._robot_rows = self._robots(heard, steady)
         bodies = {name: view for name, view in heard.robots.items() if not view.is_witness}
@@ -282,6 +300,17 @@ class TeamDocument:
             'charge': {name: self._charge[name].shown() for name in robots},
             'traffic': traffic,
         }
+
+    def _mark_areas(self) -> None:
+        areas = self._floor_drawn.get('areas')
+        if self._floor is None or not areas or self._areas_at == int(self._now):
+            return
+        self._areas_at, known = int(self._now), self._floor.world.areas
+        marked = [
+            {**one, 'is_dormant': not known[one['name']].is_in_force(self._now)} for one in areas
+        ]
+        if marked != areas:
+            self._floor_drawn = {**self._floor_drawn, 'areas': marked}
 
     def _find_cut_off(self, starts: list[Pose2D]) -> Document:
         if self._floor is None or not self._closed or not starts:
@@ -424,6 +453,11 @@ class TeamDocument:
         if self._floor is not None:
             self._floor.close(((a, b) for a, b in self._closed.values()), blockers)
             self._courses.clear()
+
+
+def _renamed(blocker: Blocker, names: Mapping[str, str]) -> Blocker:
+    lanes = tuple(lane(names.get(a, a), names.get(b, b)) for a, b in blocker.lanes)
+    return msgspec.structs.replace(blocker, lanes=lanes)
 
 
 def _ahead(way: Way, pose: Pose2D) -> Way:

@@ -25,24 +25,32 @@ Way = list[list[Any]]
 
 
 class Floor:
-    """The world of one team, and what can be asked for there."""
+    """The world of one team, and what can be asked for there if its team file is known."""
 
-    def __init__(self, team: Team, world: World) -> None:
+    def __init__(self, team: Team | None, world: World) -> None:
         self._team = team
         self._world = world
         self._roadmap = world.roadmap()
-        self.capacities = {
-            robot.name: robot.own_motion.get('battery_j', team.motion.battery_j)
-            for robot in team.robots
-        }
+        self.capacities: dict[str, float] = {}
         """[J] of each robot's battery."""
+        if team is not None:
+            self.capacities = {
+                robot.name: robot.own_motion.get('battery_j', team.motion.battery_j)
+                for robot in team.robots
+            }
 
     @property
     def world(self) -> World:
         return self._world
 
+    def with_world(self, world: World) -> Floor:
+        """The same team in another version of its site."""
+        if self._team is not None:
+            world = world.model_copy(update={'planning_speed': self._team.motion.speed})
+        return Floor(self._team, world)
+
     def drawn(self) -> Document:
-        """What does not change while the team works."""
+        """What changes only with the version of the site."""
         world = self._world
         return {
             'bounds': list(world.bounds),
@@ -78,11 +86,37 @@ class Floor:
                 for step in stairs.flights()
             ],
             **self._building(),
+            **self._rules(),
             'skills': self._skills(),
+        }
+
+    def _rules(self) -> Document:
+        world, gates = self._world, []
+        for name, rule in world.restrictions.items():
+            stops = [(stop, stop) for lift in rule.lifts for stop in world.lifts[lift].places]
+            for a, b in (map(world.pose_of, ends) for ends in (*rule.lanes, *stops)):
+                at = [(a.x + b.x) / 2, (a.y + b.y) / 2]
+                gates.append({'name': name, 'at': at, **self._on(a.level)})
+            for stairs in (one for one in world.stairs if one.name in rule.stairs):
+                gates.append({'name': name, 'at': list(stairs.center), **self._on(stairs.level)})
+        rules = world.model_dump(
+            mode='json', include={'areas', 'restrictions'}, exclude_defaults=True
+        )
+        return {
+            'areas': [
+                {**area, 'name': name, **self._on(area.get('level', ''))}
+                for name, area in rules.get('areas', {}).items()
+            ],
+            'restrictions': [
+                {**rule, 'name': name} for name, rule in rules.get('restrictions', {}).items()
+            ],
+            'gates': gates,
         }
 
     def _skills(self) -> Document:
         """A skill that does not declare its parameters has no `parameters`."""
+        if self._team is None:
+            return {}
         declared = declared_parameters(self._team.skills)
         return {
             kind: {

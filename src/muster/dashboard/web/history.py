@@ -20,6 +20,7 @@ from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import WITNESS
 from muster.dashboard.web.answers import answer
+from muster.dashboard.web.help_figures import HelpHistory
 from muster.dashboard.web.merge_patch import Document
 from muster.dashboard.web.shift_figures import EndedTask, figures
 from muster.runtime.storage.archive import MOST_ROWS, TaskFilter
@@ -41,6 +42,7 @@ class _History:
         self._lock = asyncio.Lock()
         self._answer: Document = {}
         self._answered_at = -math.inf
+        self._help = HelpHistory(team)
         self._ended: dict[int, EndedTask] = {}
         """By task number."""
         self._settled: Task | None = None
@@ -52,17 +54,21 @@ class _History:
         async with self._lock:
             if time.monotonic() - self._answered_at >= self._fresh_s:
                 self._answer = await self._compute()
-                self._answered_at = time.monotonic()
+                if self._answer['week']['help']['is_complete']:
+                    self._answered_at = time.monotonic()
         return answer(self._answer)
 
     async def _compute(self) -> Document:
         status = await self._team.status()
         now = status.now
-        await self._read(now - max(PERIODS_S.values()))
+        since = now - max(PERIODS_S.values())
+        await self._read(since)
+        await self._help.read(since)
         robots = [one.robot for one in status.team.robots if one.unfit_reason != WITNESS]
         first_at = min(self._first_at, now)
         return {
             name: figures(self._ended.values(), robots, max(now - seconds, first_at), now)
+            | {'help': self._help.figures(now - seconds)}
             for name, seconds in PERIODS_S.items()
         }
 
@@ -85,6 +91,8 @@ class _History:
                 break
         if is_joined:
             ended, first_at = self._ended | ended, min(first_at, self._first_at)
+        elif self._settled is not None:
+            self._help = HelpHistory(self._team)
         self._ended = {number: one for number, one in ended.items() if one.ended_at >= since}
         self._settled, self._first_at = settled, first_at
 

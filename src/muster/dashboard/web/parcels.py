@@ -32,6 +32,14 @@ class Parcels:
                 for one in world.parcels
             }
 
+    def with_world(self, world: World) -> Parcels:
+        """Those of another version of the site; a parcel that was seen stays where it was."""
+        parcels = Parcels(world)
+        parcels.shown |= {
+            name: self.shown[name] for name in self._seen_at if name in parcels.shown
+        }
+        return parcels
+
     def see(self, sightings: Iterable[tuple[str, float, float]], own_level: str) -> None:
         """Take in what a robot sees. An object on another level has it after its name."""
         for seen, x, y in sightings:

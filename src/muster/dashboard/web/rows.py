@@ -30,6 +30,7 @@ from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 from muster.ros.base.diagnostics import judge
 from muster.runtime.brake import STOPPED
 
+_OF_HELP = ('id', 'robot', 'task_id', 'cause', 'reason', 'step', 'asked_at', 'helper')
 UNHEARD_S = 4.0
 """[s] of silence after which a robot's own word is old; it speaks twice a second."""
 _ALERT_SEVERITY = (Severity.INFO, Severity.WARNING, Severity.ERROR)
@@ -58,6 +59,11 @@ def controls_row(controls: Controls, alerts: Mapping[str, Record]) -> Document:
     return {
         'is_evacuating': controls.is_evacuating,
         'paused': list(controls.paused),
+        'help': [{name: getattr(one, name) for name in _OF_HELP} for one in controls.help],
+        'sites': [
+            {'version': one.number, 'name': one.file.name, 'by': one.by, 'at': one.at}
+            for one in (controls.sites.versions if controls.sites is not None else ())
+        ],
         'acknowledged': {key: one.by or 'somebody' for key, one in seen.items() if one},
     }
 

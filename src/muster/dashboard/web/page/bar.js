@@ -14,6 +14,7 @@ import { isOpen } from './parts/words.js';
 export function bar(team, open) {
   const figures = {
     robots: figure('robots', 'all', 'robots'),
+    help: figure('to help', '', 'help'),
     trouble: figure('in trouble', 'trouble', 'robots'),
     open: figure('open tasks', 'open', 'tasks'),
     waiting: figure('waiting', 'waiting', 'tasks'),
@@ -66,7 +67,12 @@ export function bar(team, open) {
       set('alerts', alerts, 'bad');
       figures.alerts.node.hidden = !alerts;
     }
-    const trouble = Object.values(now.robots).filter(needsSomebody).length;
+    const asking = new Set((now.controls.help ?? []).map((one) => one.robot));
+    if (!patch || patch.controls) {
+      set('help', asking.size, 'bad');
+      figures.help.node.hidden = !asking.size;
+    }
+    const trouble = Object.entries(now.robots).filter(([name, one]) => asking.has(name) || needsSomebody(one)).length;
     const title = `${trouble ? `(${trouble}) ` : ''}${now.team.name ?? 'muster'}`;
     if (document.title !== title) document.title = title;
   });

@@ -11,14 +11,16 @@ import { Team } from './live/team.js';
 import { TeamMap } from './map/map.js';
 import { consensusView } from './panel/consensus.js';
 import { eventsView } from './panel/events.js';
+import { helpView } from './panel/help.js';
 import { historyView } from './panel/history.js';
 import { modelsView } from './panel/models.js';
 import { Panel } from './panel/panel.js';
 import { robotsView } from './panel/robots.js';
 import { schedulesView } from './panel/schedules.js';
+import { siteView } from './panel/site.js';
 import { tasksView } from './panel/tasks.js';
 import { trafficView } from './panel/traffic.js';
-import { byId } from './parts/elements.js';
+import { byId, element } from './parts/elements.js';
 import { sight } from './sight.js';
 import { emergency } from './steer/emergency.js';
 import { Identity } from './steer/identity.js';
@@ -32,11 +34,14 @@ import { theme } from './theme.js';
 const team = new Team();
 const steering = new Steering();
 const identity = new Identity();
+const editFile = element('button.button', { type: 'button' }, 'Edit a world file …');
 // The first to hear of a change: it learns the colours of the squads, which all others use.
-const seen = sight(team, choose);
+const seen = sight(team, choose, element('p', {}, editFile));
 const map = new TeamMap(team, choose);
 const tasks = tasksView(team, choose);
 const robots = robotsView(team, choose);
+const site = siteView(team, steering, map, choose);
+const help = helpView(team, steering, choose);
 const panel = new Panel(team, [
   tasks,
   robots,
@@ -46,6 +51,8 @@ const panel = new Panel(team, [
   schedulesView(team, steering, choose),
   modelsView(team, steering),
   historyView(),
+  site,
+  help,
 ]);
 const chosen = details(team, steering, map, choose);
 
@@ -70,11 +77,15 @@ pause(team, steering);
 evacuation(team, steering);
 theme(byId('theme'), () => map.repaint());
 byId('new-task').addEventListener('click', write);
+editFile.addEventListener('click', () => {
+  panel.show('site');
+  site.chooseFile();
+});
 keys({
   n: write,
   Escape: () => choose(null),
   '/': () => panel.open.input?.focus(),
-  ...Object.fromEntries(panel.views.map((view, index) => [index + 1, () => panel.show(view.name)])),
+  ...Object.fromEntries(panel.views.map((view, index) => [view.key ?? index + 1, () => panel.show(view.name)])),
 });
 
 let version = '';
@@ -86,6 +97,8 @@ connect({
       if (version && version !== message.version) location.reload();
       version = message.version;
       steering.mayNot = message.may_not_act;
+      steering.who = message.who;
+      editFile.hidden = Boolean(steering.mayNot);
       identity.show(message.who);
       for (const id of ['new-task', 'go-on', 'pause', 'resume', 'end-evacuation']) {
         byId(id).disabled = Boolean(steering.mayNot);
@@ -96,5 +109,8 @@ connect({
       team.take(message);
     }
   },
-  change: seen.connection,
+  change(isLive) {
+    if (!isLive) help.letGo();
+    seen.connection(isLive);
+  },
 });

@@ -10,8 +10,9 @@ import { duration } from './parts/words.js';
 /**
  * @param {import('./live/team.js').Team} team
  * @param {(choice: import('./types.js').Choice) => void} choose
+ * @param {HTMLElement} offer what can be done without a team
  */
-export function sight(team, choose) {
+export function sight(team, choose, offer) {
   const notice = byId('notice');
   const nobody = byId('nobody');
   let isLive = false;
@@ -23,7 +24,7 @@ export function sight(team, choose) {
     nobody.hidden = seen.state !== 'nobody';
     if (seen.state === 'nobody' && seen.advice !== advice) {
       advice = seen.advice ?? '';
-      nobody.replaceChildren(...explain(advice));
+      nobody.replaceChildren(...explain(advice), offer);
     }
     const [headline, rest] = trouble(seen, leadership);
     notice.hidden = !headline || seen.state === 'nobody';

@@ -119,7 +119,30 @@
  * @property {string} kind
  * @property {string} [level]
  *
+ * @typedef {object} Area
+ * @property {string} name
+ * @property {'keep_out' | 'slow'} kind
+ * @property {number[][]} polygon
+ * @property {string} [level]
+ * @property {number} [speed]
+ * @property {string} [until]
+ * @property {string} [cron]
+ * @property {number} [duration_s]
+ * @property {string} [time_zone]
+ * @property {boolean} [is_dormant] it is not in force now
+ *
+ * @typedef {object} Restriction
+ * @property {string} name
+ * @property {[string, string][]} [lanes]
+ * @property {string[]} [lifts]
+ * @property {string[]} [stairs]
+ * @property {string[]} [requires]
+ * @property {number} [max_width_m]
+ *
  * @typedef {object} Floor
+ * @property {Area[]} [areas]
+ * @property {Restriction[]} [restrictions]
+ * @property {{name: string, at: number[], level?: string}[]} [gates] where restrictions apply
  * @property {{name: string, elevation: number}[]} [levels]
  * @property {[string, string][]} [one_way]
  * @property {[string, string, number][]} [limits] lanes with their speed limit
@@ -185,6 +208,18 @@
  * @property {number} fetched
  * @property {string} reason
  *
+ * @typedef {object} HelpRequest
+ * @property {string} id
+ * @property {string} robot
+ * @property {string} task_id
+ * @property {string} cause
+ * @property {string} reason
+ * @property {number} step of a mission, from 1; 0 for any other task
+ * @property {number} asked_at
+ * @property {string} helper who has taken it
+ *
+ * @typedef {{version: number, name: string, by: string, at: number}} SiteVersion
+ *
  * @typedef {object} Document
  * @property {number} now
  * @property {{state: 'waiting' | 'nobody' | 'silent' | 'leaderless' | 'led', advice?: string, silent_s?: number}} sight
@@ -201,7 +236,7 @@
  * @property {{rollouts?: Rollout[], ladders?: LadderStatus[], learning?: Learning}} models
  * @property {Record<string, Parcel>} parcels
  * @property {Record<string, Event>} alerts
- * @property {{is_evacuating?: boolean, paused?: string[], acknowledged?: Record<string, string>}} controls
+ * @property {{is_evacuating?: boolean, paused?: string[], acknowledged?: Record<string, string>, help?: HelpRequest[], sites?: SiteVersion[]}} controls
  * @property {Record<string, Event>} events
  * @property {Record<string, Record<string, Point>>} walked
  * @property {Record<string, Record<string, number>>} charge

@@ -3,6 +3,7 @@
 
 /** One lane of the roadmap, which can be closed: a spill, a door that is locked. */
 
+import { restrictionInWords } from '../map/rules.js';
 import { element, icon, say } from '../parts/elements.js';
 
 /**
@@ -13,7 +14,7 @@ import { element, icon, say } from '../parts/elements.js';
 export function laneDetails(team, id, steering) {
   const [a, b] = id.split('|');
   const isClosed = () => `${a}|${b}` in team.now.closed || `${b}|${a}` in team.now.closed;
-  const state = element('p');
+  const [state, access] = [element('p'), element('p')];
   /** @param {boolean} wanted */
   const set = (wanted) => () =>
     steering.ask(
@@ -30,7 +31,7 @@ export function laneDetails(team, id, steering) {
   return {
     title: `${a} to ${b}`,
     sign: icon('minus'),
-    node: element('div.body', {}, state, choices),
+    node: element('div.body', {}, state, access, choices),
     update() {
       say(
         state,
@@ -38,6 +39,11 @@ export function laneDetails(team, id, steering) {
           ? 'Closed: no way is planned over it.'
           : 'Robots walk here. While it is closed no way is planned over it; a robot that is on it walks on.',
       );
+      const rules = (team.now.floor.restrictions ?? []).filter(({ lanes = [] }) =>
+        lanes.some((ends) => ends.includes(a) && ends.includes(b)),
+      );
+      say(access, rules.map((one) => `${restrictionInWords(one)} (${one.name})`).join('; '));
+      access.hidden = !rules.length;
       return true;
     },
   };

@@ -8,6 +8,7 @@ import { expectedEnd, moment, waitsFor } from '../parts/outlook.js';
 import { age, clock, duration, isOpen, plain, stateOf, stops } from '../parts/words.js';
 import { confirm } from '../steer/confirm.js';
 import { facts } from './facts.js';
+import { result } from './result.js';
 import { missionSteps, signOf } from './steps.js';
 import { why } from './why.js';
 
@@ -40,6 +41,8 @@ export function taskDetails(team, id, steering) {
   });
   const steps = missionSteps();
   const reasons = element('div', { 'aria-live': 'polite' });
+  const outcome = element('section.result');
+  let hasResult = false;
   const choices = element('div.choices');
   /** Of the state that is explained. */
   let explained = '';
@@ -133,7 +136,7 @@ export function taskDetails(team, id, steering) {
   return {
     title: id,
     sign,
-    node: element('div.body', {}, told.node, steps.node, choices, reasons),
+    node: element('div.body', {}, told.node, steps.node, outcome, choices, reasons),
     update() {
       const task = team.now.tasks[id];
       if (!task) return false;
@@ -165,6 +168,10 @@ export function taskDetails(team, id, steering) {
       priority.hidden = cancel.hidden = !isOpen(task);
       back.hidden = !isOpen(task) || task.state === 'PENDING';
       again.hidden = isOpen(task);
+      if (!isOpen(task) && !hasResult) {
+        hasResult = true;
+        result(id).then((nodes) => outcome.replaceChildren(...nodes));
+      }
       const state = `${task.state} ${task.attempt} ${task.changes} ${task.priority} ${task.steps ? task.is_interrupted : task.why} ${id in team.now.cut_off}`;
       if (state !== explained) {
         explained = state;

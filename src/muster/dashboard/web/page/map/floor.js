@@ -4,6 +4,7 @@
 /** Draws what does not move: walls, shelves, stairs, lanes, places and their names. */
 
 import { drawBuilding, drawMaps } from './building.js';
+import { drawAreas, drawRestrictions } from './rules.js';
 
 /** @typedef {import('../types.js').Floor} Floor */
 /** @typedef {import('./viewport.js').Viewport} Viewport */
@@ -34,6 +35,7 @@ export function drawFloor(ink, view, floor, closed, colours, loaded) {
   for (const zone of floor.zones ?? []) drawZone(ink, view, zone, floor, colours);
   for (const box of floor.boxes ?? []) drawBox(ink, view, box, colours);
   for (const step of floor.steps ?? []) drawStep(ink, view, step, colours);
+  drawAreas(ink, view, floor, colours);
   drawLanes(ink, view, floor, closed, colours);
   ink.strokeStyle = colours['floor-wall'];
   ink.lineWidth = Math.max(0.1 * view.scale, 2);
@@ -44,6 +46,7 @@ export function drawFloor(ink, view, floor, closed, colours, loaded) {
   }
   ink.stroke();
   drawBuilding(ink, view, floor, colours);
+  drawRestrictions(ink, view, floor, colours);
   const places = Object.entries(floor.places ?? {}).filter(([, place]) => place.kind !== 'waypoint');
   for (const [, place] of places) drawPlace(ink, view, place, colours);
   drawPlaceNames(ink, view, places, colours);

@@ -7,19 +7,29 @@ const CLICK_PX = 5;
 const STEP_PX = 60;
 
 /**
+ * @typedef {object} Drag of something on the map, instead of the map itself
+ * @property {(left: number, top: number) => void} move
+ * @property {(left: number, top: number) => void} drop
+ * @property {() => void} cancel
+ */
+
+/**
  * @param {HTMLElement} surface
  * @param {import('./viewport.js').Viewport} view
  * @param {object} hear
  * @param {() => void} hear.moved the view is another
  * @param {(left: number, top: number) => void} hear.click
  * @param {(left: number, top: number) => void} hear.hover
+ * @param {(left: number, top: number) => Drag | null} hear.grab
  * @param {() => void} hear.leave
  * @param {() => void} hear.fit
  */
-export function gestures(surface, view, { moved, click, hover, leave, fit }) {
+export function gestures(surface, view, { moved, click, hover, grab, leave, fit }) {
   /** @type {Map<number, {left: number, top: number}>} */
   const fingers = new Map();
   let travelled = 0;
+  /** @type {Drag | null} */
+  let drag = null;
 
   const spread = () => {
     const [a, b] = [...fingers.values()];
@@ -29,6 +39,8 @@ export function gestures(surface, view, { moved, click, hover, leave, fit }) {
   surface.addEventListener('pointerdown', (event) => {
     surface.setPointerCapture(event.pointerId);
     if (!fingers.size) travelled = 0;
+    drag?.cancel();
+    drag = fingers.size ? null : grab(event.offsetX, event.offsetY);
     fingers.set(event.pointerId, { left: event.offsetX, top: event.offsetY });
   });
   surface.addEventListener('pointermove', (event) => {
@@ -43,15 +55,22 @@ export function gestures(surface, view, { moved, click, hover, leave, fit }) {
     finger.left = event.offsetX;
     finger.top = event.offsetY;
     if (travelled < CLICK_PX) return;
-    view.pan(right / fingers.size, down / fingers.size);
+    if (drag) drag.move(event.offsetX, event.offsetY);
+    else view.pan(right / fingers.size, down / fingers.size);
     if (before) view.zoom(spread() / before, event.offsetX, event.offsetY);
     moved();
   });
   surface.addEventListener('pointerup', (event) => {
     if (fingers.size === 1 && travelled < CLICK_PX) click(event.offsetX, event.offsetY);
+    else drag?.drop(event.offsetX, event.offsetY);
+    drag = null;
     fingers.delete(event.pointerId);
   });
-  surface.addEventListener('pointercancel', (event) => fingers.delete(event.pointerId));
+  surface.addEventListener('pointercancel', (event) => {
+    drag?.cancel();
+    drag = null;
+    fingers.delete(event.pointerId);
+  });
   surface.addEventListener('pointerleave', leave);
   surface.addEventListener(
     'wheel',

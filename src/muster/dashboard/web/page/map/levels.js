@@ -71,6 +71,8 @@ export class Levels {
       steps: here(whole.steps),
       doors: here(whole.doors),
       maps: here(whole.maps),
+      areas: here(whole.areas),
+      gates: here(whole.gates),
     };
     this.changed();
   }

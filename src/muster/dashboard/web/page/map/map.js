@@ -48,6 +48,8 @@ export class TeamMap {
   /** @type {Point[]} */
   #marks = [];
   #showsHeat = false;
+  /** Set while the map shows a site that is being edited. @type {import('../site/editor.js').Editor | null} */
+  #editor = null;
   /** Called when the slider shows another moment. */
   onLookBack = () => {};
 
@@ -67,6 +69,7 @@ export class TeamMap {
       moved: () => this.#moved(),
       click: (left, top) => this.#click(left, top),
       hover: (left, top) => this.#hover(left, top),
+      grab: (left, top) => this.#editor?.grab(left, top) ?? null,
       leave: () => this.#tell(null),
       fit: () => this.fit(),
     });
@@ -96,6 +99,45 @@ export class TeamMap {
     return this.#past?.traffic ?? this.team.now.traffic;
   }
 
+  get view() {
+    return this.#view;
+  }
+
+  get levels() {
+    return this.#levels;
+  }
+
+  get #site() {
+    return this.#editor?.floor ?? this.team.now.floor;
+  }
+
+  /**
+   * Show an editor's site, and give it the pointer, until called with null.
+   *
+   * @param {import('../site/editor.js').Editor | null} editor
+   */
+  edit(editor) {
+    if (editor === this.#editor) return;
+    const before = String(this.#site.bounds);
+    this.#editor = editor;
+    document.body.toggleAttribute('data-editing', editor !== null);
+    this.surface.classList.remove('placing');
+    if (String(this.#site.bounds) !== before) this.fit();
+    this.refloor();
+  }
+
+  /** The site is another. */
+  refloor() {
+    this.#levels.take(this.#site);
+  }
+
+  /** Bring a point into view. @param {number} x @param {number} y @param {string} [level] */
+  reveal(x, y, level) {
+    if (level) this.#levels.show(level);
+    if (!this.#view.isFitted) this.#view.reveal(x, y);
+    this.#moved();
+  }
+
   /** Show or hide the heat map of waiting. @param {boolean} isShown */
   showHeat(isShown) {
     this.#showsHeat = isShown;
@@ -104,7 +146,7 @@ export class TeamMap {
 
   /** Show everything. */
   fit() {
-    const { floor, robots } = this.team.now;
+    const [floor, { robots }] = [this.#site, this.team.now];
     const at = Object.values(robots).filter((robot) => robot.x !== undefined);
     const [xs, ys] = [at.map((robot) => robot.x ?? 0), at.map((robot) => robot.y ?? 0)];
     if (floor.bounds) this.#view.fit(floor.bounds);
@@ -157,7 +199,7 @@ export class TeamMap {
     const { now } = this.team;
     const time = performance.now();
     if (!patch || patch.floor) {
-      this.#levels.take(now.floor);
+      this.refloor();
       if (this.#view.isFitted) this.fit();
       this.#isFloorStale = true;
     }
@@ -175,7 +217,7 @@ export class TeamMap {
         }
       }
       this.#motion.keep(now.robots);
-      if (!now.floor.bounds && this.#view.isFitted) this.fit();
+      if (!this.#site.bounds && this.#view.isFitted) this.fit();
     }
     if (!patch || patch.robots || patch.tasks || patch.floor || patch.closed || patch.team) this.#soon();
     if (patch?.parcels) this.#soon();
@@ -251,12 +293,21 @@ export class TeamMap {
     if (this.#isFloorStale) {
       this.#isFloorStale = false;
       const shut = { ...now.blocked, ...now.closed };
-      drawFloor(this.#blank(this.floor), view, levels.floor, shut, colours, () => this.#moved());
+      const inks = this.#editor ? { ...colours, 'floor-lane': colours['line-strong'] } : colours;
+      drawFloor(this.#blank(this.floor), view, levels.floor, shut, inks, () => this.#moved());
     }
     levels.count(Object.values(this.#past?.robots ?? now.robots));
     const ink = this.#blank(this.surface);
     if (this.#showsHeat) drawHeat(ink, view, this.traffic, levels);
     const robots = this.#robots(time);
+    if (this.#editor && !this.#place) {
+      // Routes and parcels would hide the lanes; robots matter, because they may be in the way.
+      ink.globalAlpha = 0.45;
+      for (const robot of robots) drawRobot(ink, view, robot, colours);
+      ink.globalAlpha = 1;
+      this.#editor.draw(ink, colours);
+      return;
+    }
     const isCrowded = robots.length > CROWD;
     // Of a whole squad the ways would hide the floor.
     const isOne = this.#chosen?.kind !== 'squad';
@@ -335,6 +386,11 @@ export class TeamMap {
   /** @param {number} left @param {number} top */
   #click(left, top) {
     this.surface.focus({ preventScroll: true });
+    if (this.#editor && !this.#place) {
+      this.#editor.click(left, top);
+      this.#soon();
+      return;
+    }
     const found = this.#find(left, top);
     const [x, y] = this.#view.toFloor(left, top);
     if (this.#place) this.#place([x, y, this.#levels.shown], found?.kind === 'place' ? found.id : '');
@@ -343,8 +399,9 @@ export class TeamMap {
 
   /** @param {number} left @param {number} top */
   #hover(left, top) {
-    const found = this.#find(left, top);
-    this.#tell(found, left, top);
+    const name = this.#editor?.nameAt(left, top);
+    if (this.#editor) this.#tell(name ? { kind: 'place', id: name } : null, left, top);
+    else this.#tell(this.#find(left, top), left, top);
   }
 
   /** Say what is under the pointer. @param {Choice | null} choice */

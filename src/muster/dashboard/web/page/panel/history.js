@@ -6,7 +6,7 @@
 import { element } from '../parts/elements.js';
 import { barRow, group } from '../parts/figures.js';
 import { filter } from '../parts/filter.js';
-import { duration, percent } from '../parts/words.js';
+import { duration, HELP_CAUSES, percent, plain } from '../parts/words.js';
 
 /**
  * @typedef {object} Figures see `muster.dashboard.web.shift_figures`
@@ -17,10 +17,20 @@ import { duration, percent } from '../parts/words.js';
  * @property {number[]} waits_s median, 95th percentile and longest; empty if no task was begun
  * @property {[string, number][]} causes the most frequent first
  * @property {[string, number][]} use
+ * @property {{is_complete: boolean, is_kept: boolean, causes: [string, number][], outcomes: [string, number][], median_s: number | null}} help
  */
 
 const REFRESH_MS = 60_000;
 const PERIODS = { day: 'Last 24 hours', week: 'Last 7 days' };
+/** @type {Record<string, string>} */
+const OUTCOMES = {
+  retry: 'retried',
+  skip: 'step skipped',
+  done: 'marked done',
+  give_up: 'given up',
+  unanswered: 'ended without an answer',
+  open: 'still open',
+};
 const WAITS = ['half started within', '95% started within', 'longest wait'];
 
 export function historyView() {
@@ -41,6 +51,7 @@ export function historyView() {
       notice = `The archives cannot be read: ${/** @type {Error} */ (error).message}`;
     }
     draw();
+    if (timer && periods && !periods.week.help.is_complete) read();
   }
 
   function draw() {
@@ -57,6 +68,7 @@ export function historyView() {
     /** @param {boolean} isOpen */
     toggle(isOpen) {
       clearInterval(timer);
+      timer = 0;
       if (!isOpen) return;
       timer = setInterval(read, REFRESH_MS);
       read();
@@ -65,18 +77,25 @@ export function historyView() {
 }
 
 /** @param {Figures} figures */
-function groups({ span_s, done, failed, cancelled, waits_s, causes, use }) {
+function groups({ span_s, done, failed, cancelled, waits_s, causes, use, help }) {
   const ended = done + failed + cancelled;
-  if (!ended) return [element('p.nothing', {}, 'No task has ended in this time.')];
+  const asked = help.causes.reduce((sum, [, count]) => sum + count, 0);
+  if (!ended && !asked) return [element('p.nothing', {}, 'No task has ended in this time.')];
   const counts = (/** @type {[string, number][]} */ all, /** @type {number} */ whole) =>
-    all.map(([name, count]) => barRow(name, count / whole, String(count)));
+    all.map(([name, count]) => barRow(name, count / (whole || 1), String(count)));
   const waits = waits_s.map((seconds, index) => barRow(WAITS[index], seconds / (waits_s[2] || 1), duration(seconds)));
   const mean = use.reduce((sum, [, share]) => sum + share, 0) / (use.length || 1);
   const robots = [...use].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
+  const named = (/** @type {[string, number][]} */ all, /** @type {Record<string, string>} */ words) =>
+    counts(all.map(([name, count]) => [words[name] ?? plain(name), count]), asked);
+  const total = help.is_kept ? String(asked || 'none') : 'the archives have no events';
+  const answered = help.median_s === null ? '' : `half within ${duration(help.median_s)}`;
   return [
     group('Tasks', `${ended} ended in ${duration(span_s)}`, ...counts(Object.entries({ done, failed, cancelled }), ended)),
     group('Waiting for a start', waits.length ? '' : 'none started', ...waits),
     group('Failures by cause', failed ? '' : 'none', ...counts(causes, failed)),
+    group('Requests for help', help.is_complete ? total : 'still counting …', ...named(help.causes, HELP_CAUSES)),
+    ...(asked ? [group('Answers to them', answered, ...named(help.outcomes, OUTCOMES))] : []),
     group(
       'Use of robots',
       `${percent(mean)} of the time at tasks`,

@@ -12,6 +12,7 @@ import { byId, element } from '../parts/elements.js';
  * @typedef {object} View
  * @property {string} name
  * @property {string} title
+ * @property {string} [key] that opens it, if not its number
  * @property {HTMLElement} node
  * @property {HTMLElement} [input] where a search is typed
  * @property {(patch: Patch | null) => void} update
@@ -33,7 +34,7 @@ export class Panel {
     this.tabs = views.map((view, index) => {
       const tab = element(
         'button.tab',
-        { type: 'button', role: 'tab', id: `tab-${view.name}`, title: `${view.title} (${index + 1})` },
+        { type: 'button', role: 'tab', id: `tab-${view.name}`, title: `${view.title} (${view.key?.toUpperCase() ?? index + 1})` },
         view.title,
       );
       tab.addEventListener('click', () => this.show(view.name));

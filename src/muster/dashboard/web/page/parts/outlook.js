@@ -3,7 +3,7 @@
 
 /** Why a task waits and when it should end, in a few words. */
 
-import { clock, duration, isOpen, short, WALL_TIME_S } from './words.js';
+import { clock, dated, duration, isOpen, short } from './words.js';
 
 /** @typedef {import('../types.js').Document} Document */
 
@@ -27,6 +27,8 @@ export function waitsFor(id, { now, tasks, robots, team, closed, cut_off, contro
   const robot = robots[name];
   if (robot?.mode === 'lost') return `${name}, which is not heard`;
   if (controls.is_evacuating) return 'the end of the evacuation';
+  const request = controls.help?.find((one) => one.task_id === id);
+  if (request) return `help from ${request.helper || 'a person'}: ${request.reason}`;
   if (controls.paused?.includes(name)) return `${name}, which is paused`;
   if (robot?.task === id) return /waiting for (.+)/.exec(robot.activity ?? '')?.[1] ?? '';
   if (task.state === 'EXECUTING') return '';
@@ -56,15 +58,14 @@ export function expectedEnd(id, { now, ends, tasks, robots, sight, controls }) {
   const end = ends[id];
   const isUnheard = (tasks[id].crew ?? []).some((name) => robots[name]?.mode === 'lost');
   const isHeldUp = controls.is_evacuating || tasks[id].crew?.some((name) => controls.paused?.includes(name));
-  if (!end || isUnheard || isHeldUp || sight.state === 'silent') return '';
+  const needsHelp = controls.help?.some((one) => tasks[id].crew?.includes(one.robot));
+  if (!end || isUnheard || isHeldUp || needsHelp || sight.state === 'silent') return '';
   return end > now + 1 ? `in ${duration(end - now)}` : 'any moment';
 }
 
 /** @param {number} at @param {number} now */
 export function moment(at, now) {
-  const isDated = at > WALL_TIME_S && at - now > DATED_S;
-  const date = new Date(at * 1000).toLocaleDateString('en-GB', { day: 'numeric', month: 'short' });
-  return isDated ? `${date} ${clock(at)}` : clock(at);
+  return at - now > DATED_S ? dated(at) : clock(at);
 }
 
 /** @param {import('../types.js').Robot} robot */

@@ -131,6 +131,15 @@ export function work(robot, tasks) {
 }
 
 /** @type {Record<import('../types.js').Mode, string>} */
+/** A time with its date, if the clock is not that of a simulation. @param {number} at */
+export function dated(at) {
+  const date = new Date(at * 1000).toLocaleDateString('en-GB', { day: 'numeric', month: 'short' });
+  return at > WALL_TIME_S ? `${date} ${clock(at)}` : clock(at);
+}
+
+/** @type {Record<string, string>} */
+export const HELP_CAUSES = { asked: 'asks for help', stuck: 'is stuck', fallen: 'has fallen', out_of_retries: 'is out of retries' };
+
 export const MODES = {
   well: 'well',
   limited: 'limited',

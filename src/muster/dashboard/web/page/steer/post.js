@@ -15,6 +15,8 @@ export async function post(where, what) {
       headers: { 'Content-Type': 'application/json' },
       body: JSON.stringify(what),
     });
+    const isJson = response.headers.get('Content-Type')?.includes('json');
+    if (response.status === 413 && !isJson) return { error: 'A proxy refuses so long a request; raise its limit.' };
     return await response.json();
   } catch {
     return { unknown: true };

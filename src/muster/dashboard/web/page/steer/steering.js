@@ -21,6 +21,8 @@ function newId() {
 export class Steering {
   /** Why nothing can be asked from here; empty when it can. */
   mayNot = '';
+  /** Who has signed in. */
+  who = '';
 
   /**
    * @param {Record<string, any>} request as `muster.core.types.Request`, without its id
