@@ -33,23 +33,23 @@ def world_text(world: World, comment: str = '') -> str:
         if value and isinstance(value, dict):
             lines.append(f'{key}:')
             for name, entry in value.items():
-                text = _flow(name)
+                text = flow_text(name)
                 text = f'? {text}\n  ' if len(text.encode()) > MAX_SIMPLE_KEY else text
-                lines.append(f'  {text}: {_flow(entry)}')
+                lines.append(f'  {text}: {flow_text(entry)}')
         elif value and isinstance(value, tuple) and isinstance(value[0], (dict, tuple)):
             lines.append(f'{key}:')
-            lines += [f'  - {_flow(entry)}' for entry in value]
+            lines += [f'  - {flow_text(entry)}' for entry in value]
         else:
-            lines.append(f'{key}: {_flow(value)}')
+            lines.append(f'{key}: {flow_text(value)}')
     return '\n'.join(lines) + '\n'
 
 
-def _flow(value: Any) -> str:
+def flow_text(value: Any) -> str:
     """PyYAML's emitter takes seconds for a large roadmap, so it is used only to quote text."""
     if isinstance(value, dict):
-        return '{' + ', '.join(f'{field}: {_flow(one)}' for field, one in value.items()) + '}'
+        return '{' + ', '.join(f'{field}: {flow_text(one)}' for field, one in value.items()) + '}'
     if isinstance(value, (tuple, list)):
-        return '[' + ', '.join(map(_flow, value)) + ']'
+        return '[' + ', '.join(map(flow_text, value)) + ']'
     if isinstance(value, float) and math.isfinite(value) and 'e' not in repr(float(value)):
         return repr(float(value))
     if isinstance(value, str) and PLAIN.fullmatch(value) and value.lower() not in KEYWORDS:

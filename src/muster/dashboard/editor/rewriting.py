@@ -18,7 +18,7 @@ from typing import Any
 
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_document import dotted, lines_of, parse_yaml
-from muster.sites.writing import _flow as flow
+from muster.sites.writing import flow_text
 
 _COMMENT = re.compile(r'[}\]](\s+#[^\'"]*|\s+#[^}\]]*)$')
 Change = tuple[int, int, list[str]]
@@ -60,8 +60,8 @@ def rewritten(text: str, old: World, new: World) -> str:
 
 def _entries(value: Any) -> list[str]:
     if isinstance(value, dict):
-        return [f'{flow(name)}: {flow(entry)}' for name, entry in value.items()]
-    return [f'- {flow(entry)}' for entry in value]
+        return [f'{flow_text(name)}: {flow_text(entry)}' for name, entry in value.items()]
+    return [f'- {flow_text(entry)}' for entry in value]
 
 
 def _changed_entries(
