@@ -53,6 +53,7 @@ from muster.core.coordinator.base.views import (
 )
 from muster.core.coordinator.base.wire import (
     ClaimMade,
+    HelpReport,
     PeerMessage,
     RaftMessage,
     RequestForwarded,
@@ -665,6 +666,7 @@ class Coordinator:
                 self._role.forwarded(request, now)
             case (
                 UnitReport()
+                | HelpReport()
                 | UnitGrant()
                 | AskThere()
                 | SeatGiven()
