@@ -198,9 +198,11 @@ def result(link: TeamLink, task_id: TaskId) -> Job[TaskResult]:
     deadline = time.monotonic() + FIND_S
     while True:
         found = yield from read_tasks(link, TaskFilter((task_id,)), 1)
-        if found and found[0].request_id:  # a squad's record may lack the steps of another squad
+        is_late = time.monotonic() > deadline
+        # Only the team's record names a request. A squad's may lack the steps of another squad.
+        if found and (found[0].request_id or is_late):
             return found[0].result or TaskResult()
-        if time.monotonic() > deadline:
+        if is_late:
             raise NotFoundError(f'no archive has {task_id} yet; try again')
         yield from until(lambda: False, POLL_S / 10)
 

@@ -23,6 +23,8 @@ from muster.ros.base.file_needs import FileNeeds
 
 EXPIRE_S = 60.0
 """[s] between two searches for old files."""
+TAKEN_S = 3.0
+"""[s] after which a site that the coordinator still asks for is read again."""
 LEAST_AGE_S = 3600.0
 """[s] for which a file stays at least, unless there are too many."""
 MOST_SITE_BYTES, MOST_RESULT_BYTES = 500_000_000, 2_000_000_000
@@ -55,8 +57,8 @@ class TeamFiles:
         self._warn = warn
         self._reader = ThreadPoolExecutor(1, 'sites')
         self._reading: Future[SitePrepared] | None = None
-        self._delivered: set[str] = set()
-        """The hashes of sites that have been read, until the coordinator stops asking for them."""
+        self._delivered_at: dict[str, float] = {}
+        """When sites were handed to the coordinator, by hash. It may have had to drop one."""
         self._copied: set[ModelFile] = set()
         self._expires_at = -math.inf
         self._trouble = ''
@@ -88,7 +90,7 @@ class TeamFiles:
         self._copied &= {*needs.results}
         self._copied.update(x for x in {*needs.results} - self._copied if results.path(x).exists())
         results.want([one for one in needs.results if one not in self._copied], now)
-        self._read_sites(sites)
+        self._read_sites(sites, now)
         if now >= self._expires_at:
             self._expires_at = now + EXPIRE_S
             if needs.versions:  # until then, the ledger may not have been replayed
@@ -111,13 +113,13 @@ class TeamFiles:
             self._trouble = trouble
             self._warn(Warn('files_unwritable', bool(trouble), trouble or 'files are kept again'))
 
-    def _read_sites(self, sites: FileShelf) -> None:
-        needed = self._needs.sites
-        self._delivered &= {one.sha256 for one in needed}
+    def _read_sites(self, sites: FileShelf, now: float) -> None:
+        recent = {key: at for key, at in self._delivered_at.items() if now - at < TAKEN_S}
+        needed, self._delivered_at = self._needs.sites, recent
         if self._reading is not None and self._reading.done():
             site, self._reading = self._reading.result(), None
-            self._delivered.add(site.file.sha256)
+            recent[site.file.sha256] = now
             self._needs.prepared.append(site)
-        unread = (one for one in needed if one.sha256 not in self._delivered and sites.has(one))
+        unread = (one for one in needed if one.sha256 not in recent and sites.has(one))
         if self._reading is None and (file := next(unread, None)) is not None:
             self._reading = self._reader.submit(self._read, file, sites.path(file))
