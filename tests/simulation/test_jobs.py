@@ -43,9 +43,9 @@ def test_they_hold_for_many_seeds(robots, squads):
 def test_the_referee_notices_a_step_that_is_left_out(monkeypatch):
     advance = mission.MissionRun._advance
 
-    def hasty(run, detail):
+    def hasty(run, *outcome):
         run._index = min(run._index + 1, len(run._steps) - 1)
-        return advance(run, detail)
+        return advance(run, *outcome)
 
     monkeypatch.setattr(mission.MissionRun, '_advance', hasty)
     assert TeamRun(0, faults=(), has_jobs=True).run().violation.startswith('I11')

@@ -80,6 +80,7 @@ from muster.core.ledger.commands import (
     SetModel,
     SetPause,
     SetSchedule,
+    SetSite,
     SetTime,
     SplitUnit,
     StartRollout,
@@ -95,7 +96,7 @@ from muster.core.ledger.commands import (
 )
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import LIFE, Task
-from muster.core.model_versions import RolloutPlan, Rollouts, Stage, Version
+from muster.core.model_versions import ModelFile, RolloutPlan, Rollouts, Stage, Version
 from muster.core.time_steps import Cause, TimeStep
 from muster.core.types import (
     Blocker,
@@ -123,6 +124,7 @@ TASKS = ('task_0001', 'task_0002', 'task_0003', 'task_0099')
 DOCKS = ('north', 'south')
 PROFILE = RobotProfile(capabilities=('walk',), quantities={'payload_kg': 4.0})
 STEPS = (Step(kind='pick', stops=(Stop(),)), Step(kind='confirm'), Step(kind='drop'))
+WORLD = ModelFile('world.yaml', 9, 'a' * 64, 'b' * 64)
 CREWS = ((), (), ('a', 'b'), ('b', 'a'), ('a', 'b', 'c'))
 
 
@@ -217,6 +219,15 @@ class Dice:
             FollowLanes: lambda: FollowLanes(one(((), (DOCKS,))), at),
             SetBlockers: lambda: SetBlockers(
                 one(((), (Blocker(robot, 'lost', Pose2D(1.0, 2.0), (DOCKS,)),))), at
+            ),
+            SetSite: lambda: SetSite(
+                request,
+                WORLD,
+                at,
+                number(1, 2),
+                WORLD,
+                one(({}, {'north': 'east'})),
+                one(((), DOCKS)),
             ),
             FollowSeats: lambda: FollowSeats((robot,), at),
             FollowTurns: lambda: FollowTurns(attempt, number(1, 9), self.standings(), at),
@@ -352,6 +363,7 @@ def answers_of(ledger: Ledger) -> dict[str, Any]:
         'rollouts': ledger.rollouts,
         'learned': ledger.learned,
         'lanes': ledger.closed_lanes,
+        'sites': ledger.duty.sites,
         'open': ledger.open_tasks(),
         'counts of tasks': ledger.count_tasks(),
         'waiting': ledger.waiting_tasks(),

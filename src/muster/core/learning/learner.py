@@ -28,6 +28,8 @@ MAX_RATIO = 50.0
 SHOWS_S = 5.0
 """[s] of stated walking that it takes to learn that walks last one more time as long. Otherwise a
 wait in one short walk could make a team plan so slowly that no battery lasts for any task."""
+PLAUSIBLE = 2.0
+"""Walks that last up to so many times as long as stated are believed however short they are."""
 MIN_GAIN = 0.002
 """In mean relative error; for less a robot does not vote."""
 _OWN = (model.WALK, model.WALK_POWER, model.SPREAD, model.POWER_SPREAD)
@@ -188,7 +190,7 @@ class Learner:
         found, spread = fit([time for _, time in records], team, fixed, team_sd=team_sd)
         if (walk := key(kind, model.WALK)) in found:
             walked_s = sum(sum(one.job.legs_s) for one, _ in records)
-            most = max(math.log1p(walked_s / SHOWS_S), team.get(walk, 0.0))
+            most = max(math.log(max(PLAUSIBLE, 1 + walked_s / SHOWS_S)), team.get(walk, 0.0))
             found[walk] = Parameter(min(found[walk].value, most), found[walk].weight)
         times = values_of(found)
         samples = [*filter(None, (one.energy_sample(kind, time, times) for one, time in records))]

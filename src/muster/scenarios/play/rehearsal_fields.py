@@ -20,7 +20,8 @@ from muster.simulation.bodies.parcels import FETCHING
 
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
-    'retention learning body witnesses',
+    'retention learning body witnesses help',
+    'Help': 'when timeout_s',
     'MemberEntry': 'name',
     'BodyBounds': 'radius_m pose_error_m reaction_s deceleration',
     'Retention': 'request_days',
@@ -73,6 +74,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'keys': 'messages are not signed',
         'operators': 'requests are not signed',
     },
+    'Help': {'drive_speed': 'nobody drives a robot'},
     'Retention': {'archive_days': 'nothing is archived'},
     'MemberEntry': _NO_ADDRESSES,
     'RobotEntry': {
