@@ -74,16 +74,14 @@ def _operation(route: Route) -> Schema:
     if route.method == 'GET':
         statuses |= {410, 424} if route.query is inputs.EventsQuery else {424}
     else:
-        statuses |= {403}
+        statuses |= {403, 409, 504}
     if route.is_idempotent:
-        statuses |= {404, 409, 422, 424, 504}
+        statuses |= {404, 422, 424}
         described = 'Requests of one operator with one key take effect once, on any robot.'
         parameters.append(
             _header(KEY_HEADER, described, {'type': 'string', 'pattern': KEY_PATTERN})
         )
-    if route.result is SiteChange:
-        statuses |= {404, 409, 504}
-    if route.result is SiteFile:
+    if route.result in (SiteChange, SiteFile):
         statuses |= {404}
     if route.method == 'PATCH':
         statuses |= {412}
