@@ -33,6 +33,11 @@ def muster(served, *arguments, status=0):
     return run.stdout + run.stderr * bool(status)
 
 
+def await_version(number, *clients):
+    """Wait until clients that did not make a change have heard of it."""
+    wait_for(lambda: all(one.site().version == number for one in clients), f'version {number}')
+
+
 def test_a_team_switches_its_site_at_work_and_a_robot_that_was_away_catches_up(serve):
     served = serve(served=2)
     with served, Client() as team, Client(served.urls, token=served.token) as by_http:
@@ -61,6 +66,7 @@ def test_a_team_switches_its_site_at_work_and_a_robot_that_was_away_catches_up(s
         assert change['renames'] == {'far': 'gate', 'shelf_a_north': 'ward_7'}
         added = [one['name'] for one in change['differences'] if one['change'] == 'added']
         assert added == ['annex', 'annex to gate']
+        await_version(2, team, by_http)
         assert by_http.closures() == [Closure('ward_7', 'west')]
         assert team.task(later.id).spec.stops[0].place == 'gate'
         assert team.schedules()[0].schedule.spec.stops[0].place == 'gate'
@@ -78,7 +84,8 @@ def test_a_team_switches_its_site_at_work_and_a_robot_that_was_away_catches_up(s
         assert (old_name.state, old_name.spec.stops[0].place) == (TaskState.DONE, 'gate')
 
         assert by_http.site(1).text == WORLD
-        assert by_http.roll_back_site().version == 3
+        assert by_http.roll_back_site().version == by_http.site_versions()[-1].version == 3
+        await_version(3, team)
         assert [(one.version, one.by) for one in team.site_versions()][::2] == [
             (1, ''),
             (3, 'wms'),
@@ -99,6 +106,7 @@ def test_the_picture_of_an_inspection_outlives_the_robot_that_took_it(serve):
             steps = [look | {'parameters': {'picture': True}}, look]
             task = team.submit_mission(steps, robot='r3')
             wait_for(lambda: pictures.publish(red) or team.task(task.id).state.is_final, 'its end')
+        wait_for(lambda: by_http.task(task.id).state.is_final, 'its end at the server')
         found = by_http.result(task.id)
         assert found == team.result(task.id)
         assert found.values == {'step_1': {'seen': []}, 'step_2': {'seen': []}}
