@@ -80,6 +80,16 @@ def test_requests_are_listed_taken_and_answered(page, stage):
     expect(card).to_have_count(0)
 
 
+def test_the_pad_stays_in_place_when_the_first_picture_arrives(page, stage):
+    stage.contact.robots.has_camera = False
+    ask(Show(stage), replace(STUCK, helper='owner'))
+    page.keyboard.press('h')
+    before = button(page, 'Ahead').bounding_box()
+    stage.contact.robots.has_camera = True
+    expect(page.locator('.camera canvas')).to_be_visible()
+    assert button(page, 'Ahead').bounding_box() == before
+
+
 def test_the_robot_is_driven_only_while_a_control_is_held(page, stage, complaints):
     show, robots = Show(stage), stage.contact.robots
     ask(show, replace(STUCK, helper='owner'))
