@@ -6,12 +6,13 @@
 from __future__ import annotations
 
 import itertools
+import math
 import os
 import sys
 import tempfile
 from dataclasses import asdict
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -22,6 +23,8 @@ from muster.client.exits import ExitCode
 from muster.runtime.preparation import prepare_kernels
 
 if TYPE_CHECKING:
+    from muster.scenarios.campaigns.analysis import Answer, Row
+    from muster.scenarios.campaigns.campaign_file import Plan
     from muster.scenarios.campaigns.running import Job
 
 SHOWN = 10
@@ -42,6 +45,11 @@ SHOWN = 10
     help='Worker processes.  [default: one per core; 1 for PyBullet]',
 )
 @scheduler_option
+@click.option(
+    '--search/--grid',
+    default=None,
+    help='Search for the smallest team, or run every combination.  [default: as the file says]',
+)
 @click.option('--retry', is_flag=True, help='Repeat the runs that crashed or hung.')
 @click.option('--report-only', is_flag=True, help='Report the results so far, and start no runs.')
 @click.option(
@@ -59,6 +67,7 @@ def campaign(
     out: Path | None,
     jobs: int | None,
     scheduler: str,
+    search: bool | None,
     retry: bool,
     report_only: bool,
     seed: int | None,
@@ -68,33 +77,35 @@ def campaign(
     """Find how many robots and docks a site needs, and how the team copes with failures.
 
     FILE is a campaign file, or the name of one in config/campaigns. Every combination of its axes
-    is run once per seed. Results are stored as they come, so the same command resumes an
-    interrupted campaign. The folder gets report.html, results.csv and results.sqlite.
+    is run once per seed, unless a search chooses the runs. Results are stored as they come, so the
+    same command resumes an interrupted campaign. The folder gets report.html, results.csv and
+    results.sqlite.
 
     The exit status is 1 if a run crashed, hung, broke an invariant or could not be set up.
 
     \b
     Examples:
       muster campaign warehouse
+      muster campaign study.yaml --search
       muster campaign study.yaml --scheduler tcp://127.0.0.1:8786
       muster campaign warehouse --seed 3 --only robots=4 --only loss=0.2
     """
     if only and seed is None:
         raise click.UsageError('--only chooses the run of --seed: give a seed too')
     from muster.runtime.files.share import find_config
-    from muster.scenarios.campaigns.analysis import smallest_teams, team_of
+    from muster.scenarios.campaigns.analysis import rows, smallest_teams
     from muster.scenarios.campaigns.campaign_file import read_campaign
     from muster.scenarios.campaigns.report import MOST_ROWS, write_report
     from muster.scenarios.campaigns.running import OK, Job
     from muster.scenarios.campaigns.staging import check_plan, idle_docks
-    from muster.scenarios.campaigns.store import open_store
-    from muster.scenarios.campaigns.study import chosen, complete
-    from muster.scenarios.campaigns.wording import tally, verdict
+    from muster.scenarios.campaigns.store import open_store, with_stored_release
+    from muster.scenarios.campaigns.study import chosen, complete, runs_in_all
+    from muster.scenarios.campaigns.wording import caveats, reasons, tally, verdict, warnings
     from muster.scenarios.play.rehearsal_fields import ignored_in
     from muster.simulation.workers.executors import open_workers
 
     path = find_config(file, 'campaigns')
-    plan = read_campaign(path)
+    plan = read_campaign(path, search)
     if seed is not None:
         prepare_kernels()
         sys.exit(_one_run(Job(plan, chosen(plan, only), seed), as_json))
@@ -104,19 +115,25 @@ def campaign(
     notes = idle_docks(plan, stage)
     for note in notes:
         echo(f'This campaign cannot compare {note}', err=True)
+    if report_only:
+        plan = with_stored_release(folder, plan)
+    is_search = plan.campaign.search
     with open_store(folder, plan, to_read=report_only) as store:
         if retry and not report_only:
             store.forget_unfinished()
         before = sum(store.counts().values())
-        if before < plan.size and not report_only:
+        if (to_make := runs_in_all(plan, store) - before) and not report_only:
             if not scheduler:
                 prepare_kernels()
-            echo(f'{plan.size - before} of {plan.size} runs to make, into {folder}', err=True)
+            what = 'Searching' if is_search else f'{to_make} of {plan.size} runs to make'
+            echo(f'{what}, into {folder}', err=True)
+            if plan.campaign.goal and not is_search and len(plan.campaign.axes.get('robots', ())) > 4:
+                echo('--search finds the smallest team with fewer runs.', err=True)
             processes = jobs or (len(os.sched_getaffinity(0)) if is_virtual else 1)
-            shown = RunProgress(plan.size - before)
+            shown = RunProgress(to_make)
             try:
                 with open_workers(processes, scheduler) as workers:
-                    complete(path, plan, store, workers, shown.after)
+                    complete(path, plan, store, workers, on_progress=lambda x: shown.at(*x, is_search))
             except KeyboardInterrupt:
                 echo('\nThe results so far are kept: the same command resumes.', err=True)
                 raise
@@ -124,35 +141,73 @@ def campaign(
         write_report(plan, store, folder, notes + (ignored_in(stage) if is_virtual else []))
         counts, problems = store.counts(), store.problems(SHOWN)
         answers = list(itertools.islice(smallest_teams(plan, store), MOST_ROWS))
+        size, told = runs_in_all(plan, store), list(caveats(plan, answers))
+        if not answers:
+            told += itertools.islice(warnings(plan, rows(plan, store)), SHOWN)
+        found = (row for row in rows(plan, store) if row.runs)
+        findings = [_document(plan, one) for one in itertools.islice(found, MOST_ROWS * as_json)]
     if as_json:
         fields = ('status', 'detail', 'command')
         print_json(
             {
-                'runs': plan.size,
+                'runs': size,
                 'resumed': before,
                 'statuses': counts,
-                'smallest_teams': [
-                    {
-                        'given': one.given,
-                        'team': one.team and team_of(one.team),
-                        'undecided': one.undecided and team_of(one.undecided),
-                    }
-                    for one in answers
-                ],
+                'smallest_teams': [_answer(plan, one) for one in answers],
+                'configurations': findings,
+                'warnings': told,
                 'problems': [dict(zip(fields, one, strict=True)) for one in problems],
                 'report': folder / 'report.html',
                 'table': folder / 'results.csv',
             }
         )
     else:
-        echo(tally(plan.size, counts))
+        echo(tally(size, counts))
         if answers:
+            lines = ['\n    '.join((verdict(x), *reasons(plan, x))) for x in answers[:SHOWN]]
             more = ['and more in the report'] if len(answers) > SHOWN else []
-            echo('\n  '.join(('Smallest team:', *map(verdict, answers[:SHOWN]), *more)))
+            echo('\n  '.join(('Smallest team:', *lines, *more)))
+        for text in told:
+            echo(text)
         for status, detail, command in problems:
             echo(f'{status}: {detail}\n  {command}', err=True)
         echo(f'The report is in {folder / "report.html"}')
     sys.exit(ExitCode.OK if counts.keys() <= {OK} else ExitCode.FAILED)
+
+
+def _answer(plan: Plan, answer: Answer) -> dict[str, Any]:
+    from muster.scenarios.campaigns.analysis import team_of
+    from muster.scenarios.campaigns.wording import reasons
+
+    # What keeps a smaller team from meeting the goal; if there is none, what limits this one.
+    limited = answer.undecided or answer.rejected or answer.team
+    return {
+        'given': answer.given,
+        'team': answer.team and team_of(answer.team),
+        'undecided': answer.undecided and team_of(answer.undecided),
+        'rejected': answer.rejected and team_of(answer.rejected),
+        'bottleneck': limited and limited.bottleneck and limited.bottleneck._asdict(),
+        'reasons': list(reasons(plan, answer)),
+    }
+
+
+def _document(plan: Plan, row: Row) -> dict[str, Any]:
+    from muster.scenarios.campaigns.wording import finding
+
+    return {
+        'configuration': row.configuration,
+        'runs': row.runs,
+        'verdict': row.verdict.value,
+        'overloaded': row.judgement.is_overloaded,
+        'load': row.judgement.load,
+        'needed_duration_s': math.ceil(row.judgement.needed_s) or None,
+        'bottleneck': row.bottleneck and row.bottleneck._asdict(),
+        'finding': finding(plan, row),
+        'metrics': {
+            name: asdict(one) | ({'high': None} if one.high == math.inf else {})
+            for name, one in row.estimates.items()
+        },
+    }
 
 
 def _one_run(job: Job, as_json: bool) -> ExitCode:
@@ -162,7 +217,7 @@ def _one_run(job: Job, as_json: bool) -> ExitCode:
     echo(f'The files of this run are in {folder}', err=True)
     outcome, trace = play(job, folder)
     if as_json:
-        print_json(asdict(outcome))
+        print_json({name: getattr(outcome, name) for name in ('status', 'detail', 'metrics')})
     else:
         figures = (f'{name}: {value:.6g}' for name, value in outcome.metrics.items())
         echo('\n'.join((*trace, *figures, f'{outcome.status} {outcome.detail}'.strip())))

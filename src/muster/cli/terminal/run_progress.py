@@ -30,18 +30,27 @@ class RunProgress:
         self._began = self._told_at = time.monotonic()
 
     def after(self, done: int, result: _Seeded) -> None:
-        now = time.monotonic()
-        if not self._is_terminal and now - self._told_at < TELL_EVERY_S:
-            return
-        self._told_at = now
-        rate = done / max(now - self._began, 1e-3)
+        rate = done / max(time.monotonic() - self._began, 1e-3)
         of_total = left = ''
         if self._total is not None:
             of_total = f' of {self._total}'
-            left = (
-                f', {timedelta(seconds=round((self._total - done) / rate))} left' if done else ''
-            )
-        text = f'{done}{of_total} runs, seed {result.seed}, {rate:.1f} runs a second{left}'
+            left = f', {self._left(done / self._total)} left' if done else ''
+        self._show(f'{done}{of_total} runs, seed {result.seed}, {rate:.1f} runs a second{left}')
+
+    def at(self, done: int, known: int, share: float, may_grow: bool = False) -> None:
+        """For long runs: `share` of the work on the `known` runs is done, with those under way."""
+        text = f'{done} of {known} runs'
+        if share:
+            text += f', {share * 100:.0f} % of the work, about {self._left(share)} left'
+        self._show(f'{text}; the search may add runs' if may_grow else text)
+
+    def _left(self, share: float) -> timedelta:
+        return timedelta(seconds=round((time.monotonic() - self._began) * (1 - share) / share))
+
+    def _show(self, text: str) -> None:
+        if not self._is_terminal and time.monotonic() - self._told_at < TELL_EVERY_S:
+            return
+        self._told_at = time.monotonic()
         echo(f'\r{text}\033[K' if self._is_terminal else text, err=True, nl=not self._is_terminal)
 
     def close(self) -> None:

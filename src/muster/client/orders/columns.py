@@ -40,6 +40,12 @@ _PLAIN = (
     *('after', 'critical', 'interruptible', 'parameters', 'deadline_in_s', 'not_before_in_s'),
     *('deadline_is_soft', 'late_cost', 'spread', 'energy_j', 'exclusive', 'starts_with'),
 )
+_EXPORTED = frozenset({'task', 'state', 'attempt', 'submitted'})
+"""Columns by which an export of `muster tasks --csv` is known."""
+_OF_OUTCOME = (
+    *('task', 'state', 'robot', 'attempt', 'step', 'started', 'ended', 'detail', 'requester'),
+    'request_id',
+)
 _PREFIXED = re.compile(r'(label|parameter|needs)\s*[.:]\s*(.+)', re.IGNORECASE | re.DOTALL)
 _NUMBERED_STOP = re.compile(r'(?:stop|place)_?(\d+)')
 _YES, _NO = (
@@ -80,17 +86,24 @@ def is_header(cells: list[str]) -> bool:
 class Columns:
     """The meaning of each column. Those that muster does not know become labels.
 
+    With `replays`, the column `submitted` stands in for `not_before`, and the columns of an export
+    that tell what became of a task are left out, such as the robot that did it.
+
     Attributes
     ----------
     mistakes : of the header.
     labelled : headings that became labels without saying so.
     """
 
-    def __init__(self, table: Table, ignored: Collection[str]) -> None:
+    def __init__(self, table: Table, ignored: Collection[str], replays: bool = False) -> None:
         self.mistakes: list[str] = []
         self.labelled: list[str] = []
         self._table = table
+        self._replays, self._is_export = replays, False
         left_out = set(map(column_name, ignored))
+        if replays and _EXPORTED.issubset(map(column_name, table.header.cells)):
+            left_out.update(_OF_OUTCOME)
+            self._is_export = True
         self._meanings = [
             None if column_name(heading) in left_out else self._meaning(heading)
             for heading in table.header.cells
@@ -104,7 +117,7 @@ class Columns:
             **{name: (name, self._deadline) for name in ('deadline', 'soft_deadline')},
             **{name: (name, table.number) for name in ('late_cost', 'energy_j')},
             **{name: (name, _truth) for name in ('deadline_is_soft', 'exclusive')},
-            'not_before': ('not_before', self._time),
+            **{name: (name, self._time) for name in ('not_before', 'submitted')},
             'deadline_in_s': ('deadline_in_s', table.duration),
             'not_before_in_s': ('earliest_start_in_s', table.duration),
             'spread': ('duration_spread_s', table.duration),
@@ -151,6 +164,8 @@ class Columns:
         ):
             if group in groups:
                 fields[field] = fields.get(field, {}) | groups[group]
+        if (submitted := fields.pop('submitted', None)) and 'earliest_start_in_s' not in fields:
+            fields.setdefault('not_before', submitted)
         stops = groups.get('stop', {})
         fields['stops'] = [stop for name in sorted(stops, key=_stop_order) for stop in stops[name]]
         if 'pose' in groups:
@@ -165,7 +180,7 @@ class Columns:
             return 'stop', str(int(numbered[1]))
         if name in ('stops', 'place', 'from', 'to'):
             return 'stop', name
-        if name in _PLAIN:
+        if name in _PLAIN or (name == 'submitted' and self._replays):
             return 'pose' if name in ('x', 'y', 'yaw', 'level') else 'field', name
         if not name:
             return '', ''
@@ -212,14 +227,18 @@ class Columns:
         return int(text) if text.lstrip('-').isdigit() else self._table.number(text)
 
     def _deadline(self, text: str) -> LocalTime:
-        start, end = self._time(text).at, self._table.time(text, is_deadline=True)
+        start, end = self._time(text).at, self._table.time(self._with_unit(text), is_deadline=True)
         return LocalTime(end, is_end_of_day=end != start)
 
     def _time(self, text: str) -> LocalTime:
-        at = self._table.time(text)
+        at = self._table.time(self._with_unit(text))
         if isinstance(at, float | int) and at < 0:
             raise ValueError('must not be negative')
         return LocalTime(at)
+
+    def _with_unit(self, text: str) -> str:
+        """An export gives simulated time in seconds, which could be taken for a date's number."""
+        return f'{text}s' if self._is_export and re.fullmatch(r'\d+\.\d+', text) else text
 
     def _whole(self, text: str) -> int:
         number = self._table.number(text)

@@ -67,8 +67,10 @@ class Order:
         )
 
 
-def read_orders(path: Path, ignored: Collection[str] = ()) -> list[Order]:
+def read_orders(path: Path, ignored: Collection[str] = (), replays: bool = False) -> list[Order]:
     """All orders of a CSV, Excel or JSON Lines file, without the columns in `ignored`.
+
+    With `replays`, a table may be an export of past tasks, as `Columns` describes.
 
     Raises
     ------
@@ -76,7 +78,7 @@ def read_orders(path: Path, ignored: Collection[str] = ()) -> list[Order]:
         with a line for each mistake in the file.
     """
     try:
-        lines = list(_lines(path, ignored))
+        lines = list(_lines(path, ignored, replays))
     except ConfigurationError as error:
         raise ConfigurationError(f'{path}: {error}') from error
     orders, mistakes = _orders(lines)
@@ -95,7 +97,7 @@ def in_words(path: Path, mistakes: Iterable[tuple[int, str]]) -> str:
     return '\n'.join(lines)
 
 
-def _lines(path: Path, ignored: Collection[str]) -> Iterator[_Line]:
+def _lines(path: Path, ignored: Collection[str], replays: bool) -> Iterator[_Line]:
     suffix, most = path.suffix.lower(), MAX_ITEMS['tasks']
     if suffix in JSON_LINES:
         return _json_lines(decode(read_bytes(path), str(path)), most)
@@ -111,11 +113,10 @@ def _lines(path: Path, ignored: Collection[str]) -> Iterator[_Line]:
     except ConfigurationError as error:
         hint = ' with a column `kind`, for the skill' if str(error).endswith('header') else ''
         raise ConfigurationError(f'{error}{hint}') from error
-    return _table_lines(path, table, ignored)
+    return _table_lines(path, table, Columns(table, ignored, replays))
 
 
-def _table_lines(path: Path, table: Table, ignored: Collection[str]) -> Iterator[_Line]:
-    columns = Columns(table, ignored)
+def _table_lines(path: Path, table: Table, columns: Columns) -> Iterator[_Line]:
     if columns.mistakes:
         yield table.header.line, {}, columns.mistakes
         return

@@ -3,9 +3,11 @@
 
 """What-if studies: `muster campaign`.
 
-`campaign_file` reads a campaign and `staging` turns one configuration and seed into a scenario,
-which `running` plays and measures. `store` keeps the results, `study` makes the runs that are
-missing, and `analysis` sums them up for `report`, with its `charts` and `wording`.
+`campaign_file` reads a campaign, and `staging` turns one configuration and seed into a scenario.
+`running` plays it, `activity` watches its robots, and `measuring` and `waits` give its metrics.
+`store` keeps the results, and `study` makes the runs that a grid lacks or that `search` chooses.
+`analysis` sums them up with `estimates`, `judging` and `bottleneck`, for `report` with its `charts`
+and `wording`.
 
 May import `play` and `runs`, and everything below `scenarios`.
 """

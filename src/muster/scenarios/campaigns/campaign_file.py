@@ -32,12 +32,18 @@ from muster.sites import load_site
 from muster.sites.trial import SKILLS, SPEED
 from muster.sites.writing import world_text
 
-METRICS = (
+FIRST_METRICS = (
     *('tasks_per_hour', 'wait_p50_s', 'wait_p95_s', 'missed_deadlines', 'undone'),
     *('energy_per_task_j', 'broken_invariants'),
 )
+"""Those of release 0.2.0, whose columns keep their places."""
+LATER_METRICS = ('wait_mean_s', 'robot_use', 'capacity_per_hour', 'backlog_per_hour')
+METRICS = (*FIRST_METRICS, *LATER_METRICS)
 """What is measured of each run."""
-SHARES = ('missed_deadlines', 'undone', 'broken_invariants')
+SHARES = ('missed_deadlines', 'undone', 'broken_invariants', 'robot_use')
+WARMUP = 0.2
+"""Share of `duration_s` that is not measured, unless the file says otherwise."""
+DEFAULT_ROBOTS = 4
 DEFAULT_TEAM = {
     'team': 'site',
     'skills': SKILLS,
@@ -130,10 +136,13 @@ class Campaign(Conditions):
     team: str = ''
     workload: Workload
     duration_s: float = Field(default=600.0, gt=0)
+    warmup_s: float | None = Field(default=None, ge=0)
     drain_s: float = Field(default=300.0, gt=0)
     axes: dict[str, Annotated[tuple[Any, ...], Field(min_length=1)]] = Field(default_factory=dict)
     seeds: int = Field(default=5, ge=1)
     goal: Goal | None = None
+    search: bool = False
+    max_seeds: int | None = Field(default=None, ge=1)
     engine: Literal['virtual', 'pybullet'] = 'virtual'
     timeout_s: float = Field(default=3600.0, gt=0, le=1e6)
 
@@ -141,6 +150,10 @@ class Campaign(Conditions):
     def _is_complete(self) -> Campaign:
         if not (self.site or self.team):
             raise ValueError('site: is missing; name a site, or a team whose world is the site')
+        if self.max_seeds is not None and self.max_seeds < self.seeds:
+            raise ValueError(f'max_seeds: is below seeds, which is {self.seeds}; raise it')
+        if self.workload.rates and (self.warmup_s or 0.0) >= self.duration_s:
+            raise ValueError('warmup_s: leaves nothing to measure; make duration_s longer than it')
         for axis, values in self.axes.items():
             if len(set(map(label, values))) < len(values):
                 raise ValueError(f'axes.{axis}: has a value twice; remove one')
@@ -170,11 +183,65 @@ class Plan:
     """The text of the team's own health file, if it has one."""
     orders: tuple[dict[str, Any], ...]
     """As tasks of a scenario."""
+    release: str = ''
+    """Whose stored results count; by default this one's."""
 
     @cached_property
     def size(self) -> int:
-        """Runs in all."""
+        """Runs of the whole grid."""
         return self.campaign.seeds * sum(1 for _ in self.configurations())
+
+    @property
+    def warmup_s(self) -> float:
+        """An order list has none by default: it is the whole of the work, with its beginning."""
+        if self.campaign.warmup_s is not None:
+            return self.campaign.warmup_s
+        return 0.0 if self.orders else WARMUP * self.campaign.duration_s
+
+    @property
+    def most_seeds(self) -> int:
+        """Of one configuration."""
+        campaign = self.campaign
+        return (campaign.max_seeds or 4 * campaign.seeds) if campaign.search else campaign.seeds
+
+    def seeds_beyond(self, seed: int) -> int:
+        """How many runs a configuration is to have once it has that seed: a search doubles them."""
+        count = self.campaign.seeds
+        while count <= seed:
+            count *= 2
+        return min(count, self.most_seeds)
+
+    def robots(self, configuration: Configuration) -> int:
+        """How many the team has."""
+        count = configuration.get('robots', self.campaign.robots)
+        given = len(self.team.get('robots') or ())
+        return count if isinstance(count, int) else given or DEFAULT_ROBOTS
+
+    def offered_per_hour(self, configuration: Configuration) -> float:
+        """The mean of the rates, or else of an order list; 0 if that arrives all at once."""
+        per_hour = sum(one.per_hour for one in self.campaign.workload.rates)
+        if not per_hour and self._last_order_s:
+            per_hour = 3600 * (len(self.orders) - 1) / self._last_order_s
+        return per_hour * self._load(configuration)
+
+    def timeout_s(self) -> float:
+        """That of the file. The default grows with the length of the runs and with the team."""
+        campaign = self.campaign
+        if 'timeout_s' in campaign.model_fields_set:
+            return campaign.timeout_s
+        slowest = min(self._load({'load': one}) for one in campaign.axes.get('load', [None]))
+        most = max(self.robots({'robots': one}) for one in campaign.axes.get('robots', [None]))
+        span_s = max(campaign.duration_s, self._last_order_s / slowest) + campaign.drain_s
+        pace = max(2.0, max(most, self.robots({})) / 5)
+        return min(max(campaign.timeout_s, pace * span_s), 1e6)
+
+    def _load(self, configuration: Configuration) -> float:
+        load = configuration.get('load')
+        return load if isinstance(load, int | float) and load > 0 else self.campaign.load
+
+    @cached_property
+    def _last_order_s(self) -> float:
+        return max((float(one['at']) for one in self.orders), default=0.0)
 
     def combinations(self, axes: Sequence[str]) -> Iterator[Configuration]:
         """Of the values of some axes."""
@@ -198,9 +265,13 @@ class Plan:
     @cached_property
     def _inputs(self) -> str:
         unused = {'title', 'site', 'team', 'axes', 'seeds', 'goal', 'timeout_s'}
+        unused |= {'search', 'max_seeds'}
+        if self.campaign.warmup_s is None:
+            unused.add('warmup_s')
         fields = self.campaign.model_dump(exclude=unused)
         del fields['workload']['orders']
-        return _digest([__version__, fields, self.world, self.team, self.health, self.orders])
+        release = self.release or __version__
+        return _digest([release, fields, self.world, self.team, self.health, self.orders])
 
 
 def _digest(value: Any) -> str:
@@ -208,9 +279,16 @@ def _digest(value: Any) -> str:
     return hashlib.blake2b(text.encode(), digest_size=10).hexdigest()
 
 
-def read_campaign(path: Path) -> Plan:
-    """Read a campaign file and those that it names; ConfigurationError lists the mistakes."""
+def read_campaign(path: Path, search: bool | None = None) -> Plan:
+    """Read a campaign file and those that it names; ConfigurationError lists the mistakes.
+
+    `search` replaces the file's field.
+    """
     campaign = read_yaml(path, Campaign)
+    if search is not None:
+        campaign = campaign.model_copy(update={'search': search})
+    if campaign.search and campaign.goal is None:
+        raise file_error(path, ['goal: is missing, and a search needs one; add it'])
     team: dict[str, Any] = DEFAULT_TEAM
     health = ''
     if campaign.team:
@@ -233,6 +311,8 @@ def read_campaign(path: Path) -> Plan:
     campaign = campaign.model_copy(
         update={'workload': campaign.workload.model_copy(update={'rates': rates})}
     )
+    if not rates and (campaign.warmup_s or 0.0) > max(one['at'] for one in arrivals):
+        raise file_error(path, ['warmup_s: ends after the last order has arrived; shorten it'])
     expected = sum(one.per_hour for one in campaign.workload.rates) * campaign.duration_s / 3600
     if expected > MAX_ITEMS['tasks']:
         raise file_error(path, [f'workload.rates: make {expected:.0f} tasks a run; lower them'])
@@ -268,10 +348,11 @@ class _Spelling:
 
 
 def _arrivals(path: Path, spelling: _Spelling, first_level: str) -> tuple[dict[str, Any], ...]:
-    """An order arrives at its `not_before`. Dates count from the earliest arrival in the list."""
+    """An order arrives at its `not_before`, or else when it was `submitted`. Dates count from the
+    earliest arrival in the list."""
     from muster.client.orders.reading import in_words, read_orders
 
-    orders = read_orders(path)
+    orders = read_orders(path, replays=True)
     starts = [one.times.get('earliest_start_s') for one in orders]
     origin = min((one for one in starts if isinstance(one, datetime)), default=None)
     arrivals, mistakes = [], []

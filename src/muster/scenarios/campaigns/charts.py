@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import base64
+import math
 from collections.abc import Mapping, Sequence
 from io import BytesIO
 
@@ -16,8 +17,8 @@ from matplotlib.lines import Line2D
 
 from muster.dashboard.timeline import KIND_COLOURS
 from muster.runtime.charts import plain_text
-from muster.scenarios.campaigns.analysis import Estimate
 from muster.scenarios.campaigns.campaign_file import Goal
+from muster.scenarios.campaigns.estimates import SIGNED, Estimate
 from muster.scenarios.campaigns.wording import SHOWN
 
 MOST_LINES = len(KIND_COLOURS)
@@ -29,13 +30,13 @@ Line = Mapping[str, Mapping[str, Estimate]]
 @plain_text()
 def chart(axis: str, values: Sequence[str], lines: Mapping[str, Line], goal: Goal | None) -> str:
     """A PNG picture as a data URL. `lines` are keyed by their name in the legend."""
-    figure = Figure(figsize=(13, 5.4), layout='constrained')
+    figure = Figure(figsize=(13, 7.8), layout='constrained')
     FigureCanvasAgg(figure)
     ticks = range(0, len(values), -(-len(values) // MOST_TICKS))
     labels = [_shortened(values[x], 16) for x in ticks]
     limits = [*goal.at_least.items(), *goal.at_most.items()] if goal else []
     for index, (name, shown) in enumerate(SHOWN.items(), start=1):
-        axes = figure.add_subplot(2, 4, index)
+        axes = figure.add_subplot(3, 4, index)
         for number, line in enumerate(lines.values()):
             colour, shift = KIND_COLOURS[number], 0.05 * (number - (len(lines) - 1) / 2)
             points = {
@@ -49,7 +50,8 @@ def chart(axis: str, values: Sequence[str], lines: Mapping[str, Line], goal: Goa
             )
             for x, one in points.items():
                 if one.low is not None and one.high is not None:
-                    ends = shown.factor * one.low, shown.factor * one.high
+                    high = one.high if math.isfinite(one.high) else one.mean
+                    ends = shown.factor * one.low, shown.factor * high
                     axes.plot((x, x), ends, color=colour, alpha=0.35, linewidth=3)
         for limit in (value for metric, value in limits if metric == name):
             axes.axhline(shown.factor * limit, color='red', linestyle=':')
@@ -57,7 +59,7 @@ def chart(axis: str, values: Sequence[str], lines: Mapping[str, Line], goal: Goa
         axes.set_title(shown.heading, fontsize=10)
         axes.set_xlabel(axis)
         axes.set_xlim(-0.3, len(values) - 0.7)
-        axes.set_ylim(0, max(axes.get_ylim()[1], 1.0))
+        axes.set_ylim(min(axes.get_ylim()[0], 0) * (name in SIGNED), max(axes.get_ylim()[1], 1.0))
         axes.spines[['top', 'right']].set_visible(False)
     legend = {
         _shortened(name, 40) or 'mean': Line2D([], [], color=colour, marker='o')
@@ -66,7 +68,7 @@ def chart(axis: str, values: Sequence[str], lines: Mapping[str, Line], goal: Goa
     legend['95 % confidence interval'] = Line2D([], [], color='grey', alpha=0.35, linewidth=3)
     if limits:
         legend['goal'] = Line2D([], [], color='red', linestyle=':')
-    corner = figure.add_subplot(2, 4, len(SHOWN) + 1)
+    corner = figure.add_subplot(3, 4, len(SHOWN) + 1)
     corner.set_axis_off()
     corner.legend(legend.values(), legend, loc='center', frameon=False)
     picture = BytesIO()

@@ -19,17 +19,35 @@ from typing import TextIO
 
 from muster.client.exits import FailedError
 from muster.runtime.files.table import as_text
-from muster.scenarios.campaigns.analysis import Estimate, Row, estimates, rows, smallest_teams
-from muster.scenarios.campaigns.campaign_file import METRICS, Plan, label
+from muster.scenarios.campaigns.analysis import Row, rows, smallest_teams
+from muster.scenarios.campaigns.campaign_file import FIRST_METRICS, LATER_METRICS, Plan, label
 from muster.scenarios.campaigns.charts import MOST_LINES, Line, chart
+from muster.scenarios.campaigns.estimates import Estimate, estimates
+from muster.scenarios.campaigns.judging import Verdict
 from muster.scenarios.campaigns.staging import described
 from muster.scenarios.campaigns.store import Store
-from muster.scenarios.campaigns.wording import SHOWN, limits, tally, verdict
+from muster.scenarios.campaigns.study import runs_in_all
+from muster.scenarios.campaigns.wording import (
+    SHOWN,
+    VERDICTS,
+    caveats,
+    finding,
+    limits,
+    named,
+    reasons,
+    tally,
+    verdict,
+    warnings,
+)
 
 MOST_ROWS = 2000
 """Of a table on the page; the CSV file has all."""
-VERDICTS = {True: 'yes', False: 'no', None: ''}
-STYLE = 'td small { color: var(--faint); display: block; white-space: nowrap; }\n'
+MOST_WARNINGS = 20
+YES_NO = {True: 'yes', False: 'no', None: ''}
+STYLE = (
+    'td small { color: var(--faint); display: block; white-space: nowrap; }\n'
+    'h3 { font-size: 1rem; margin: 1rem 0 0; } ul { margin: .25rem 0 .75rem; }\n'
+)
 HEADINGS = [one.heading for one in SHOWN.values()]
 
 
@@ -63,22 +81,34 @@ def _replacing(path: Path, encoding: str) -> Iterator[TextIO]:
 
 
 def _csv(plan: Plan, store: Store) -> Iterator[list[object]]:
-    columns = [f'{name}{end}' for name in METRICS for end in ('', '_low', '_high')]
-    yield [*map(as_text, plan.campaign.axes), 'runs', *columns, 'meets_goal', 'is_smallest']
+    first, later = (
+        [f'{name}{end}' for name in names for end in ('', '_low', '_high')]
+        for names in (FIRST_METRICS, LATER_METRICS)
+    )
+    yield [
+        *(*map(as_text, plan.campaign.axes), 'runs', *first, 'meets_goal', 'is_smallest', *later),
+        *('verdict', 'overloaded', 'needed_duration_s', 'bottleneck', 'bottleneck_name'),
+    ]
     for row, is_smallest in _marked(plan, store):
-        numbers = [
-            '' if value is None else f'{value:.6g}'
-            for one in map(row.estimates.get, METRICS)
-            for value in ((one.mean, one.low, one.high) if one else (None,) * 3)
-        ]
-        values = row.configuration.values()
+        values, judgement = row.configuration.values(), row.judgement
         yield [
             *(as_text(one) if isinstance(one, str) else label(one) for one in values),
             row.runs,
-            *numbers,
-            VERDICTS[row.meets_goal],
-            VERDICTS[is_smallest],
+            *_numbers(row, FIRST_METRICS),
+            YES_NO[row.meets_goal],
+            YES_NO[is_smallest],
+            *_numbers(row, LATER_METRICS),
+            row.verdict.value,
+            YES_NO[judgement.is_overloaded if row.runs > 1 and row.doing else None],
+            math.ceil(judgement.needed_s) or '',
+            *((row.bottleneck.kind, as_text(row.bottleneck.name)) if row.bottleneck else ('', '')),
         ]
+
+
+def _numbers(row: Row, metrics: Sequence[str]) -> Iterator[str]:
+    for one in map(row.estimates.get, metrics):
+        for value in (one.mean, one.low, one.high) if one else (None,) * 3:
+            yield '' if value is None or value == math.inf else f'{value:.6g}'
 
 
 def _marked(plan: Plan, store: Store) -> Iterator[tuple[Row, bool | None]]:
@@ -97,28 +127,22 @@ def _page(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
     yield '<meta name="viewport" content="width=device-width">'
     yield f'<title>{title}</title>\n<style>\n{style}{STYLE}</style>\n<h1>{title}</h1>'
     yield from (f'<p>{escape(one)}</p>' for one in _summary(plan, store, notes))
-    if (goal := campaign.goal) is not None:
-        yield f'<h2>Smallest team</h2>\n<p>The goal: {escape("; ".join(limits(goal)))}.</p>'
-        yield '<p>A team meets it if its whole confidence interval does.</p>'
-        lines: Iterable[list[str]] = (
-            [
-                f'<b>{escape(verdict(one))}</b>',
-                *_cells(one.team.estimates if one.team else {}),
-            ]
-            for one in smallest_teams(plan, store)
-        )
-        yield from _table(['Team', *HEADINGS], lines)
+    yield from _answers(plan, store)
+    yield '<h2>Configurations</h2>'
+    lines: Iterable[list[str]] = (
+        [
+            *(escape(label(value)) for value in one.configuration.values()),
+            str(one.runs),
+            f'<span title="{escape(finding(plan, one))}">{VERDICTS[one.verdict]}</span>',
+            escape(named(one.bottleneck)) if one.bottleneck else '',
+            *_cells(one.estimates),
+        ]
+        for one in rows(plan, store)
+        if one.verdict is not Verdict.NOT_TRIED
+    )
+    yield from _table([*campaign.axes, 'Runs', 'Verdict', 'Bottleneck', *HEADINGS], lines)
     for axis in campaign.axes:
         yield from _by_axis(plan, store, axis)
-    yield '<h2>Configurations</h2>'
-    lines = (
-        [escape(label(value)) for value in one.configuration.values()]
-        + [str(one.runs), *_cells(one.estimates)]
-        + ([VERDICTS[one.meets_goal]] if goal else [])
-        for one in rows(plan, store)
-    )
-    last = ['Meets the goal'] if goal else []
-    yield from _table([*campaign.axes, 'Runs', *HEADINGS, *last], lines)
     if problems := store.problems(MOST_ROWS + 1):
         yield '<h2>Runs that failed</h2>'
         lines = (list(map(escape, one)) for one in problems)
@@ -126,6 +150,27 @@ def _page(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
     yield '<h2>What is measured</h2>'
     yield from _table(['Metric', 'Meaning'], ([one.title, one.meaning] for one in SHOWN.values()))
     yield '</html>'
+
+
+def _answers(plan: Plan, store: Store) -> Iterator[str]:
+    """The smallest teams; without a goal, the configurations whose figures could mislead."""
+    answers = list(itertools.islice(smallest_teams(plan, store), MOST_ROWS))
+    if (goal := plan.campaign.goal) is not None:
+        yield f'<h2>Smallest team</h2>\n<p>The goal: {escape("; ".join(limits(goal)))}.</p>'
+        yield (
+            '<p>A team meets it if its whole confidence interval does, it keeps up with its work, '
+            'and its runs were long enough to tell.</p>'
+        )
+        for answer in answers:
+            yield f'<h3>{escape(verdict(answer))}</h3>'
+            yield _list(reasons(plan, answer))
+    elif found := list(itertools.islice(warnings(plan, rows(plan, store)), MOST_WARNINGS)):
+        yield f'<h2>Warnings</h2>\n{_list(found)}'
+    yield from (f'<p><b>{escape(one)}</b></p>' for one in caveats(plan, answers))
+
+
+def _list(texts: Iterable[str]) -> str:
+    return f'<ul>{"".join(f"<li>{escape(one)}</li>" for one in texts)}</ul>'
 
 
 def _summary(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
@@ -139,12 +184,18 @@ def _summary(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
     if fixed := campaign.fixed_conditions():
         yield f'In every run: {described(fixed)}.'
     engine = 'PyBullet' if campaign.engine == 'pybullet' else 'virtual time'
-    figures = (
-        f'Figures are means over {campaign.seeds} seeds, above their 95 % confidence intervals.'
-        if campaign.seeds > 1
-        else 'One seed gives no confidence intervals.'
+    size = runs_in_all(plan, store)
+    yield f'In {engine}, {tally(size, counts)}.'
+    if campaign.search:
+        state = 'is not finished' if size > sum(counts.values()) else 'chose the teams to try'
+        yield f'The search {state}. Each gets {campaign.seeds} to {plan.most_seeds} seeds.'
+    if plan.warmup_s and not plan.release:
+        yield f'The first {plan.warmup_s:g} s of each run are a warm-up, and are not measured.'
+    yield (
+        'Figures stand above their 95 % confidence intervals over the seeds.'
+        if plan.most_seeds > 1
+        else 'One seed gives no confidence intervals, and no verdict.'
     )
-    yield f'In {engine}, {tally(plan.size, counts)}. {figures}'
     if notes:
         yield f'Ignored or approximated: {"; ".join(notes)}.'
 
@@ -155,6 +206,8 @@ def _by_axis(plan: Plan, store: Store, axis: str) -> Iterator[str]:
     values = [label(one) for one in axes[axis]]
     others = [name for name in axes if name != axis and len(axes[name]) > 1]
     is_averaged = math.prod(len(axes[name]) for name in others) > MOST_LINES
+    if is_averaged and plan.campaign.search:
+        return  # a mean over the teams that happened to be tried would mislead
     lines: dict[str, Line] = {}
     yield f'<h2>By {escape(axis)}</h2>'
     if is_averaged:
@@ -163,9 +216,9 @@ def _by_axis(plan: Plan, store: Store, axis: str) -> Iterator[str]:
     else:
         for given in plan.combinations(others):
             found = rows(plan, store, given)
-            lines[described(given)] = {
-                label(one.configuration[axis]): one.estimates for one in found
-            }
+            line = {label(one.configuration[axis]): one.estimates for one in found}
+            if any(line.values()):
+                lines[described(given)] = line
     picture = chart(axis, values, lines, plan.campaign.goal)
     yield f'<img alt="Each metric against {escape(axis)}" src="{picture}">'
     if is_averaged:
@@ -177,6 +230,8 @@ def _cells(found: Mapping[str, Estimate]) -> Iterator[str]:
     for name, shown in SHOWN.items():
         if (one := found.get(name)) is None:
             yield ''
+        elif one.high == math.inf:
+            yield f'over {shown.number(one.mean)}'
         elif one.low is None or one.high is None or one.low == one.high:
             yield shown.number(one.mean)
         else:

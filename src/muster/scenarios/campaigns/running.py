@@ -7,20 +7,21 @@ from __future__ import annotations
 
 import itertools
 import json
+import math
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import numpy as np
-
 from muster.core.types import ConfigurationError, TaskState
 from muster.runtime.files.scenario_file import Stage
+from muster.scenarios.campaigns.activity import ActivitySampler
 from muster.scenarios.campaigns.campaign_file import Configuration, Plan
+from muster.scenarios.campaigns.measuring import Details, Record, Times, Usage, measure
 from muster.scenarios.campaigns.staging import scratch_folder, stage_run
 from muster.scenarios.play.rehearsal import RUN, Rehearsal
-from muster.simulation.workers.process import CrashError
+from muster.simulation.workers.process import CrashError, report_progress
 
 OK, BROKEN, CRASHED, HUNG, INVALID = 'ok', 'broken', 'crashed', 'hung', 'invalid'
 SAMPLE_S = 1.0
@@ -41,6 +42,12 @@ class Job:
     configuration: Configuration
     seed: int
 
+    @property
+    def effort(self) -> float:
+        """Roughly in proportion to the time that it takes, among the runs of its campaign."""
+        robots = self.plan.robots(self.configuration)
+        return robots * (1 + robots / 20) if self.plan.campaign.engine == 'virtual' else 1.0
+
 
 @dataclass(frozen=True)
 class Outcome:
@@ -50,6 +57,7 @@ class Outcome:
     detail: str = ''
     metrics: Mapping[str, float] = field(default_factory=dict)
     """Without those that are undefined, such as energy per task where none was done."""
+    details: Details | None = None
 
 
 @dataclass(frozen=True)
@@ -86,6 +94,8 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     seen: dict[str, _Times] = {}
     ended: set[str] = set()
     spent_j = 0.0
+    activity, plan = ActivitySampler(run, stage.world), job.plan
+    measured_until = math.inf if plan.orders else plan.campaign.duration_s
 
     def just_now(team_time: float) -> float:
         """A moment since the last sample, on the simulation's clock: team time may jump when a
@@ -97,6 +107,10 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
         nonlocal spent_j
         if len(ended) == len(stage.scenario.tasks):
             return  # the run may go on for failures that are still due
+        now, tasks = rehearsal.elapsed_s, stage.scenario.tasks
+        if plan.warmup_s < now <= measured_until:
+            activity.sample(SAMPLE_S)
+        report_progress(job.effort * max(len(ended) / len(tasks), now / run.seconds))
         for index, battery in enumerate(batteries):
             spent_j += max(levels[index] - battery.level, 0.0) * battery.capacity_j
             levels[index] = battery.level
@@ -116,7 +130,8 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     result = rehearsal.play()
     sample()
     times = {request.removeprefix(f'{RUN}/'): one for request, one in seen.items()}
-    return _measured(job, stage, times, run.agenda.now, spent_j, result.violation), result.trace
+    end = run.agenda.now, spent_j, result.violation
+    return _measured(job, stage, times, *end, activity.usage), result.trace
 
 
 def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
@@ -160,26 +175,31 @@ def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
 
 
 def _measured(
-    job: Job, stage: Stage, times: Mapping[str, _Times], end: float, spent_j: float, violation: str
+    job: Job,
+    stage: Stage,
+    times: Mapping[str, _Times],
+    end: float,
+    spent_j: float,
+    violation: str,
+    usage: Usage | None = None,
 ) -> Outcome:
-    """A task that never started has waited until the end."""
+    """`times` and `end` are on the engine's clock, which is ahead of the scenario's."""
     tasks = stage.scenario.tasks
-    arrived = [(task, times[task.name]) for task in tasks if task.name in times]
-    done = [(task, one) for task, one in arrived if one.done]
-    least_s = job.plan.campaign.duration_s if job.plan.campaign.workload.rates else SAMPLE_S
-    ends = [task.at + (one.done or end) - one.arrived for task, one in arrived]
-    metrics = {
-        'tasks_per_hour': 3600 * len(done) / max([least_s, *ends]),
-        'undone': 1 - len(done) / len(tasks),
-        'broken_invariants': float(bool(violation)),
-    }
-    if waits := [max((one.started or end) - one.arrived, 0.0) for _, one in arrived]:
-        metrics |= {f'wait_p{p}_s': float(np.percentile(waits, p)) for p in (50, 95)}
-    due = sum(bool(task.deadline_s) for task in tasks)
-    met = sum(
-        bool(task.deadline_s) and one.done - one.arrived <= task.deadline_s for task, one in done
+    seen = [(task, times[task.name]) for task in tasks if task.name in times]
+    ahead_s = min((one.arrived - task.at for task, one in seen), default=0.0)
+    arrived = []
+    for task, one in seen:
+        at = one.arrived - ahead_s if task.after else task.at
+        started, done = (at + max(x - one.arrived, 1e-9) if x else None for x in (one.started, one.done))
+        arrived.append(Times(at, started, done, task.deadline_s))
+    record = Record(
+        tasks=arrived,
+        unsent_deadlines=sum(bool(one.deadline_s) for one in tasks if one.name not in times),
+        undone=1 - sum(one.done is not None for one in arrived) / len(tasks),
+        end=end - ahead_s,
+        robots=len(stage.team.robots),
+        spent_j=spent_j,
+        is_broken=bool(violation),
+        usage=usage,
     )
-    metrics['missed_deadlines'] = 1 - met / due if due else 0.0
-    if done:
-        metrics['energy_per_task_j'] = spent_j / len(done)
-    return Outcome(BROKEN if violation else OK, violation, metrics)
+    return Outcome(BROKEN if violation else OK, violation, *measure(job.plan, record))

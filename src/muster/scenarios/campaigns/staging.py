@@ -30,14 +30,20 @@ from muster.runtime.files.team_file import Team
 from muster.runtime.files.text_file import InputWarning
 from muster.runtime.files.world_file import DOCK, PARKING, WAYPOINT, World, read_world
 from muster.runtime.files.yaml_file import read_yaml
-from muster.scenarios.campaigns.campaign_file import Conditions, Configuration, Plan, Rate, label
+from muster.scenarios.campaigns.campaign_file import (
+    DEFAULT_ROBOTS,
+    Conditions,
+    Configuration,
+    Plan,
+    Rate,
+    label,
+)
 from muster.simulation.workers.executors import ClusterError
 from muster.sites import connected_places
 from muster.sites.checking import require_runnable
 from muster.sites.trial import standing_places
 from muster.sites.writing import world_text
 
-DEFAULT_ROBOTS = 4
 DEFAULT_ROBOT = {'capabilities': ['walk', 'camera', 'arms']}
 PLACEMENT = ('name', 'start', 'level', 'home')
 """Fields that a copy of a robot's entry does not inherit."""

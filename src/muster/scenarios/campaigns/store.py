@@ -8,31 +8,48 @@ from __future__ import annotations
 import fcntl
 import os
 import sqlite3
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
+from dataclasses import replace
 from pathlib import Path
+
+import msgspec
 
 from muster.client.exits import FailedError
 from muster.core.types import ConfigurationError
-from muster.scenarios.campaigns.campaign_file import METRICS, Plan, label
+from muster.scenarios.campaigns.campaign_file import (
+    FIRST_METRICS,
+    LATER_METRICS,
+    METRICS,
+    Plan,
+    label,
+)
+from muster.scenarios.campaigns.estimates import Values
+from muster.scenarios.campaigns.measuring import Details
 from muster.scenarios.campaigns.running import BROKEN, CRASHED, HUNG, OK, Job, Outcome
 
-Values = Sequence[float | None]
-"""In the order of `METRICS`."""
+EARLIER_RELEASES = ('0.2.0',)
 _COLUMNS = ', '.join(METRICS)
+_DETAILED = 'LEFT JOIN details USING (key, seed)'
+_DETAILS = msgspec.json.Decoder(Details)
 _OURS = 'runs JOIN wanted USING (key) WHERE seed < :seeds'
 
 
 class Store:
-    """The file may hold runs of other versions of the campaign; they are kept and not counted."""
+    """The file may hold runs of other versions of the campaign; they are kept and not counted.
+
+    The table `runs` is that of release 0.2.0, and `details` has what was added since.
+    """
 
     def __init__(self, database: sqlite3.Connection, plan: Plan) -> None:
         self._database, self._plan = database, plan
-        self._seeds = {'seeds': plan.campaign.seeds}
+        self._seeds = {'seeds': plan.most_seeds}
         database.executescript(
             'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; '
             'CREATE TABLE IF NOT EXISTS runs (key, seed, configuration, status, detail, command, '
-            f'{_COLUMNS}, PRIMARY KEY (key, seed)) WITHOUT ROWID; '
+            f'{", ".join(FIRST_METRICS)}, PRIMARY KEY (key, seed)) WITHOUT ROWID; '
+            'CREATE TABLE IF NOT EXISTS details (key, seed, '
+            f'{", ".join(LATER_METRICS)}, json, PRIMARY KEY (key, seed)); '
             'CREATE TEMP TABLE wanted (key PRIMARY KEY); '
             'CREATE TEMP TABLE cells (axis, value, key, PRIMARY KEY (axis, value, key));'
         )
@@ -45,14 +62,22 @@ class Store:
 
     def add(self, job: Job, outcome: Outcome, command: str) -> None:
         """Once this returns, the result survives the end of the process."""
-        row = (
-            *(self._plan.key(job.configuration), job.seed, label(job.configuration)),
-            *(outcome.status, outcome.detail, command),
-            *map(outcome.metrics.get, METRICS),
-        )
+        run = self._plan.key(job.configuration), job.seed
+        texts = label(job.configuration), outcome.status, outcome.detail, command
+        details = outcome.details and msgspec.json.encode(outcome.details).decode()
+        rows = {
+            'runs': (*run, *texts, *map(outcome.metrics.get, FIRST_METRICS)),
+            'details': (*run, *map(outcome.metrics.get, LATER_METRICS), details),
+        }
         with self._database:
-            marks = ', '.join('?' * len(row))
-            self._database.execute(f'INSERT OR REPLACE INTO runs VALUES ({marks})', row)
+            for table, row in rows.items():
+                marks = ', '.join('?' * len(row))
+                self._database.execute(f'INSERT OR REPLACE INTO {table} VALUES ({marks})', row)
+
+    def seeds_of(self, key: str) -> set[int]:
+        """Those with a run, whatever it came to."""
+        query = 'SELECT seed FROM runs WHERE key = :key AND seed < :seeds'
+        return {seed for (seed,) in self._database.execute(query, self._seeds | {'key': key})}
 
     def has(self, key: str, seed: int) -> bool:
         query = 'SELECT 1 FROM runs WHERE key = ? AND seed = ?'
@@ -75,22 +100,36 @@ class Store:
         query = f"SELECT status, detail, command FROM {_OURS} AND status != '{OK}' LIMIT {most}"
         return self._database.execute(query, self._seeds).fetchall()
 
-    def of_configuration(self, key: str) -> Iterator[Values]:
-        """The metrics of each run that was measured."""
-        return self._database.execute(
-            f'SELECT {_COLUMNS} FROM runs WHERE key = :key AND seed < :seeds '
+    def of_configuration(self, key: str) -> Iterator[tuple[Values, Details | None]]:
+        """Each run that was measured."""
+        found = self._database.execute(
+            f'SELECT {_COLUMNS}, json FROM runs {_DETAILED} WHERE key = :key AND seed < :seeds '
             f"AND status IN ('{OK}', '{BROKEN}') ORDER BY seed",
             self._seeds | {'key': key},
         )
+        for *values, text in found:
+            try:
+                yield values, _DETAILS.decode(text) if text else None
+            except (msgspec.DecodeError, TypeError) as error:
+                raise sqlite3.DataError(f'the details of a run are damaged ({error})') from error
 
     def of_axis(self, axis: str, value: str) -> Iterator[Values]:
         """For each seed, the means over all configurations with one value of an axis."""
         means = ', '.join(f'avg({name})' for name in METRICS)
         return self._database.execute(
-            f'SELECT {means} FROM cells JOIN runs USING (key) '
+            f'SELECT {means} FROM cells JOIN runs USING (key) {_DETAILED} '
             'WHERE axis = :axis AND value = :value AND seed < :seeds GROUP BY seed',
             self._seeds | {'axis': axis, 'value': value},
         )
+
+
+def with_stored_release(folder: Path, plan: Plan) -> Plan:
+    """The plan by which to report a folder that may hold only an earlier release's results."""
+    for candidate in (plan, *(replace(plan, release=one) for one in EARLIER_RELEASES)):
+        with open_store(folder, candidate, to_read=True) as store:
+            if store.counts():
+                return candidate
+    return plan
 
 
 @contextmanager

@@ -86,6 +86,11 @@ class Rehearsal:
         """The simulated team, to look at."""
         return self._run
 
+    @property
+    def elapsed_s(self) -> float:
+        """On the scenario's clock, which starts when the team is ready."""
+        return 0.0 if self._ready_at is None else self._run.agenda.now - self._ready_at
+
     def play(self) -> RunResult:
         """Play to the end: the result's `violation` is a broken invariant."""
         self._run.agenda.after(LOOK_S, self._direct)

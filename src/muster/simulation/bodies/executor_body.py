@@ -111,6 +111,11 @@ class ExecutorBody(SimulatedBody):
         return ('', 0.0) if self._work is None else (self._work.task_id, self.last.progress)
 
     @property
+    def work(self) -> StartTask | None:
+        """The attempt under way."""
+        return self._work
+
+    @property
     def is_getting_on(self) -> bool:
         if self._work is None or self.executor is None:
             return False

@@ -49,6 +49,8 @@ class Workers:
     call: Callable[[bytes, float | None], bytes | str]
     """Makes a packed call where the executor runs it; text is a refusal."""
     processes: Callable[[], int]
+    progress: Callable[[], float] = lambda: 0.0
+    """The sum of what the runs under way have given to `report_progress`."""
 
     def in_order(self, run: Callable[[Job], Result], jobs: Iterable[Job]) -> Iterator[Result]:
         """Results in the order of the jobs, which may be endless."""
@@ -61,11 +63,18 @@ class Workers:
             yield unpacked(_reply(pending.popleft()))
 
     def as_completed(
-        self, run: Callable[[Job], Result], jobs: Iterable[Job], timeout_s: float | None = None
+        self,
+        run: Callable[[Job], Result],
+        jobs: Iterable[Job],
+        timeout_s: float | None = None,
+        meanwhile: Callable[[], None] = lambda: None,
     ) -> Iterator[tuple[Job, Result | Exception]]:
-        """Each job with its result, or with what it raised: HangError after `timeout_s`."""
+        """Each job with its result, or with what it raised: HangError after `timeout_s`.
+
+        `meanwhile` is called every few seconds.
+        """
         pending: dict[Future[bytes | str], Job] = {}
-        waiting = iter(jobs)
+        waiting, told_at = iter(jobs), time.monotonic()
         while True:
             for job in itertools.islice(waiting, max(AHEAD * self.processes() - len(pending), 0)):
                 pending[self.executor.submit(self.call, packed(run, job), timeout_s)] = job
@@ -79,6 +88,9 @@ class Workers:
                 except Exception as error:
                     outcome = error
                 yield pending.pop(future), outcome
+            if time.monotonic() - told_at >= RECOUNT_S:
+                told_at = time.monotonic()
+                meanwhile()
 
 
 def _reply(future: Future[bytes | str]) -> bytes:
@@ -107,7 +119,7 @@ def open_workers(processes: int, scheduler: str = '') -> Iterator[Workers]:
         return
     children, executor = Children(), ThreadPoolExecutor(processes)
     try:
-        yield Workers(executor, children.call, lambda: processes)
+        yield Workers(executor, children.call, lambda: processes, children.progress)
     finally:
         children.kill()
         executor.shutdown(cancel_futures=True)
@@ -142,9 +154,21 @@ def _cluster(address: str) -> Iterator[Workers]:
     def call(what: bytes, timeout_s: float | None) -> bytes | str:
         if refused := refusal():  # a worker may join at any time
             return refused
+        import dask
+        from distributed import get_worker
+
         from muster.simulation.workers.process import OF_WORKER
 
-        return OF_WORKER.call(what, timeout_s)
+        # Dask's nanny measures the worker's own process, and none of its children.
+        share = dask.config.get('distributed.worker.memory.terminate') or 0
+        limit = get_worker().memory_manager.memory_limit or 0
+        return OF_WORKER.call(what, timeout_s, share * limit)
+
+    def progress_of_worker() -> float:
+        import sys
+
+        module = sys.modules.get('muster.simulation.workers.process')
+        return float(module.OF_WORKER.progress()) if module else 0.0
 
     try:
         client = Client(address, timeout=CONNECT_S, set_as_default=False)
@@ -167,12 +191,18 @@ def _cluster(address: str) -> Iterator[Workers]:
                 logging.getLogger(__name__).warning('Waiting for `dask worker %s`', address)
         return max(threads, 1)
 
+    def progress() -> float:
+        try:
+            return float(sum(client.run(progress_of_worker, on_error='ignore').values()))
+        except OSError:
+            return 0.0
+
     with client:
         answers: dict[str, Any] = client.run(refusal, on_error='ignore')
         if refused := next(filter(None, answers.values()), ''):
             raise ConfigurationError(refused)
         try:
-            yield Workers(client.get_executor(pure=False), call, processes)
+            yield Workers(client.get_executor(pure=False), call, processes, progress)
         except Exception as error:
             if client.status == 'running':
                 raise

@@ -9,12 +9,14 @@ when one process dies. `multiprocessing` cannot be used: a Dask worker is a daem
 
 from __future__ import annotations
 
+import math
 import os
 import pickle
 import signal
 import subprocess
 import sys
 import threading
+import time
 import traceback
 from collections.abc import Callable
 from contextlib import suppress
@@ -28,6 +30,12 @@ from muster.core.types import MusterError
 _START = f'import sys; sys.path[:] = sys.argv[2:]; from {__name__} import serve; serve()'
 START_S = 120.0
 """[s] that a child may take to import what a call needs."""
+WATCH_S = 0.1
+"""[s] between two looks at the memory of the children."""
+REPORT_S = 1.0
+"""[s] between two reports of a call's progress."""
+_PROGRESS = b'progress '
+"""Begins such a report, and no pickle."""
 
 
 class CrashError(MusterError):
@@ -36,6 +44,28 @@ class CrashError(MusterError):
 
 class HangError(MusterError):
     """A call was stopped at its time limit."""
+
+
+class OutOfMemoryError(CrashError):
+    """A call was stopped because the processes together took more memory than they may."""
+
+
+def report_progress(amount: float) -> None:
+    """Say how much of the present call is done, in any unit. Outside a child, nothing happens."""
+    _REPORTER.report(amount)
+
+
+class _Reporter:
+    pipe: Connection | None = None
+    _due = 0.0
+
+    def report(self, amount: float) -> None:
+        if self.pipe is not None and time.monotonic() >= self._due:
+            self._due = time.monotonic() + REPORT_S
+            self.pipe.send_bytes(_PROGRESS + repr(float(amount)).encode())
+
+
+_REPORTER = _Reporter()
 
 
 def packed(run: Callable[[Any], Any], job: Any) -> bytes:
@@ -56,6 +86,8 @@ def unpacked(reply: bytes) -> Any:
 
 class _Child:
     def __init__(self) -> None:
+        self.progress = 0.0
+        self.killed_for: OutOfMemoryError | None = None
         self.pipe, theirs = Pipe()
         with theirs:
             # In a session of its own, Ctrl-C reaches the parent alone.
@@ -66,18 +98,29 @@ class _Child:
                 start_new_session=True,
             )
 
-    def call(self, call: bytes, timeout_s: float | None) -> bytes:
+    def call(self, call: bytes, timeout_s: float | None, watch: Callable[[], None]) -> bytes:
         try:
             self.pipe.send_bytes(call)
-            for limit_s in (START_S, timeout_s):
-                if not self.pipe.poll(limit_s):
-                    raise HangError(f'no result after {limit_s:g} s')
-                reply = self.pipe.recv_bytes()
+            self._receive(START_S, watch)
+            return self._receive(math.inf if timeout_s is None else timeout_s, watch)
         except (EOFError, OSError):
             status = self.process.wait()
+            if self.killed_for is not None:
+                raise self.killed_for from None
             how = signal.strsignal(-status) if status < 0 else f'exit status {status}'
             raise CrashError(f'the process of a run ended: {how}') from None
-        return reply
+        finally:
+            self.progress = 0.0
+
+    def _receive(self, limit_s: float, watch: Callable[[], None]) -> bytes:
+        deadline = time.monotonic() + limit_s
+        while (left_s := deadline - time.monotonic()) > 0:
+            if self.pipe.poll(min(left_s, WATCH_S)):
+                if not (reply := self.pipe.recv_bytes()).startswith(_PROGRESS):
+                    return reply
+                self.progress = float(reply.removeprefix(_PROGRESS))
+            watch()
+        raise HangError(f'no result after {limit_s:g} s')
 
     def close(self) -> None:
         self.process.kill()
@@ -92,13 +135,18 @@ class Children:
         self._by_thread: dict[int, _Child] = {}
         self._lock = threading.Lock()
         self._is_killed = False
+        self._watch_at = 0.0
 
-    def call(self, call: bytes, timeout_s: float | None) -> bytes:
+    def call(self, call: bytes, timeout_s: float | None, most_bytes: float = 0) -> bytes:
         """Make a `packed` call. It is repeated once if its process dies: that may be no fault of
-        the call."""
+        the call.
+
+        While this process and its children take more than `most_bytes` of memory, the largest
+        child is ended. That needs psutil, and 0 means no limit.
+        """
         for is_last in (False, True):
             try:
-                return self._child().call(call, timeout_s)
+                return self._child().call(call, timeout_s, lambda: self._watch(most_bytes))
             except (CrashError, HangError) as error:
                 with self._lock:
                     child = self._by_thread.pop(threading.get_ident(), None)
@@ -107,6 +155,27 @@ class Children:
                 if is_last or isinstance(error, HangError):
                     return pickle.dumps((None, error))
         raise AssertionError('unreachable')
+
+    def progress(self) -> float:
+        """The sum of what the calls under way have given to `report_progress`."""
+        with self._lock:
+            return sum(one.progress for one in self._by_thread.values())
+
+    def _watch(self, most_bytes: float) -> None:
+        with self._lock:
+            if not most_bytes or time.monotonic() < self._watch_at:
+                return
+            self._watch_at = time.monotonic() + WATCH_S
+            alive = [one for one in self._by_thread.values() if one.killed_for is None]
+            sizes = {one: _resident_bytes(one.process.pid, with_children=True) for one in alive}
+            if sizes and _resident_bytes(os.getpid()) + sum(sizes.values()) > most_bytes:
+                largest = max(sizes, key=sizes.__getitem__)
+                largest.killed_for = OutOfMemoryError(
+                    f'a run took {sizes[largest] / 1e6:.0f} MB, and its worker may take '
+                    f'{most_bytes / 1e6:.0f} MB with all its runs; give the worker a higher '
+                    '--memory-limit or fewer --nthreads'
+                )
+                largest.process.kill()
 
     def kill(self) -> None:
         """End all calls at once, and refuse new ones."""
@@ -125,9 +194,23 @@ class Children:
             if self._is_killed:
                 raise CrashError('the executor was closed')
             thread = threading.get_ident()
+            if thread in self._by_thread and self._by_thread[thread].killed_for is not None:
+                self._by_thread.pop(thread).close()  # it was idle
             if thread not in self._by_thread:
                 self._by_thread[thread] = _Child()
             return self._by_thread[thread]
+
+
+def _resident_bytes(pid: int, with_children: bool = False) -> int:
+    import psutil
+
+    total = 0
+    with suppress(psutil.Error):
+        process = psutil.Process(pid)
+        for one in (process, *(process.children(recursive=True) if with_children else ())):
+            with suppress(psutil.Error):
+                total += one.memory_info().rss
+    return total
 
 
 OF_WORKER = Children()
@@ -136,7 +219,7 @@ OF_WORKER = Children()
 
 def serve() -> None:
     """The child: answers calls until its parent is gone."""
-    pipe = Connection(int(sys.argv[1]))
+    pipe = _REPORTER.pipe = Connection(int(sys.argv[1]))
     os.set_inheritable(pipe.fileno(), False)
     calls: SimpleQueue[bytes] = SimpleQueue()
 

@@ -1,0 +1,48 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Names what limits a team, from the use of robots and shared resources over its runs."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping
+from typing import NamedTuple
+
+from muster.scenarios.campaigns.measuring import DOCKS, ROBOTS, Resource
+
+HELD_UP = 0.15
+"""Share of their busy time that robots must wait for one kind of resource to be limited by it."""
+NEARLY = 0.85
+"""A resource is the limit if its use is this share of the robots' or more, because more robots
+could then add little. Its use leaves out the change from one robot to the next."""
+
+
+class Bottleneck(NamedTuple):
+    """What limits a team, or would do so first if more work came."""
+
+    kind: str
+    name: str
+    use: float | None
+    """Share of the time in which it is occupied; not known of unmarked floor."""
+    waiting: float
+    """Share of the robots' time that they wait for resources of its kind."""
+
+
+def bottleneck(
+    use: Mapping[Resource, float], waiting: Mapping[Resource, float]
+) -> Bottleneck | None:
+    """What robots wait for much, or else what is fullest. None if nothing was in use."""
+    if not (robots := use.get(Resource(ROBOTS))):
+        return None
+    by_kind: defaultdict[str, float] = defaultdict(float)
+    for one, share in waiting.items():
+        by_kind[one.kind] += share
+    # Full docks limit nothing while nobody waits for them: idle robots stay there until full.
+    full = [one for one in use if one.kind not in (ROBOTS, DOCKS) and use[one] >= NEARLY * robots]
+    kind = max(by_kind, key=by_kind.__getitem__, default='')
+    if by_kind.get(kind, 0.0) >= HELD_UP * robots:
+        found = max((one for one in waiting if one.kind == kind), key=waiting.__getitem__)
+    else:
+        found = max(full, key=use.__getitem__, default=Resource(ROBOTS))
+    return Bottleneck(*found, use.get(found), by_kind[found.kind])
