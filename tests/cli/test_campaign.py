@@ -320,7 +320,7 @@ def test_a_full_temporary_folder_stops_the_campaign_and_is_no_result(tmp_path, m
 def test_the_summary_of_many_configurations_takes_no_more_memory(tmp_path):
     def peak(count):
         axes = {'loss': [n / 100 for n in range(count)], 'load': list(range(1, count + 1))}
-        plan = read_campaign(written(tmp_path, axes=axes, seeds=1, goal={}))
+        plan = read_campaign(written(tmp_path, axes=axes, goal={}))
         fill(tmp_path, plan)
         with open_store(tmp_path, plan) as store:
             tracemalloc.start()

@@ -127,13 +127,19 @@ def campaign(
                 prepare_kernels()
             what = 'Searching' if is_search else f'{to_make} of {plan.size} runs to make'
             echo(f'{what}, into {folder}', err=True)
-            if plan.campaign.goal and not is_search and len(plan.campaign.axes.get('robots', ())) > 4:
+            if (
+                plan.campaign.goal
+                and not is_search
+                and len(plan.campaign.axes.get('robots', ())) > 4
+            ):
                 echo('--search finds the smallest team with fewer runs.', err=True)
             processes = jobs or (len(os.sched_getaffinity(0)) if is_virtual else 1)
             shown = RunProgress(to_make)
             try:
                 with open_workers(processes, scheduler) as workers:
-                    complete(path, plan, store, workers, on_progress=lambda x: shown.at(*x, is_search))
+                    complete(
+                        path, plan, store, workers, on_progress=lambda x: shown.at(*x, is_search)
+                    )
             except KeyboardInterrupt:
                 echo('\nThe results so far are kept: the same command resumes.', err=True)
                 raise

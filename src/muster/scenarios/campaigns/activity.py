@@ -53,7 +53,9 @@ class ActivitySampler:
         self._places = {name: world.pose_of(name) for name in world.places}
         self._docks = len(world.docks())
         self._bodies = {
-            name: one.body for name, one in run.robots.items() if isinstance(one.body, ExecutorBody)
+            name: one.body
+            for name, one in run.robots.items()
+            if isinstance(one.body, ExecutorBody)
         }
         self._nearest: dict[tuple[int, int, str], str] = {}
 
@@ -140,7 +142,9 @@ class ActivitySampler:
         """The named stop of a task at a pose; empty for none."""
         names = (stop.place for one in (work.spec, *work.spec.steps) for stop in one.stops)
         metres = {one: separation(self._places[one], at) for one in names if one in self._places}
-        return min((x for x in metres if metres[x] < AT_PLACE_M), key=metres.__getitem__, default='')
+        return min(
+            (x for x in metres if metres[x] < AT_PLACE_M), key=metres.__getitem__, default=''
+        )
 
     def _zone(self, name: str) -> Resource:
         """Zones that overlap are one, named `a+b`."""

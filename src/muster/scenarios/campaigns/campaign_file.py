@@ -205,7 +205,7 @@ class Plan:
         return (campaign.max_seeds or 4 * campaign.seeds) if campaign.search else campaign.seeds
 
     def seeds_beyond(self, seed: int) -> int:
-        """How many runs a configuration is to have once it has that seed: a search doubles them."""
+        """The number of runs of a configuration that has this seed; a search doubles them."""
         count = self.campaign.seeds
         while count <= seed:
             count *= 2

@@ -144,7 +144,9 @@ def _limits(goal: Goal, offered: float) -> Iterator[_Limit]:
 
 def _is_about_throughput(goal: Goal) -> bool:
     """Such a goal may be tested with more work than the team can do."""
-    return bool(goal.at_least.keys() & {THROUGHPUT, CAPACITY}) and OF_QUEUE.isdisjoint(goal.at_most)
+    return bool(goal.at_least.keys() & {THROUGHPUT, CAPACITY}) and OF_QUEUE.isdisjoint(
+        goal.at_most
+    )
 
 
 def _is_overloaded(summary: Summary, found: Mapping[str, Estimate], offered: float) -> bool:

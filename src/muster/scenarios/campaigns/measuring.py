@@ -101,7 +101,9 @@ def measure(plan: Plan, record: Record) -> tuple[dict[str, float], Details]:
         for part, (first, last) in zip(inside, spans, strict=True)
     )
     due = record.unsent_deadlines + sum(bool(one.deadline_s) for one in counted)
-    met = sum(bool(x.done and x.deadline_s and x.done - x.arrived <= x.deadline_s) for x in counted)
+    met = sum(
+        bool(x.done and x.deadline_s and x.done - x.arrived <= x.deadline_s) for x in counted
+    )
     usage = record.usage or Usage(defaultdict(float, {WORK: sum(inside)}))
     robots_s = record.robots * span_s
     doing = {name: min(seconds / robots_s, 1.0) for name, seconds in usage.robots_s.items()}

@@ -190,7 +190,9 @@ def _measured(
     arrived = []
     for task, one in seen:
         at = one.arrived - ahead_s if task.after else task.at
-        started, done = (at + max(x - one.arrived, 1e-9) if x else None for x in (one.started, one.done))
+        started, done = (
+            at + max(x - one.arrived, 1e-9) if x else None for x in (one.started, one.done)
+        )
         arrived.append(Times(at, started, done, task.deadline_s))
     record = Record(
         tasks=arrived,

@@ -38,7 +38,7 @@ def next_jobs(plan: Plan, store: Store) -> Iterator[Job]:
         for axis in searched or ['']:
             if chosen is not None:
                 fixed = {name: value for name, value in chosen.items() if name != axis}
-                line = sorted(plan.configurations(fixed), key=lambda one: one.get(axis, 0))  # noqa: B023
+                line = sorted(plan.configurations(fixed), key=lambda one: one.get(axis, 0))
                 chosen = yield from _along(plan, store, axis, line)
 
 
@@ -94,7 +94,9 @@ def _rules_out(axis: str, below: Row | None, above: Row) -> bool:
         return False
     if above.verdict is Verdict.TOO_SHORT:
         return below is not None and below.verdict is Verdict.TOO_SHORT
-    goal_is_monotonic = {'broken_invariants', 'energy_per_task_j'}.isdisjoint(above.judgement.missed)
+    goal_is_monotonic = {'broken_invariants', 'energy_per_task_j'}.isdisjoint(
+        above.judgement.missed
+    )
     if goal_is_monotonic and (axis != 'robots' or _limit_of(above) == ROBOTS):
         return True
     return (

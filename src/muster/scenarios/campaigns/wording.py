@@ -49,7 +49,10 @@ SHOWN = {
         'time. Far above the measured throughput, it is only a rough guide.',
     ),
     'robot_use': Shown(
-        'Use of robots', '%', 100, 'Their time that is not idle: at work, charging or out of order.'
+        'Use of robots',
+        '%',
+        100,
+        'Their time that is not idle: at work, charging or out of order.',
     ),
     'backlog_per_hour': Shown(
         'Backlog growth', 'tasks per hour', 1, 'The trend of the number of tasks that wait.'
