@@ -30,6 +30,7 @@ from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import traffic_of
+from muster.simulation.agenda import Agenda
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.referees.crowd import STILL_M
 from muster.skills.go_to import GoTo
@@ -99,7 +100,7 @@ class TrafficRun:
         team, self.world = _read(floor, starts)
         configs = {one.name: coordinator_config(team, self.world, one.name) for one in team.robots}
         poses = {name: team.start_pose(name) for name in configs}
-        self._physics = _physics(team, self.world) if tier == 'dynamic' else None
+        self._physics = physics_of(team, self.world) if tier == 'dynamic' else None
         legs = {name: WalkingLegs(self._physics, n) for n, name in enumerate(configs)}
         given = GivenTeam(
             configs,
@@ -124,7 +125,7 @@ class TrafficRun:
             run.agenda.at(START_S, self._submit)
         run.agenda.at(START_S, self._count_waiting)
         if self._physics:
-            run.agenda.at(0.0, self._step_physics)
+            step_with(run.agenda, self._physics)
 
     def play(self, seconds: float) -> Result:
         """Go on until the team has worked for so long after its warm-up."""
@@ -169,10 +170,6 @@ class TrafficRun:
         else:
             self.result.failures[last.outcome.name] += 1
 
-    def _step_physics(self) -> None:
-        self.run.agenda.after(0.02, self._step_physics)
-        self._physics.step(1)
-
     def _count_waiting(self) -> None:
         result, now = self.result, self.run.agenda.now
         self.run.agenda.after(1.0, self._count_waiting)
@@ -203,9 +200,20 @@ def _read(floor: dict[str, Any], starts: Sequence[Sequence[float]]) -> tuple[Tea
         return read_team(Path(folder) / 'team.yaml')
 
 
-def _physics(team: Team, world: World) -> Any:
+def physics_of(team: Team, world: World, seed: int = 0) -> Any:
+    """A PyBullet world in which the team's robots walk on their own feet."""
     from muster_sim.simulation_setup import RobotStart, Setup
     from muster_sim.world import World as Physics
 
     placed = tuple(RobotStart(one.name, one.start, tier='dynamic') for one in team.robots)
-    return Physics(Setup(world, placed))
+    return Physics(Setup(world, placed, seed))
+
+
+def step_with(agenda: Agenda, physics: Any) -> None:
+    """Keep the physics at the virtual time, whatever the computer's speed."""
+
+    def step() -> None:
+        agenda.after(1 / physics.ticks_per_second, step)
+        physics.step(1)
+
+    agenda.at(0.0, step)

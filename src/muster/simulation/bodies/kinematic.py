@@ -66,8 +66,10 @@ class KinematicBody(ExecutorBody):
     ) -> None:
         super().__init__(config, pose, battery, setting)
         self._truth = truth or config.own_motion
-        self._top_speed = self._truth.speed * TOP_OVER_MEAN
-        self.legs = legs or KinematicLegs(setting.terrain, self._top_speed)
+        self.top_speed = self._truth.speed * TOP_OVER_MEAN
+        self.legs = legs or KinematicLegs(setting.terrain, self.top_speed)
+        self.period_s = PERIOD_S
+        """[s] between two steps of its executor while it moves."""
         self.odometry = odometry
         self.has_scanner = False
         self._rng = rng
@@ -154,7 +156,7 @@ class KinematicBody(ExecutorBody):
             return BodyView(
                 *state,
                 is_sitting=self._is_sitting,
-                top_speed=self._top_speed,
+                top_speed=self.top_speed,
                 senses_others=terrain.shows_neighbours,
                 pose_sigma_m=sigma_m,
             )
@@ -171,7 +173,7 @@ class KinematicBody(ExecutorBody):
             is_holding=is_holding,
             is_sitting=self._is_sitting,
             lost_capabilities=frozenset(self.lost_capabilities),
-            top_speed=self._top_speed,
+            top_speed=self.top_speed,
             senses_others=terrain.shows_neighbours,
             ranges=terrain.scan(self.robot) if self.has_scanner else None,
             pose_sigma_m=sigma_m,
@@ -195,7 +197,7 @@ class KinematicBody(ExecutorBody):
             path=step.path if is_at_work and is_able and self._waits_for_bodies() else (),
             is_working=is_at_work and not step.path,
         )
-        return math.inf if command == self.legs.velocity == STANDING else PERIOD_S
+        return math.inf if command == self.legs.velocity == STANDING else self.period_s
 
     def _waits_for_bodies(self) -> bool:
         """Whether only other robots can be what keeps the body standing: I4 covers waits for a
