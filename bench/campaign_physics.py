@@ -34,6 +34,7 @@ from muster.scenarios.campaigns.campaign_file import read_campaign
 from muster.scenarios.campaigns.running import OK, Job, run_job
 from muster.scenarios.play.rehearsal import Rehearsal
 from muster.simulation.bodies.parcels import Parcels
+from muster.simulation.bodies.physique import Physique
 from muster.simulation.given_team import GivenTeamRun
 from muster.sites import load_site
 from muster.sites.derivation import derive_roadmap
@@ -99,7 +100,7 @@ class PhysicalParcels(Parcels):
         if name := self._physics.hands.take(self._numbers[robot]):
             self._carried[robot] = name
 
-    def release(self, robot: RobotId, is_gentle: bool = False) -> None:
+    def release(self, robot: RobotId) -> None:
         self._physics.hands.set_down(self._numbers[robot])
 
     def follow(self, robot: RobotId, here: Pose2D) -> None:
@@ -134,6 +135,7 @@ def _into_pybullet(rehearsal: Rehearsal) -> None:
     run.terrain.parcels = parcels = PhysicalParcels(run, physics)
     for number, name in enumerate(physics.names):
         body = run.robots[name].body
+        body.adopt(Physique())  # the physics takes the time to lower a parcel
         body.legs, body.period_s = WalkingLegs(physics, number), SKILL_PERIOD_S
         body.top_speed = TOP_SPEED
 

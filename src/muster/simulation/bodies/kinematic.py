@@ -12,6 +12,7 @@ from __future__ import annotations
 import math
 import random
 from collections.abc import Mapping
+from functools import partial
 
 from msgspec.structs import replace
 
@@ -21,12 +22,14 @@ from muster.core.coordinator.base.effects import StartTask
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.pilot import STANDING
 from muster.execution.skills import BodyView, Skill, SkillFactory, SkillStep
-from muster.runtime.files.team_file import TOP_OVER_MEAN
 from muster.runtime.files.world_file import DOCK, SEAT, World
+from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.battery import Battery
 from muster.simulation.bodies.executor_body import PERIOD_S, ExecutorBody, Setting
 from muster.simulation.bodies.legs import KinematicLegs, Legs
 from muster.simulation.bodies.odometry import Odometry
+from muster.simulation.bodies.pacing import Pacing
+from muster.simulation.bodies.physique import Physique
 from muster.simulation.bodies.stand_in import VisitStops
 from muster.skills.navigation import Navigator
 from muster.skills.routing import Router
@@ -66,7 +69,10 @@ class KinematicBody(ExecutorBody):
     ) -> None:
         super().__init__(config, pose, battery, setting)
         self._truth = truth or config.own_motion
-        self.top_speed = self._truth.speed * TOP_OVER_MEAN
+        self._physique = Physique()
+        self._pacing: Pacing | None = None
+        self._is_lowering = False
+        self.top_speed = self._physique.top_speed(self._truth.speed)
         self.legs = legs or KinematicLegs(setting.terrain, self.top_speed)
         self.period_s = PERIOD_S
         """[s] between two steps of its executor while it moves."""
@@ -85,6 +91,12 @@ class KinematicBody(ExecutorBody):
         ):
             return reason
         return self.executor.pose_check.problem if self.executor is not None else ''
+
+    def adopt(self, physique: Physique, pacing: Pacing | None = None) -> None:
+        """Move like another kind of body, and at a learned pace. Call it before the run starts."""
+        self._physique, self._pacing = physique, pacing
+        self.top_speed = physique.top_speed(self._truth.speed)
+        self.legs = KinematicLegs(self._terrain, self.top_speed, physique)
 
     def locate(self) -> None:
         """An operator tells the robot where it truly stands."""
@@ -114,7 +126,10 @@ class KinematicBody(ExecutorBody):
         self._agenda.after(SETS_DOWN_S, lambda: set_down(since))
 
     def _skills(self) -> Mapping[str, SkillFactory]:
-        return {**dict.fromkeys(self._config.skills, self._stand_in), **self._installed}
+        skills = {**dict.fromkeys(self._config.skills, self._stand_in), **self._installed}
+        if self._pacing is None:
+            return skills
+        return {kind: partial(self._pacing.skill, one) for kind, one in skills.items()}
 
     def _stand_in(self, spec: TaskSpec, world: World) -> Skill:
         router, is_alone = Router(world), spec.robots_needed == 1
@@ -125,10 +140,17 @@ class KinematicBody(ExecutorBody):
     def _prepare(self, start: StartTask) -> TaskSpec:
         spec = start.spec
         self._terrain.parcels.supply(start)
-        if not spec.duration_spread_s:
+        if spec.duration_spread_s:
+            work_s = self._rng.gauss(self._energy.work_s(spec), spec.duration_spread_s)
+            spec = replace(spec, duration_s=max(0.1, work_s))
+        if self._pacing is None:
             return spec
-        work_s = self._rng.gauss(self._energy.work_s(spec), spec.duration_spread_s)
-        return replace(spec, duration_s=max(0.1, work_s))
+        is_work = not (is_charge(start) or is_errand(start))
+        pace = self._pacing.begin(spec, self.pose, bool(start.spec.duration_s), is_work)
+        self.top_speed = pace.top_speed
+        if isinstance(self.legs, KinematicLegs):
+            self.legs.top_speed = pace.top_speed
+        return pace.spec
 
     def _end(self, last: SkillStep) -> None:
         if last.outcome is Outcome.SUCCEEDED:
@@ -184,7 +206,7 @@ class KinematicBody(ExecutorBody):
         command = step.command if is_able else STANDING
         self.legs.command(command)
         if step.grip is False:
-            self._terrain.parcels.release(self.robot)
+            self._open_hands()
         elif step.grip and is_able:
             self._terrain.grip(self.robot)
         if step.sit is not None or command != STANDING:
@@ -198,6 +220,17 @@ class KinematicBody(ExecutorBody):
             is_working=is_at_work and not step.path,
         )
         return math.inf if command == self.legs.velocity == STANDING else self.period_s
+
+    def _open_hands(self) -> None:
+        def let_go() -> None:
+            self._is_lowering = False
+            self._terrain.parcels.release(self.robot)
+
+        if not (self._physique.lowering_s and self._terrain.parcels.held_by(self.robot)):
+            self._terrain.parcels.release(self.robot)
+        elif not self._is_lowering:
+            self._is_lowering = True
+            self._agenda.after(self._physique.lowering_s, let_go)
 
     def _waits_for_bodies(self) -> bool:
         """Whether only other robots can be what keeps the body standing: I4 covers waits for a

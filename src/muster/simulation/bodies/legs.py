@@ -11,10 +11,11 @@ from typing import Protocol
 from muster.core.types import Pose2D
 from muster.execution.pilot import STANDING
 from muster.execution.skills import TOP_SPEED, Twist2D
+from muster.simulation.bodies.physique import Physique
 from muster.simulation.bodies.terrain import Terrain
 
 ACCELERATION = (1.0, 0.8, 2.5)
-"""Forward, sideways [m/s^2] and turning [rad/s^2], as the walking robots in PyBullet manage."""
+"""Forward, sideways [m/s^2] and turning [rad/s^2]. A `Physique` refines the first and the last."""
 ROOM_M = 0.25
 """[m] that a body's centre keeps from anything solid."""
 
@@ -37,12 +38,15 @@ class Legs(Protocol):
 class KinematicLegs:
     """Follow commands with limited speed and acceleration, and stop before anything solid."""
 
-    def __init__(self, terrain: Terrain, top_speed: float = TOP_SPEED) -> None:
+    def __init__(
+        self, terrain: Terrain, top_speed: float = TOP_SPEED, physique: Physique = Physique()
+    ) -> None:
         self.velocity = STANDING
         self.drift = STANDING
         """The velocity that the gait adds to every command, also to that to stand."""
         self._terrain = terrain
-        self._top_speed = top_speed
+        self.top_speed = top_speed
+        self._physique = physique
         self._agility = max(1.0, top_speed / TOP_SPEED)
         self._wanted = STANDING
         self._probed = (Pose2D(0.0, 0.0), -1, 0.0)
@@ -50,9 +54,11 @@ class KinematicLegs:
 
     def command(self, wanted: Twist2D) -> None:
         speed = math.hypot(wanted.vx, wanted.vy)
-        if speed > self._top_speed:
-            share = self._top_speed / speed
+        if speed > self.top_speed:
+            share = self.top_speed / speed
             wanted = Twist2D(share * wanted.vx, share * wanted.vy, wanted.wz)
+        if wanted.wz and (share := self._physique.turn_share) != 1.0:
+            wanted = Twist2D(wanted.vx, wanted.vy, share * wanted.wz)
         self._wanted = wanted
 
     def advance(self, pose: Pose2D, seconds: float) -> Pose2D:
@@ -61,7 +67,9 @@ class KinematicLegs:
             wanted = Twist2D(wanted.vx + drift.vx, wanted.vy + drift.vy, wanted.wz + drift.wz)
         if before == wanted == STANDING:
             return pose
-        forward, sideways, turning = (one * seconds for one in ACCELERATION)
+        physique, is_speeding_up = self._physique, wanted.vx > before.vx >= 0.0
+        forward = (physique.speeding_up if is_speeding_up else ACCELERATION[0]) * seconds
+        sideways, turning = ACCELERATION[1] * seconds, physique.turning * seconds
         self.velocity = after = Twist2D(
             _towards(before.vx, wanted.vx, forward * self._agility),
             _towards(before.vy, wanted.vy, sideways * self._agility),
