@@ -27,7 +27,7 @@ from harness import Peer, Report, parser, publish
 from traffic_run import WalkingLegs, physics_of, step_with
 
 from muster.core.coordinator.base.effects import StartTask
-from muster.core.types import Pose2D, RobotId, separation
+from muster.core.types import Pose2D, RobotId
 from muster.execution.skills import TOP_SPEED, SkillStep
 from muster.runtime.files.world_file import World
 from muster.scenarios.campaigns.campaign_file import read_campaign
@@ -114,18 +114,16 @@ class PhysicalParcels(Parcels):
                 self.poses[name] = Pose2D(x, y)
 
     def _put(self, name: str, at: Pose2D | None) -> None:
-        """On top of the parcels that lie at a pose; without one, outside the site."""
+        """At a pose; without one, outside the site. As in virtual time, several fit there."""
         import pybullet
 
-        number, (left, bottom, *_) = self._physics.hands.names.index(name), self._world.bounds
-        at = at or Pose2D(left - 5.0 - number, bottom - 5.0)
-        below = sum(separation(at, one) < 0.4 for key, one in self.poses.items() if key != name)
-        pybullet.resetBasePositionAndOrientation(
-            self._physics.hands.bodies[number],
-            (at.x, at.y, 0.1 + 0.2 * below),
-            (0, 0, 0, 1),
-            physicsClientId=self._physics._client,
-        )
+        from muster_sim.scene.scenery import LOOSE, STATIC
+
+        hands, (left, bottom, *_) = self._physics.hands, self._world.bounds
+        body, client = hands.bodies[hands.names.index(name)], self._physics._client
+        where = (at.x, at.y, 0.1) if at else (left - 5.0, bottom - 5.0, 0.1)
+        pybullet.setCollisionFilterGroupMask(body, -1, LOOSE, STATIC, physicsClientId=client)
+        pybullet.resetBasePositionAndOrientation(body, where, (0, 0, 0, 1), physicsClientId=client)
 
 
 def _into_pybullet(rehearsal: Rehearsal) -> None:

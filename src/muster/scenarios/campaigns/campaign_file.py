@@ -28,6 +28,7 @@ from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_document import parse_yaml
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Notes, typed
+from muster.scenarios.campaigns.learned import Learned, read_learned
 from muster.sites import load_site
 from muster.sites.trial import SKILLS, SPEED
 from muster.sites.writing import world_text
@@ -134,6 +135,8 @@ class Campaign(Conditions):
     title: str = ''
     site: str = ''
     team: str = ''
+    learned: str = ''
+    """The output of `muster learning status --json`, relative to the campaign file."""
     workload: Workload
     duration_s: float = Field(default=600.0, gt=0)
     warmup_s: float | None = Field(default=None, ge=0)
@@ -154,6 +157,8 @@ class Campaign(Conditions):
             raise ValueError(f'max_seeds: is below seeds, which is {self.seeds}; raise it')
         if self.workload.rates and (self.warmup_s or 0.0) >= self.duration_s:
             raise ValueError('warmup_s: leaves nothing to measure; make duration_s longer than it')
+        if self.learned and self.engine != 'virtual':
+            raise ValueError('learned: bodies in PyBullet have their own speed; remove one field')
         for axis, values in self.axes.items():
             if len(set(map(label, values))) < len(values):
                 raise ValueError(f'axes.{axis}: has a value twice; remove one')
@@ -185,6 +190,7 @@ class Plan:
     """As tasks of a scenario."""
     release: str = ''
     """Whose stored results count; by default this one's."""
+    learned: Learned | None = None
 
     @cached_property
     def size(self) -> int:
@@ -269,7 +275,8 @@ class Plan:
         if self.campaign.warmup_s is None:
             unused.add('warmup_s')
         fields = self.campaign.model_dump(exclude=unused)
-        del fields['workload']['orders']
+        del fields['workload']['orders'], fields['learned']
+        fields |= {'learned': self.learned.content()} if self.learned else {}
         release = self.release or __version__
         return _digest([release, fields, self.world, self.team, self.health, self.orders])
 
@@ -316,7 +323,9 @@ def read_campaign(path: Path, search: bool | None = None) -> Plan:
     expected = sum(one.per_hour for one in campaign.workload.rates) * campaign.duration_s / 3600
     if expected > MAX_ITEMS['tasks']:
         raise file_error(path, [f'workload.rates: make {expected:.0f} tasks a run; lower them'])
-    return Plan(campaign, world_text(world), team, health, arrivals)
+    file = path.parent / Path(campaign.learned).expanduser()
+    learned = read_learned(file, campaign.axes) if campaign.learned else None
+    return Plan(campaign, world_text(world), team, health, arrivals, learned=learned)
 
 
 def _text(path: Path) -> str:

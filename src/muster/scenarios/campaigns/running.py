@@ -18,6 +18,7 @@ from muster.core.types import ConfigurationError, TaskState
 from muster.runtime.files.scenario_file import Stage
 from muster.scenarios.campaigns.activity import ActivitySampler
 from muster.scenarios.campaigns.campaign_file import Configuration, Plan
+from muster.scenarios.campaigns.learned import embody
 from muster.scenarios.campaigns.measuring import Details, Record, Times, Usage, measure
 from muster.scenarios.campaigns.staging import scratch_folder, stage_run
 from muster.scenarios.play.rehearsal import RUN, Rehearsal
@@ -89,6 +90,7 @@ def play(job: Job, folder: Path) -> tuple[Outcome, Sequence[str]]:
 def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     rehearsal = Rehearsal(stage, job.seed, supplies_parcels=True)
     run, asked_at = rehearsal.team_run, rehearsal.asked_at
+    embody(run, job.plan.learned)
     batteries = [one.body.battery for one in run.robots.values()]
     levels = [one.level for one in batteries]
     seen: dict[str, _Times] = {}

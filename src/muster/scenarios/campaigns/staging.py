@@ -38,6 +38,7 @@ from muster.scenarios.campaigns.campaign_file import (
     Rate,
     label,
 )
+from muster.scenarios.campaigns.learned import with_learned
 from muster.simulation.workers.executors import ClusterError
 from muster.sites import connected_places
 from muster.sites.checking import require_runnable
@@ -77,7 +78,7 @@ def stage_run(plan: Plan, configuration: Configuration, seed: int, folder: Path)
             'tasks': tasks,
             'faults': list(_faults(conditions, [one['name'] for one in robots], span_s, seed)),
         }
-        _write(folder / 'team.yaml', team)
+        _write(folder / 'team.yaml', with_learned(team, plan.learned))
         _write(folder / 'scenario.yaml', scenario)
         return read_scenario(folder / 'scenario.yaml')
 
