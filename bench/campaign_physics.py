@@ -27,7 +27,7 @@ from harness import Peer, Report, parser, publish
 from traffic_run import WalkingLegs, physics_of, step_with
 
 from muster.core.coordinator.base.effects import StartTask
-from muster.core.types import Pose2D, RobotId
+from muster.core.types import Pose2D, RobotId, TaskSpec
 from muster.execution.skills import TOP_SPEED, SkillStep
 from muster.runtime.files.world_file import World
 from muster.scenarios.campaigns.campaign_file import read_campaign
@@ -66,6 +66,9 @@ class Run:
     """What one run came to."""
 
     tasks_per_hour: float
+    """The campaign's `capacity_per_hour`, which leaves out the idle time at the end."""
+    whole_per_hour: float
+    """Its `tasks_per_hour`, which depends on who happens to get the last task."""
     seconds: Counter[str]
     """That robots spent in each phase, for each task."""
 
@@ -85,11 +88,12 @@ class PhysicalParcels(Parcels):
     def held_by(self, robot: RobotId) -> str:
         return self._carried[robot] if self._numbers[robot] in self._physics.hands.holders else ''
 
-    def supply(self, start: StartTask) -> None:
+    def supply(self, robot: RobotId, start: StartTask) -> TaskSpec:
         before = set(self.poses)
-        super().supply(start)
+        spec = super().supply(robot, start)
         for name in self.poses.keys() - before:
             self._put(name, self.poses[name])
+        return spec
 
     def take_away(self, robot: RobotId) -> None:
         if (name := self._carried.get(robot, '')) in self._supplied and not self.held_by(robot):
@@ -97,8 +101,10 @@ class PhysicalParcels(Parcels):
             self._put(name, None)
 
     def take(self, robot: RobotId, here: Pose2D) -> None:
-        if name := self._physics.hands.take(self._numbers[robot]):
-            self._carried[robot] = name
+        hands = self._physics.hands
+        with patch.object(hands, '_single', [hands.names.index(self._meant[robot])]):
+            if name := hands.take(self._numbers[robot]):
+                self._carried[robot] = name
 
     def release(self, robot: RobotId) -> None:
         self._physics.hands.set_down(self._numbers[robot])
@@ -180,8 +186,8 @@ def measure(job: Job, prepare: Callable[[Rehearsal], None] = lambda rehearsal: N
     with patch.object(Rehearsal, 'play', watched):
         outcome = run_job(job)
     if outcome.status != OK or outcome.metrics['undone']:
-        raise SystemExit(f'seed {job.seed} left work undone: {outcome}')
-    return Run(outcome.metrics['tasks_per_hour'], seconds)
+        raise SystemExit(f'seed {job.seed} did not end well: {outcome.detail or outcome.metrics}')
+    return Run(outcome.metrics['capacity_per_hour'], outcome.metrics['tasks_per_hour'], seconds)
 
 
 def site_of(name: str) -> World:

@@ -138,8 +138,7 @@ class KinematicBody(ExecutorBody):
         return VisitStops(stops, lambda goal: Navigator(router, goal, is_alone), work_s)
 
     def _prepare(self, start: StartTask) -> TaskSpec:
-        spec = start.spec
-        self._terrain.parcels.supply(start)
+        spec = self._terrain.parcels.supply(self.robot, start)
         if spec.duration_spread_s:
             work_s = self._rng.gauss(self._energy.work_s(spec), spec.duration_spread_s)
             spec = replace(spec, duration_s=max(0.1, work_s))

@@ -3,9 +3,9 @@
 
 """Makes a simulated body take as long for its tasks as a real team has learned that they take.
 
-A learned duration already contains turning, settling and the usual small waits, which the body
-would otherwise add a second time. So the body walks and works slightly faster than learned, and
-stays at the last stop until the learned duration is over. Longer waits delay it as usual.
+A team learns the total time of a task well, but not how it divides into walking, turning and
+work. So the body walks at the learned speed, and then stays at the last stop until the learned
+total is over. The time for which it stands and waits on its route comes on top of that.
 """
 
 from __future__ import annotations
@@ -28,7 +28,6 @@ SETTLING_S = 2.0
 MOST_LATE_S = 5.0
 """[s] of delay that the next tasks may make up for. Without it, the scatter of durations around
 the learned ones could only add time."""
-QUICKER = 1.09
 
 
 @dataclass(frozen=True)
@@ -43,6 +42,8 @@ class Pace:
     """That it takes in all."""
     work_s: float = 0.0
     """[s] for which the body stands and works, at least."""
+    rides: bool = False
+    """It takes a lift. The usual wait for that is part of `seconds`."""
 
 
 class Pacing:
@@ -76,7 +77,7 @@ class Pacing:
                 turn_m = learned.leg_m(0.0, start, goal)
                 metres, turns_m = metres + length, turns_m + load * turn_m
                 slowed_m += load * (learned.leg_m(length, start, goal) - turn_m)
-        top_speed = QUICKER * speed * (metres / slowed_m if metres else 1.0)
+        top_speed = speed * (metres / slowed_m if metres else 1.0)
         skill = self._config.skills.get(spec.kind)
         if skill is None or not is_work:
             self._pace = Pace(spec, top_speed)
@@ -85,7 +86,9 @@ class Pacing:
         least_s = max(work_s - SETTLING_S, 0.0) if spec.kind in self._skills else 0.0
         if spec.kind in self._skills:
             spec = replace(spec, duration_s=max(least_s, 0.1))
-        self._pace = Pace(spec, top_speed, (slowed_m + turns_m) / speed + work_s, least_s)
+        seconds = (slowed_m + turns_m) / speed + work_s
+        rides = any(one.level != here.level for one in stops)
+        self._pace = Pace(spec, top_speed, seconds, least_s, rides)
         return self._pace
 
     def skill(self, factory: SkillFactory, spec: TaskSpec, world: World) -> Skill:
@@ -108,8 +111,9 @@ class _Paced:
     def step(self, body: BodyView) -> SkillStep:
         passed_s = body.now_s - (body.now_s if self._seen_s is None else self._seen_s)
         self._seen_s = body.now_s
-        self._spent_s += passed_s
         step = self._success or self._skill.step(body)
+        is_waiting = step.path and body.velocity == STANDING and not self._pace.rides
+        self._spent_s += 0.0 if is_waiting else passed_s
         self._worked_s += passed_s * (not step.path and step.command == STANDING)
         if step.outcome is not Outcome.SUCCEEDED:
             return step

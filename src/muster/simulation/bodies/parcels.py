@@ -9,9 +9,11 @@ import json
 import math
 from collections.abc import Callable, Sequence
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.missions import PICK
-from muster.core.types import Pose2D, RobotId, TaskId, separation
+from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
 from muster.runtime.files.world_file import World, end_of
 
 REACH_M = 0.8
@@ -46,7 +48,8 @@ class Parcels:
         self._ends_m = {one.name: end_of(one) for one in world.parcels if one.carriers == 2}
         self._held: dict[RobotId, str] = {}
         self._put_down: dict[RobotId, str] = {}
-        self._served: set[tuple[TaskId, int]] = set()
+        self._served: dict[tuple[TaskId, int], str] = {}
+        self._meant: dict[RobotId, str] = {}
         self._offers: dict[tuple[str, int], tuple[RobotId, float]] = {}
         """Hands that have closed at an end of a parcel for two, and when."""
         self._ends: dict[RobotId, tuple[int, Pose2D]] = {}
@@ -56,16 +59,27 @@ class Parcels:
         """The parcel in a robot's hands; empty for none."""
         return self._held.get(robot, '')
 
-    def supply(self, start: StartTask) -> None:
-        """Put a spare parcel where a task is to fetch one, once for each task or step."""
+    def supply(self, robot: RobotId, start: StartTask) -> TaskSpec:
+        """Put a spare parcel where a task is to fetch one, once for each task or step.
+
+        Returns the task with that parcel's name. The robot's hands then prefer it, since several
+        may lie on one spot.
+        """
         spec, work = start.spec, (start.task_id, start.spec.first_step)
-        if not (self._spare and spec.kind in FETCHING and spec.stops) or work in self._served:
-            return
-        self._served.add(work)
-        if not json.loads(spec.parameters or '{}').get('parcel'):
+        self._meant.pop(robot, None)
+        if not (self._supplied and spec.kind in FETCHING and spec.stops):
+            return spec
+        given = json.loads(spec.parameters or '{}')
+        if self._spare and work not in self._served and not given.get('parcel'):
             stop, world = spec.stops[0], self._world
             at = Pose2D(stop.pose.x, stop.pose.y, 0.0, world.level_of(stop.pose.level))
-            self.poses[self._spare.pop()] = world.pose_of(stop.place) if stop.place else at
+            self._served[work] = self._spare.pop()
+            self.poses[self._served[work]] = world.pose_of(stop.place) if stop.place else at
+        name = str(given.get('parcel') or self._served.get(work, ''))
+        if name not in self._supplied or name not in self.poses:
+            return spec
+        self._meant[robot] = name
+        return replace(spec, parameters=json.dumps(given | {'parcel': name}))
 
     def take_away(self, robot: RobotId) -> None:
         """Remove the spare parcel that a robot has just delivered, if it has."""
@@ -83,9 +97,10 @@ class Parcels:
             for name in self.poses.keys() - self._held.values()
             for side in ((1, -1) if name in self._ends_m else (0,))
         )
-        metres, name, side = min(handles, default=(math.inf, '', 0))
-        if metres > REACH_M:
+        near = [one for one in handles if one[0] <= REACH_M]
+        if not near:
             return
+        _, name, side = min(near, key=lambda one: (one[1] != self._meant.get(robot), one))
         if not side:
             self._held[robot] = name
             self.follow(robot, here)
