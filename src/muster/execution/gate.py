@@ -33,8 +33,6 @@ WAITS_M = 3.0
 YIELDS_AFTER_S, YIELDS_S, STANDS_M = 20.0, 1.5, 0.3
 """[s] of standing after which a body returns its zone, [s] for how long, and [m] that is no
 walk."""
-PACES_S = 2 * YIELDS_AFTER_S
-"""[s] of walking to and fro on the same floor after which a body returns its zone too."""
 LOOKS_S = 1.5
 """[s] for which a command is taken to go on: a body needs some of it to come to a stop."""
 EDGE_M = 0.15
@@ -57,10 +55,6 @@ class Gate:
         self._guide = Guide(aisles, spots) if aisles else None
         self._spot = ZoneSpot(zones, spots)
         self._stands = (Pose2D(0.0, 0.0), math.inf)
-        self._visited: list[Pose2D] = []
-        """Where the body has been since it got its zone."""
-        self._advanced_at = math.inf
-        """[s] when it last came to floor that is not among those."""
         self._yields_until = -math.inf
 
     def conditions(self, known: RouteConditions, here: Pose2D) -> RouteConditions:
@@ -118,17 +112,12 @@ class Gate:
         return dataclasses.replace(step, command=turn, activity=f'waiting for {entered}')
 
     def _yields(self, holds_zone: bool, here: Pose2D, view: BodyView) -> bool:
-        """A body that is led and stands or paces before its zone returns it for a moment, because
-        the robot that it waits for may need that zone in order to get out of the way."""
+        """A body that is led and stands before its zone returns it for a moment, because the
+        robot that it waits for may need that zone in order to get out of the way."""
         now, (at, since) = view.now_s, self._stands
-        if not (holds_zone and view.is_led):
-            self._stands, self._visited, self._advanced_at = (here, now), [here], now
-        elif separation(at, here) > STANDS_M:
+        if not (holds_zone and view.is_led) or separation(at, here) > STANDS_M:
             self._stands = (here, now)
-            if all(separation(one, here) > STANDS_M for one in self._visited):
-                self._visited.append(here)
-                self._advanced_at = now
-        elif now - since > YIELDS_AFTER_S or now - self._advanced_at > PACES_S:
+        elif now - since > YIELDS_AFTER_S:
             self._yields_until = now + YIELDS_S
         return now < self._yields_until
 

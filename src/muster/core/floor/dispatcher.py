@@ -240,10 +240,23 @@ class Dispatcher:
         self._retime(walker.name)
         way = self._lead(walker, replace(query, at=self._rest_query(walker).at))
         if way is not None:
-            walker.fails_since = min(walker.fails_since, self._now)
+            self._note_failure(walker, way)
             walker.plans_at += min(2.0, (self._now - walker.fails_since) / 5)
-            self._wait(walker, open_floor[0], way)
+            self._wait(walker, open_floor[0], walker.keeps_clear)
             self._clear_lanes(walker, way)
+
+    def _note_failure(self, walker: Walker, way: Sequence[Segment]) -> None:
+        """Add a blocked route to the spots that its robot keeps clear for those in its way.
+
+        Each route begins where the robot is, so a robot that avoided only the newest would walk to
+        and fro for ever. It avoids the first route, and the lanes of all later ones.
+        """
+        if walker.fails_since == math.inf:
+            walker.fails_since, walker.keeps_clear = self._now, set()
+        near = self._spots_near(way)
+        walker.keeps_clear.update(
+            filter(self._graph.is_on_lane, near) if walker.keeps_clear else near
+        )
 
     def _restore_order(self, walker: Walker) -> None:
         """Drop the plans of robots that asked later and are to stay at one of a robot's goals,
@@ -303,12 +316,11 @@ class Dispatcher:
         self,
         walker: Walker,
         to_goal: list[float],
-        way: Sequence[Segment] = (),
+        in_the_way: Collection[int] = (),
         is_close: bool = False,
     ) -> None:
         """Send a robot to a spot near its goal where it blocks nobody, unless it has one."""
         plan, goal = self._table.plans[walker.name], walker.goals[0]
-        in_the_way = self._spots_near(way)
         end = self._graph.spot_at.get(plan[-1].b)
         walker.is_beside = (
             is_close and plan[0].a == plan[-1].b and abs(plan[0].a - goal) < BESIDE_M

@@ -57,6 +57,8 @@ class Walker:
     yielded_s: float = 0.0
     """By how much its present plan has been delayed in favour of others."""
     fails_since: float = math.inf
+    keeps_clear: set[int] = field(default_factory=set)
+    """The spots on which it avoids waiting, for as long as it fails to get a route."""
     busy_since: float = math.inf
     """Since when it could not be moved."""
     makes_room: bool = False

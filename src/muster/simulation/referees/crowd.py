@@ -4,7 +4,8 @@
 """Checks the invariants of traffic on bodies that take up room.
 
 I9: no two bodies touch, and no two robots hold slots that lead them into each other.
-I10: no robot stands for others beyond a bound, unless one of them works on its path meanwhile.
+I10: no robot stands or paces for others beyond a bound, unless one of them works on its path
+meanwhile.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import itertools
 import math
 from collections.abc import Callable, Sequence
 
-from muster.core.floor.geometry import to_line
+from muster.core.floor.geometry import length, to_line
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import AISLE
 from muster.core.traffic.aisles import Aisles
@@ -31,6 +32,35 @@ STILL_M = 1.5
 STILL_S, STANDSTILL_S = 2.0, 150.0
 WORK_M = 1.1
 """[m] from a path within which a robot at work blocks it."""
+RETURNS_MARKS = 2
+"""Marks that one walk leaves within `STILL_M` of a point. So a body may walk back once."""
+
+
+class _Walk:
+    """The headway of one body."""
+
+    def __init__(self, at: Pose2D, now: float) -> None:
+        self.since = now
+        """When it last made headway."""
+        self._marks = [at]
+        """Its track towards its destination, with `STILL_M` between two marks."""
+        self._destination: Pose2D | None = None
+        self._least_m = math.inf
+
+    def advances(self, at: Pose2D, path: Sequence[Pose2D]) -> bool:
+        """Whether the body has walked on, to floor that it has not paced yet or to a shorter
+        path than it has had before."""
+        if separation(self._marks[-1], at) <= STILL_M:
+            return False
+        is_new = sum(separation(one, at) < STILL_M for one in self._marks) <= RETURNS_MARKS
+        self._marks.append(at)
+        if path[-1] != self._destination:
+            self._destination, self._marks, self._least_m = path[-1], [at], math.inf
+        metres = length([complex(one.x, one.y) for one in (at, *path)])
+        is_nearer = metres < self._least_m - STILL_M
+        if is_nearer:
+            self._least_m = metres
+        return is_new or is_nearer
 
 
 class Crowd:
@@ -62,8 +92,8 @@ class Crowd:
         self._touching: set[frozenset[RobotId]] = set()
         self._inside: set[RobotId] = set()
         self._working: set[RobotId] = set()
-        self._standing: dict[RobotId, tuple[Pose2D, float]] = {}
-        """Where and since when each body that wants to walk has made no headway."""
+        self._walks: dict[RobotId, _Walk] = {}
+        """Of the bodies that want to walk."""
 
     def appears(self, robot: RobotId, at: Pose2D) -> None:
         """A body is put on the floor. It may overlap others until they have parted."""
@@ -103,20 +133,18 @@ class Crowd:
         """
         (self._working.add if is_working else self._working.discard)(robot)
         if not path:
-            self._standing.pop(robot, None)
+            self._walks.pop(robot, None)
             return
         now = self._agenda.now
-        anchor, since = self._standing.setdefault(robot, (at, now))
-        if separation(anchor, at) > STILL_M:
-            self._standing[robot] = (at, now)
+        walk = self._walks.get(robot) or self._walks.setdefault(robot, _Walk(at, now))
+        stood_s = now - walk.since
+        if walk.advances(at, path) or (stood_s > STILL_S and self._is_behind_work(at, path)):
+            walk.since = now
             return
-        if now - since > STILL_S and self._is_behind_work(at, path):
-            self._standing[robot] = (at, now)
-            return
-        self.longest_standstill_s = max(self.longest_standstill_s, now - since)
-        if now - since > STANDSTILL_S:
+        self.longest_standstill_s = max(self.longest_standstill_s, stood_s)
+        if stood_s > STANDSTILL_S:
             where = f'({at.x:.1f}, {at.y:.1f})'
-            self._found('I10', f'{robot} has stood at {where} for {now - since:.0f} s')
+            self._found('I10', f'{robot} has stood or paced at {where} for {stood_s:.0f} s')
 
     def committed(self, ledger: Ledger) -> None:
         """The ledger that grants aisles has changed."""
