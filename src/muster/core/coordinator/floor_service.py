@@ -104,6 +104,8 @@ class FloorService:
         self._seeks_at = -math.inf
         self._term = -1
         self._clients: dict[RobotId, _Client] = {}
+        self._unanswered: set[RobotId] = set()
+        """The robots whose answers may have changed: by their own report, or by a round."""
         self._round_at = self._decided_at = -math.inf
         self._missing_since = math.inf
         self._alerts: dict[str, str] = {}
@@ -266,6 +268,7 @@ class FloorService:
         if _is_news(report, client.report) or report.request.held != client.report.request.held:
             self._round_at = min(self._round_at, self._decided_at + ROUND_S)
         client.order, client.report = order, report
+        self._unanswered.add(sender)
 
     def _belongs(self, robot: RobotId, top: Replica) -> bool:
         return top.ledger.is_of_units or robot in top.ledger.members
@@ -289,6 +292,7 @@ class FloorService:
                 self._clients.pop(robot, None)
             conditions = RouteConditions(ledger.closed_lanes, ledger.blockers)
             holds = controller.decide(ledger.floor, conditions, now)
+            self._unanswered.update(self._clients)
             is_busy = any(
                 one.goals or one.path or one.makes_room for one in controller.walkers.values()
             )
@@ -308,7 +312,10 @@ class FloorService:
 
     def _answer(self, controller: TrafficController, now: float) -> None:
         """Send news at once, and otherwise a sign of life. No entry is under way."""
-        for robot, client in self._clients.items():
+        robots, self._unanswered = self._unanswered, set()
+        for robot, client in self._clients.items() if robots else ():
+            if robot not in robots:
+                continue
             report, last, walker = client.report, client.answer, controller.walkers[robot]
             is_fresh = walker.number > client.fresh_after
             grant = controller.grant(robot, report.life, report.sent_at, is_fresh)

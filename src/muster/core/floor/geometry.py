@@ -27,7 +27,10 @@ def foot(point: complex, a: complex, b: complex) -> complex:
 
 def to_segment(point: complex, a: complex, b: complex) -> float:
     """The distance from a point to a segment."""
-    return abs(point - foot(point, a, b))
+    if a == b:
+        return abs(point - a)
+    share = ((point - a) / (b - a)).real  # as in `foot`, whose call would take as long again
+    return abs(point - (a if share <= 0.0 else b if share >= 1.0 else a + share * (b - a)))
 
 
 def between(a: complex, b: complex, c: complex, d: complex) -> float:
@@ -56,7 +59,10 @@ def segments(line: Sequence[complex]) -> list[Segment]:
 
 def length(line: Iterable[complex]) -> float:
     """The length of a polyline."""
-    return sum(abs(b - a) for a, b in itertools.pairwise(line))
+    metres = 0.0
+    for a, b in itertools.pairwise(line):
+        metres += abs(b - a)
+    return metres
 
 
 def nearest(point: complex, line: Sequence[complex]) -> tuple[int, complex]:
@@ -68,7 +74,13 @@ def nearest(point: complex, line: Sequence[complex]) -> tuple[int, complex]:
 
 def to_line(point: complex, line: Sequence[complex]) -> float:
     """The distance from a point to a polyline."""
-    return min(to_segment(point, a, b) for a, b in segments(line))
+    a = line[0]
+    least = abs(point - a)
+    for b in line[1:]:
+        if (metres := to_segment(point, a, b)) < least:
+            least = metres
+        a = b
+    return least
 
 
 def prefix(line: Sequence[complex], metres: float) -> list[complex]:

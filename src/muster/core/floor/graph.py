@@ -138,7 +138,7 @@ class FloorGraph:
     def line(self, strip: Strip) -> list[complex]:
         """The points of a strip in the graph's plane."""
         shift = self._shift(strip.level)
-        return [point + shift for point in strip.line]
+        return [point + shift for point in strip.line] if shift else strip.line
 
     def point(self, pose: Pose2D) -> complex:
         """A pose in the graph's plane."""
@@ -185,6 +185,10 @@ class FloorGraph:
             )
         ]
 
+    @property
+    def has_lifts(self) -> bool:
+        return bool(self._cabins)
+
     def is_lift_zone(self, zone: str) -> bool:
         """Whether a zone is that of a lift: its cabin, and its doorway on every level."""
         return bool(zone) and zone in self._lift_zones.values()
@@ -227,13 +231,20 @@ class FloorGraph:
 
     def distances(self, metres: Floats, targets: dict[int, float]) -> Floats:
         """From every spot to the nearest of some spots, each of which adds its own cost."""
-        count, usable = len(self.spots), np.isfinite(metres)
-        spots = np.array(list(targets), dtype=np.intp)
-        heads = np.concatenate((self._heads[usable], np.full(len(spots), count)))
-        tails = np.concatenate((self._tails[usable], spots))
-        costs = np.concatenate((metres[usable], np.array(list(targets.values())) + 1e-6))
-        reverse = scipy.sparse.csr_array((costs, (heads, tails)), shape=(count + 1, count + 1))
+        count, (order, tails, firsts) = len(self.spots), self._by_head
+        # The arcs are reversed, and one more node leads to the targets.
+        costs = np.concatenate((metres[order], np.array(list(targets.values())) + 1e-6))
+        tails = np.concatenate((tails, np.array(list(targets), dtype=np.int32)))
+        rows = np.append(firsts, np.int32(len(tails)))
+        reverse = scipy.sparse.csr_array((costs, tails, rows), shape=(count + 1, count + 1))
         return np.asarray(scipy.sparse.csgraph.dijkstra(reverse, indices=count)[:count])
+
+    @cached_property
+    def _by_head(self) -> tuple[Ints, NDArray[np.int32], NDArray[np.int32]]:
+        """The arcs in order of the spot that they lead to, their tails, and each spot's first."""
+        order = self._heads.argsort(kind='stable')
+        firsts = np.searchsorted(self._heads[order], np.arange(len(self.spots) + 1))
+        return order, self._tails[order].astype(np.int32), firsts.astype(np.int32)
 
     @cached_property
     def rest_s(self) -> list[float]:

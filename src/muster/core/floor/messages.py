@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import lru_cache
 from typing import Annotated
 
 import msgspec
@@ -31,22 +32,31 @@ class Strip(msgspec.Struct, frozen=True, array_like=True):
     def of(cls, level: str, line: Iterable[complex], room_m: float = 0.0) -> Strip:
         """The strip along the first `MOST_POINTS` of a polyline, to the nearest centimetre."""
         numbers: list[int] = []
+        last = None
         for point in line:
-            pair = [round(100 * point.real), round(100 * point.imag)]
-            if pair != numbers[-2:]:
+            if (pair := _centimetres(point)) != last:
                 numbers += pair
+                last = pair
         return cls(level, tuple(numbers[: 2 * MOST_POINTS]), round(100 * room_m))
 
     @property
     def line(self) -> list[complex]:
-        numbers = self.centimetres
-        return [
-            complex(x / 100, y / 100) for x, y in zip(numbers[::2], numbers[1::2], strict=False)
-        ]
+        return list(_points(self.centimetres))
 
     @property
     def room_m(self) -> float:
         return self.room_cm / 100
+
+
+@lru_cache(maxsize=4096)
+def _centimetres(point: complex) -> tuple[int, int]:
+    return round(100 * point.real), round(100 * point.imag)
+
+
+@lru_cache(maxsize=1024)
+def _points(numbers: tuple[int, ...]) -> tuple[complex, ...]:
+    pairs = zip(numbers[::2], numbers[1::2], strict=False)
+    return tuple([complex(x / 100, y / 100) for x, y in pairs])
 
 
 class Hold(msgspec.Struct, frozen=True, array_like=True):

@@ -26,6 +26,8 @@ class PassageUse:
             request = walker.request
             if request.number >= 0 and now - walker.heard_at <= LAPSE_S:
                 heard.append(walker.name)
+                if not graph.has_lifts:
+                    continue
                 shapes = [(graph.line(request.held)[:1], 0.0)]
             else:
                 strips = (request.held, *walker.granted)
@@ -37,6 +39,8 @@ class PassageUse:
 
     def lifts_in_use(self, robot: RobotId) -> tuple[str, ...]:
         """See `FloorGrant.lifts_in_use`."""
+        if not self._lifts:
+            return ()
         return tuple(sorted({lift for lift, user in self._lifts if user != robot}))
 
     def unheard(self, robot: RobotId) -> tuple[Strip, ...] | None:
