@@ -214,7 +214,7 @@ class Coordinator:
         self._models = RolloutAgent(config.me, config.profile.squad)
         self._forecast = Forecast(self.ledger, self._performer.state, self._outbox)
         self._learning = OwnLearning(mine, self.ledger, self._outbox) if config.learning else None
-        self._position_alert = PositionAlert(roadmap, self._outbox)
+        self._position_alert = PositionAlert(roadmap, self._outbox, config.poll_scale)
         self._site_alerts = SiteAlerts(config, self.ledger, self.sites, self._outbox)
         self.result_copies = ResultCopies(config.me, self.ledger)
         self._clock = ClockReporter(self._outbox, self.time)
@@ -393,13 +393,14 @@ class Coordinator:
     def tick(self, now: Instant) -> tuple[Effect, ...]:
         """Let time pass. Early and repeated calls do no harm."""
         now = self.time.read(now)
-        self._tick_due = now.steady + TICK_S
+        scale = self.config.poll_scale if self._role.term is None else 1.0
+        self._tick_due = now.steady + scale * TICK_S
         if self._rerouting.has_rules:
             self._rerouting.follow_rules(self.ledger, self.report, now.node)
         self.replica.tick(now.steady)
         self._role.forward_due(self._leader, self.replica, now)
         self._lookout.tick(self.watch, self.slowdown, now.steady)
-        self._name_watch.tick(now.steady)
+        self._name_watch.tick(now.steady, self.config.poll_scale)
         self.release_alert.tick(now.steady)
         self._leader_alert.tick(self._leader, now.steady)
         if self._leader:
@@ -770,7 +771,7 @@ class Coordinator:
         return self._outbox.drain(now.steady)
 
     def _poll_work(self, now: float) -> None:
-        if self._worked_at + WORK_S <= now < self._work_due:
+        if self._worked_at + WORK_S * self.config.poll_scale <= now < self._work_due:
             self._work_due = now
 
     def _work(self, now: Instant) -> None:

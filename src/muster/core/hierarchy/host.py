@@ -27,6 +27,7 @@ from muster.core.coordinator.base.events import (
     BodySensed,
     EnvelopeReceived,
     Event,
+    FloorRequested,
     ModelTrained,
     Persisted,
     RequestReceived,
@@ -204,6 +205,9 @@ class Host:
         traffic = self.traffic
         if traffic is None:
             return self._step(event, now)
+        if isinstance(event, FloorRequested):
+            traffic.sensed(event.floor)
+            return self._with_traffic((), now)
         if isinstance(event, EnvelopeReceived) and event.kind.startswith(KINDS):
             if not (self._floors or event.sender in self.coordinator.peers):
                 raise StrangerError(f'{event.sender!r} is no other robot of this team')
@@ -595,7 +599,7 @@ class Host:
             if floor.station is not None and floor.station.replica.is_awake:
                 due = min(due, floor.station.next_tick())
                 if floor.station.directorate is not None:
-                    self._poll_due = now + POLL_S
+                    self._poll_due = now + POLL_S * self.config.poll_scale
         self._floors_due = due
 
     def _run_floors(self, coordinator: Coordinator, effects: list[Effect], own: Instant) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import itertools
 import json
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -61,6 +62,10 @@ ORDER_FIELDS = (
     *('priority', 'deadline_is_soft', 'late_cost', 'duration_spread_s'),
     *('capabilities', 'quantities', 'robots_needed', 'is_critical', 'exclusive', 'retries'),
 )
+NEEDS_HEARTBEATS = re.compile(
+    r'(team\.)?(loss|delay_s|failures|timing|coordination|between_squads)\b'
+)
+"""Matches the axes whose effect depends on the rate of heartbeats."""
 Configuration = dict[str, Any]
 """A value for each axis."""
 
@@ -147,6 +152,7 @@ class Campaign(Conditions):
     search: bool = False
     max_seeds: int | None = Field(default=None, ge=1)
     engine: Literal['virtual', 'pybullet'] = 'virtual'
+    heartbeats: Literal['auto', 'full'] = 'auto'
     timeout_s: float = Field(default=3600.0, gt=0, le=1e6)
 
     @model_validator(mode='after')
@@ -203,6 +209,15 @@ class Plan:
         if self.campaign.warmup_s is not None:
             return self.campaign.warmup_s
         return 0.0 if self.orders else WARMUP * self.campaign.duration_s
+
+    @property
+    def slows_heartbeats(self) -> bool:
+        """Whether the runs may do so: none of them has a fault, and timing is not compared."""
+        campaign = self.campaign
+        if campaign.heartbeats == 'full' or campaign.engine != 'virtual':
+            return False
+        has_faults = campaign.loss or campaign.delay_s or any(campaign.failures.values())
+        return not has_faults and not any(map(NEEDS_HEARTBEATS.match, campaign.axes))
 
     @property
     def most_seeds(self) -> int:
@@ -271,12 +286,14 @@ class Plan:
     @cached_property
     def _inputs(self) -> str:
         unused = {'title', 'site', 'team', 'axes', 'seeds', 'goal', 'timeout_s'}
-        unused |= {'search', 'max_seeds'}
+        unused |= {'search', 'max_seeds', 'heartbeats'}
         if self.campaign.warmup_s is None:
             unused.add('warmup_s')
         fields = self.campaign.model_dump(exclude=unused)
         del fields['workload']['orders'], fields['learned']
         fields |= {'learned': self.learned.content()} if self.learned else {}
+        if self.slows_heartbeats and not self.release:
+            fields['heartbeats'] = 'slow'
         release = self.release or __version__
         return _digest([release, fields, self.world, self.team, self.health, self.orders])
 

@@ -88,7 +88,8 @@ def play(job: Job, folder: Path) -> tuple[Outcome, Sequence[str]]:
 
 
 def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
-    rehearsal = Rehearsal(stage, job.seed, supplies_parcels=True)
+    is_slow = job.plan.slows_heartbeats
+    rehearsal = Rehearsal(stage, job.seed, supplies_parcels=True, slows_heartbeats=is_slow)
     run, asked_at = rehearsal.team_run, rehearsal.asked_at
     embody(run, job.plan.learned)
     batteries = [one.body.battery for one in run.robots.values()]

@@ -22,6 +22,7 @@ from muster.runtime.files.world_file import Parcel, World
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.scenarios.play.rehearsal_faults import FaultInjector
 from muster.scenarios.play.rehearsal_fields import runnable_skills
+from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import RunResult
@@ -50,15 +51,26 @@ class Rehearsal:
     ----------
     supplies_parcels : each delivery finds a parcel at its first stop. That is always so in a world
         that has no parcels.
+    slows_heartbeats : for speed, where nothing fails; see `slow_heartbeats`.
     """
 
-    def __init__(self, stage: Stage, seed: int, supplies_parcels: bool = False) -> None:
+    def __init__(
+        self,
+        stage: Stage,
+        seed: int,
+        supplies_parcels: bool = False,
+        slows_heartbeats: bool = False,
+    ) -> None:
+        if slows_heartbeats:
+            stage = replace(stage, team=with_slow_heartbeats(stage.team))
         self._stage = stage
         robots = [entry.name for entry in stage.team.robots]
         is_supplied = supplies_parcels or not stage.world.parcels
         world, spare = _with_spare_parcels(stage) if is_supplied else (stage.world, ())
         members = stage.team.member_names
         configs = {name: coordinator_config(stage.team, world, name) for name in members}
+        if slows_heartbeats:
+            configs = {name: replace(x, poll_scale=POLL_SCALE) for name, x in configs.items()}
         team = GivenTeam(
             configs=configs,
             groups=upper_groups(stage.team),

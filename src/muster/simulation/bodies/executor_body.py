@@ -28,6 +28,7 @@ from muster.core.coordinator.base.effects import (
 from muster.core.coordinator.base.events import (
     BodySensed,
     Event,
+    FloorRequested,
     SkillEnded,
     SkillProgressed,
     Whereabouts,
@@ -58,6 +59,11 @@ LIMITS = Limits(sensing_timeout_s=1.0, coordinator_timeout_s=1.0)
 """The defaults of the skills node."""
 PERIOD_S = 0.1
 """[s] between two steps of the executor."""
+STEADY_PERIOD_S, SLOW_SENSE_S = 0.3, 1.0
+"""[s] between two steps while the command stays the same, and between two reports, on a robot
+whose routine checks are slowed."""
+STEADY_SPEED, STEADY_TURN = 0.02, 0.05
+"""[m/s] and [rad/s] by which a command may change and still count as the same."""
 REACTION_S = 0.02
 """[s] from an effect of the coordinator to the next step of an idle executor."""
 
@@ -88,6 +94,7 @@ class ExecutorBody(SimulatedBody):
         self.last = IDLE
         """The step that the body is carrying out."""
         self._config = config
+        self._is_slowed = config.poll_scale > 1.0
         self._setting = setting
         self._terrain = setting.terrain
         self._traffic = setting.traffic
@@ -129,7 +136,7 @@ class ExecutorBody(SimulatedBody):
         return self.last.path
 
     def sense(self) -> None:
-        self._agenda.after(SENSE_S, self.sense)
+        self._agenda.after(SLOW_SENSE_S if self._is_slowed else SENSE_S, self.sense)
         if self._due == math.inf:
             self._step()
         self._report()
@@ -155,8 +162,11 @@ class ExecutorBody(SimulatedBody):
 
     def grant_floor(self, effect: GrantFloor) -> None:
         self._authority.grant_floor(effect)
-        if self._due == math.inf and effect.grant is not None and effect.grant.strip is not None:
-            self._wake(REACTION_S)
+        if effect.grant is not None and effect.grant.strip is not None:
+            if self._due == math.inf:
+                self._wake(REACTION_S)
+            elif self._is_slowed and not self._is_commanded_to_walk():
+                self._wake(PERIOD_S / 2)  # the mean wait at the usual period
 
     def reroute(self, effect: Reroute) -> None:
         self._authority.reroute(effect)
@@ -268,15 +278,22 @@ class ExecutorBody(SimulatedBody):
         self._obey(step)
         if self._ending is not None and not self._ending[0].running:
             self._end(self._ending[1])
-        elif executor.whereabouts != whereabouts or executor.floor_request != request:
+        elif executor.whereabouts != whereabouts:
             self._report()
+        elif (newest := executor.floor_request) is not None and newest != request:
+            if self._is_slowed:
+                self.tell(FloorRequested(newest))
+            else:
+                self._report()
 
     def _obey(self, step: SkillStep) -> None:
-        self.last = step
+        before, self.last = self.last, step
         period_s = self._carry_out(step)
         self._watch_zone()
         if self._work is not None and self._silent_since is None and period_s == math.inf:
             period_s = PERIOD_S
+        if self._is_slowed and period_s == PERIOD_S and _is_steady(before, step):
+            period_s = STEADY_PERIOD_S
         self._wake(period_s)
 
     def _halt(self) -> None:
@@ -359,3 +376,9 @@ class ExecutorBody(SimulatedBody):
 
     def _is_commanded_to_walk(self) -> bool:
         return bool(self.last.command.vx or self.last.command.vy) and not self._is_keeping_place
+
+
+def _is_steady(before: SkillStep, after: SkillStep) -> bool:
+    a, b = before.command, after.command
+    is_same = abs(a.vx - b.vx) + abs(a.vy - b.vy) < STEADY_SPEED and abs(a.wz - b.wz) < STEADY_TURN
+    return is_same and (before.activity, before.grip) == (after.activity, after.grip)

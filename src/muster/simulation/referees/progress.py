@@ -46,6 +46,7 @@ class ProgressReferee:
         self.worst_s = 0.0
         """Longest that anything stood still while it should have moved."""
         self._shared = shared
+        self._period_s = CHECK_S * config.poll_scale
         self._able: tuple[frozenset[RobotId], frozenset[RobotId]] | None = None
         self._stuck_since: dict[Hashable, float] = {}
         self._is_time_lost = False
@@ -53,7 +54,7 @@ class ProgressReferee:
         elected before it was told the time. Earliest starts may be far off now."""
 
     def check(self) -> None:
-        """Look once, and again `CHECK_S` later."""
+        """Look once, and again a period later."""
         now = self._shared.agenda.now
         running = [robot for robot in self._shared.robots.values() if robot.is_up]
         self._is_time_lost |= not running or any(map(_has_brought_its_clock, running))
@@ -73,7 +74,7 @@ class ProgressReferee:
                         f'{stuck[key]} since {since:.2f} s, though '
                         f'{", ".join(sorted(able[1]))} could have helped',
                     )
-        self._shared.agenda.after(CHECK_S, self.check)
+        self._shared.agenda.after(self._period_s, self.check)
 
     def _standstills(
         self, ledger: Ledger, group: frozenset[RobotId], fit: frozenset[RobotId]

@@ -21,7 +21,7 @@ from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.raft.membership import Membership
 from muster.core.types import GroupId, RobotId, TaskState
-from muster.simulation.referees.progress import CHECK_S, ProgressReferee
+from muster.simulation.referees.progress import ProgressReferee
 from muster.simulation.referees.referee import InvariantViolationError
 from muster.simulation.robot import SimulatedRobot, Surroundings
 
@@ -140,7 +140,7 @@ class AdoptionProgress(ProgressReferee):
         admitted."""
 
     def check(self) -> None:
-        """Look once, and again `CHECK_S` later."""
+        """Look once, and again a period later."""
         now = self._shared.agenda.now
         sides = self._groups()
         names = [frozenset(robot.name for robot in side) for side in sides]
@@ -157,7 +157,7 @@ class AdoptionProgress(ProgressReferee):
                 raise InvariantViolationError(
                     'I4', now, f'{robot} is left alone in {squad} since {since:.2f} s'
                 )
-        self._shared.agenda.after(CHECK_S, self.check)
+        self._shared.agenda.after(self._period_s, self.check)
 
     def _stranded(self, side: list[SimulatedRobot]) -> list[RobotId]:
         """Those whose squad is no more, or has no quorum, where others could take them in."""

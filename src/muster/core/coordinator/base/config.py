@@ -136,6 +136,8 @@ class CoordinatorConfig:
     """The places that the team file names as homes."""
     site_version: int = 0
     """The ledger's version that the fields in `SITE_FIELDS` are from; 0: `world_file`."""
+    poll_scale: float = 1.0
+    """Multiplies the periods of routine checks. Only simulations without faults raise it."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

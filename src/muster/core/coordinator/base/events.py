@@ -85,6 +85,13 @@ class BodySensed(msgspec.Struct, frozen=True):
     """None for a body that takes up no room, or does not know yet where it is."""
 
 
+class FloorRequested(msgspec.Struct, frozen=True):
+    """The body's request for floor has changed between two of its reports. Only a `Host` takes
+    this event."""
+
+    floor: FloorRequest
+
+
 class SkillProgressed(msgspec.Struct, frozen=True):
     """The skill server accepted the attempt and is working on it."""
 
@@ -142,6 +149,7 @@ Event: TypeAlias = (
     | StorageFailed
     | RequestReceived
     | BodySensed
+    | FloorRequested
     | SkillProgressed
     | SkillEnded
     | SearchEnded

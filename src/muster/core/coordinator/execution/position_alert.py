@@ -20,7 +20,8 @@ PATIENCE_S = 3.0
 class PositionAlert:
     """Watches one robot's reported pose."""
 
-    def __init__(self, roadmap: Roadmap, outbox: Outbox) -> None:
+    def __init__(self, roadmap: Roadmap, outbox: Outbox, poll_scale: float = 1.0) -> None:
+        self._period_s = poll_scale * PERIOD_S
         self.roadmap = roadmap
         self._outbox = outbox
         self._due = -math.inf
@@ -31,7 +32,7 @@ class PositionAlert:
         """Check a report. An unfit robot may not know where it is, and is not judged."""
         if now < self._due or not report.is_fit or not self.roadmap.lanes:
             return
-        self._due = now + PERIOD_S
+        self._due = now + self._period_s
         pose = report.pose
         is_on = self.roadmap.is_reachable(pose)
         self._off_since = math.inf if is_on else min(self._off_since, now)

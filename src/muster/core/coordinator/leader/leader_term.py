@@ -177,7 +177,7 @@ class LeaderTerm(abc.ABC):
             return
         now = self._time.now
         self._reception.tick(now)
-        if now.steady - self._house_kept_at >= self.HOUSEKEEPING_S:
+        if now.steady - self._house_kept_at >= self.HOUSEKEEPING_S * self._config.poll_scale:
             self._house_kept_at = now.steady
             self._check_members(now)
             for one in hopeless(self._ledger, now.node) if self._time.fits(self._ledger) else ():

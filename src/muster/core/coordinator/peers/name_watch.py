@@ -43,10 +43,10 @@ class NameWatch:
         self._outbox = outbox
         self._due = -math.inf
 
-    def tick(self, now: float) -> None:
+    def tick(self, now: float, poll_scale: float = 1.0) -> None:
         """Call the name if it is time."""
         if now >= self._due and self._replica.is_awake:
-            self._due = now + CALL_S
+            self._due = now + poll_scale * CALL_S
             self._outbox.call_name(Namesake(self._began_at))
 
     def heard(self, message: Namesake) -> None:

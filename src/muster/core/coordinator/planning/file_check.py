@@ -90,7 +90,7 @@ class FileCheck:
         if any(one.duty.sites != self._ledger.duty.sites for one in self.ledgers_above):
             return  # their tasks name places differently for a moment
         open_tasks = len(self._ledger.tasks) - self._ledger.count_ended
-        self._due = now + max(PERIOD_S, PER_TASK_S * open_tasks)
+        self._due = now + self._config.poll_scale * max(PERIOD_S, PER_TASK_S * open_tasks)
         if (text := _listed(self._peer_differences())) != self._of_peers:
             self._of_peers = text
             text = f'{text}. Give all robots the same files' if text else ''
