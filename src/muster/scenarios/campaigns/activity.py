@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import itertools
+import math
 from collections import Counter
 from collections.abc import Collection
 from typing import NamedTuple
@@ -18,6 +20,7 @@ from muster.scenarios.campaigns.measuring import (
     CHARGING,
     DOCKS,
     DOWN,
+    EMPTY,
     LIFT,
     STATION,
     WORK,
@@ -31,6 +34,12 @@ from muster.simulation.robot import SimulatedRobot
 
 AT_PLACE_M = 1.0
 """[m] from a stop within which a robot occupies it."""
+QUEUE_M = 6.0
+"""[m] from its goal within which a robot that waits may be queueing for it."""
+TAKEN_M = 2.0
+"""[m] from a goal within which another robot keeps the next one from it."""
+LOOKS_M = 8.0
+"""[m] of a waiting robot's path on which a narrow aisle is taken for the cause."""
 HELD_UP_BY = 'waiting for floor from '
 
 
@@ -87,7 +96,7 @@ class ActivitySampler:
     ) -> _State:
         work, executor, coordinator = body.work, body.executor, robot.coordinator
         if not body.battery.level:
-            return _State(CHARGING, awaits=Resource(DOCKS))
+            return _State(EMPTY, awaits=Resource(DOCKS))
         if executor is None or coordinator is None or body.unfit_reason or not robot.takes_part:
             return _State(DOWN)
         if work is None or is_errand(work):
@@ -111,8 +120,8 @@ class ActivitySampler:
         return _State(doing, tuple(occupies), lacks_floor=lacks_floor and bool(body.last.path))
 
     def _cause(self, name: RobotId, states: dict[RobotId, _State]) -> Resource:
-        """What a robot without floor waits for: its goal if that is taken, and otherwise whatever
-        holds up the head of its queue."""
+        """What a robot without floor waits for: its goal if that is near and taken, and otherwise
+        whatever holds up the head of its queue."""
         queue = [name]
         while True:
             body, state = self._bodies[queue[-1]], states[queue[-1]]
@@ -127,14 +136,36 @@ class ActivitySampler:
                 break
             queue.append(ahead)
         zones = (one for one in state.occupies if one.kind in (LIFT, AISLE))
-        return next(zones, None) or Resource(AISLE, f'near {self._near(body.pose)}')
+        where = self._narrows_ahead(name) or body.pose
+        return next(zones, None) or Resource(AISLE, f'near {self._near(where)}')
+
+    def _narrows_ahead(self, name: RobotId) -> Pose2D | None:
+        """The middle of the next stretch of a robot's path on which robots cannot pass."""
+        body, aisles = self._bodies[name], self._run.robots[name].config.aisles
+        points = (
+            Pose2D(
+                a.x + (b.x - a.x) * n / count, a.y + (b.y - a.y) * n / count, 0.0, body.pose.level
+            )
+            for a, b in itertools.pairwise((body.pose, *body.last.path))
+            for count in [math.ceil(min(separation(a, b), 1e3))]
+            for n in range(count)
+        )
+        for metres, at in enumerate(points if aisles else ()):
+            if aisles.at(at) is not None:
+                inside = [at, *itertools.takewhile(lambda x: aisles.at(x) is not None, points)]
+                return inside[len(inside) // 2]
+            if metres >= LOOKS_M:
+                break
+        return None
 
     def _taken_goal(self, body: ExecutorBody) -> Resource | None:
         goal = (body.last.stops or body.last.path[-1:])[0]
         if body.work is None or not (place := self._stop_at(body.work, goal)):
             return None
-        others = (one for one in self._bodies.values() if one is not body)
-        if all(separation(one.pose, self._places[place]) > AT_PLACE_M for one in others):
+        others = (one.pose for one in self._bodies.values() if one is not body)
+        if separation(body.pose, goal) > QUEUE_M or all(
+            separation(x, goal) > TAKEN_M for x in others
+        ):
             return None
         return Resource(DOCKS) if is_charge(body.work) else Resource(STATION, place)
 

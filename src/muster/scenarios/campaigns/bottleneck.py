@@ -32,7 +32,8 @@ class Bottleneck(NamedTuple):
 def bottleneck(
     use: Mapping[Resource, float], waiting: Mapping[Resource, float]
 ) -> Bottleneck | None:
-    """What robots wait for much, or else what is fullest. None if nothing was in use."""
+    """What is nearly always in use, or else what robots wait for much, or else what is fullest.
+    None if nothing was in use."""
     if not (robots := use.get(Resource(ROBOTS))):
         return None
     by_kind: defaultdict[str, float] = defaultdict(float)
@@ -41,7 +42,7 @@ def bottleneck(
     # Full docks limit nothing while nobody waits for them: idle robots stay there until full.
     full = [one for one in use if one.kind not in (ROBOTS, DOCKS) and use[one] >= NEARLY * robots]
     kind = max(by_kind, key=by_kind.__getitem__, default='')
-    if by_kind.get(kind, 0.0) >= HELD_UP * robots:
+    if by_kind.get(kind, 0.0) >= HELD_UP * robots and all(use[one] < NEARLY for one in full):
         found = max((one for one in waiting if one.kind == kind), key=waiting.__getitem__)
     else:
         found = max(full, key=use.__getitem__, default=Resource(ROBOTS))

@@ -17,8 +17,8 @@ from muster.scenarios.campaigns.waits import Waits
 
 ROBOTS, DOCKS, STATION, LIFT, AISLE = 'robots', 'docks', 'station', 'lift', 'aisle'
 """What can limit a team."""
-WORK, CHARGING, DOWN = 'work', 'charging', 'down'
-"""What a robot that is not idle does. Waits on the way count as part of it."""
+WORK, CHARGING, DOWN, EMPTY = 'work', 'charging', 'down', 'empty'
+"""What a robot that is not idle does, with its waits. `EMPTY` is that of its battery."""
 MOST_RESOURCES = 12
 """Of one kind, for which a run stores the use and the waiting."""
 BACKLOG_SAMPLES = 200
@@ -144,7 +144,7 @@ def _fullest(doing: Mapping[str, float], use: Mapping[Resource, float]) -> float
     """The use of what would be full first if more work came (the bottleneck law of Denning and
     Buzen). Robots can give to work only the time in which they neither charge nor are down."""
     work = doing.get(WORK, 0.0)
-    available = max(1 - doing.get(CHARGING, 0.0) - doing.get(DOWN, 0.0), work)
+    available = max(1 - sum(doing.values()) + work, work)
     shared = (share for one, share in use.items() if one.kind != DOCKS)
     return max([work and work / available, *shared])
 

@@ -14,7 +14,7 @@ from muster.scenarios.campaigns.analysis import SIZE_AXES, Answer, Row
 from muster.scenarios.campaigns.bottleneck import Bottleneck
 from muster.scenarios.campaigns.campaign_file import Configuration, Goal, Plan, label
 from muster.scenarios.campaigns.judging import CAPACITY, THROUGHPUT, Verdict
-from muster.scenarios.campaigns.measuring import CHARGING, DOCKS, ROBOTS
+from muster.scenarios.campaigns.measuring import CHARGING, DOCKS, EMPTY, ROBOTS
 from muster.scenarios.campaigns.staging import described
 
 
@@ -137,6 +137,8 @@ def finding(plan: Plan, row: Row) -> str:
         role = 'First limit with more work' if row.meets_goal else 'Bottleneck'
         role = 'Bottleneck' if row.judgement.is_overloaded else role
         parts.append(f'{role}: {named(row.bottleneck)}{_evidence(row.bottleneck)}')
+    if row.doing.get(EMPTY):
+        parts.append('Batteries ran empty')
     return '. '.join(filter(None, parts)) + '.'
 
 
