@@ -23,6 +23,7 @@ DDS_PORTS_PER_DOMAIN = 250
 MOST_RERUN_TESTS = 10
 BACKGROUND_FOLDERS = (
     'architecture',
+    'campaigns',
     'core',
     'execution',
     'formats',

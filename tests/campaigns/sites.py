@@ -53,7 +53,11 @@ def rates(*kinds):
 
 
 ACROSS = rates({'kind': 'carry_parcel', 'per_hour': 600, 'places': ['a_ne', 'b_nw']})
-SMALL_BATTERIES = {'motion.battery_j': [3e4], 'motion.charge_w': [300.0]}
+SMALL_BATTERIES = {
+    'motion.battery_j': [1e5],
+    'robots.*.battery': [0.22],
+    'motion.charge_w': [500.0],
+}
 SHELVES = rates({'kind': 'hold', 'per_hour': 1500, 'places': ['shelf'], 'duration_s': 10})
 CASES = {
     'robots': {'robots': 2, **SHELVES},

@@ -15,8 +15,10 @@ from pathlib import Path
 
 import msgspec
 import pytest
+from click.testing import CliRunner
 from mcap.writer import Writer
 
+from muster.cli.main import cli
 from muster.core import formats
 from muster.core.coordinator.base.replica import decode_records
 from muster.core.ledger.ledger import Ledger
@@ -156,6 +158,15 @@ def test_campaign_results_are_kept_but_not_counted_by_another_release(stored, mo
     assert counts() == {}
     monkeypatch.setattr(campaign_file, '__version__', '0.2.0')
     assert counts() == {'ok': 4}
+
+
+@pytest.mark.parametrize('stored', ['0.2.0'], indirect=True)
+def test_campaign_results_of_an_earlier_release_are_still_reported(stored):
+    folder = stored / 'study/results'
+    command = ['campaign', str(stored / 'study/study.yaml'), '--out', str(folder)]
+    told = json.loads(CliRunner().invoke(cli, [*command, '--report-only', '--json']).stdout)
+    assert (told['statuses'], told['smallest_teams'][0]['team']) == ({'ok': 4}, {'robots': 2})
+    assert '0.2.0' in told['warnings'][0]
 
 
 @pytest.mark.parametrize(

@@ -88,7 +88,14 @@ class Summary:
         for name, (n, mean, squares) in self._moments.items():
             centre, is_lower_bound = pooled.get(name, (mean, False))
             one = _estimate(name, n, centre, squares + n * (mean - centre) ** 2)
-            found[name] = Estimate(centre, one.low, math.inf) if is_lower_bound else one
+            if is_lower_bound:
+                one = Estimate(centre, one.low, math.inf)
+            elif name in pooled and one.high is not None and centre:
+                # Waits are skewed: runs that happen to be calm also agree with each other. So the
+                # upper end is taken on a logarithmic scale, up to twice as far.
+                half = (one.high - centre) / centre
+                one = Estimate(centre, one.low, centre * min(math.exp(min(half, 9)), 1 + 2 * half))
+            found[name] = one
         return found
 
 

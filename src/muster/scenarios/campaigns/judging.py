@@ -81,12 +81,9 @@ def judge(
     missed = tuple(dict.fromkeys(one.metric for one in limits if one.is_missed(found)))
     is_overloaded = _is_overloaded(summary, found, offered)
     must_keep_up = has_rates and not (goal and _is_about_throughput(goal))
-    needed_s = _needed_s(summary, found, offered, load, must_keep_up) if has_rates else 0.0
-    is_short = needed_s > plan.campaign.duration_s
-    is_few = has_rates and len(summary.waits) < FEWEST_TASKS
-    if is_few:
-        enough_s = 3600 * FEWEST_TASKS / offered / summary.runs
-        needed_s = max(needed_s, 1.5 * max(enough_s + plan.warmup_s, plan.campaign.duration_s))
+    least_s, needed_s = _needed_s(plan, summary, found, offered, must_keep_up and has_rates)
+    is_short = has_rates and least_s > plan.campaign.duration_s
+    may_be_short = has_rates and needed_s > plan.campaign.duration_s
     is_cut_off = any(x.metric in found and found[x.metric].high == math.inf for x in limits)
     if is_overloaded and (must_keep_up or goal is None):
         verdict = Verdict.OVERLOADED
@@ -94,15 +91,15 @@ def judge(
         verdict = Verdict.MISSES
     elif not is_complete:
         verdict = Verdict.INCOMPLETE
-    elif is_short or is_cut_off or (is_few and summary.runs >= plan.most_seeds):
+    elif is_short or is_cut_off or (may_be_short and summary.runs >= plan.most_seeds):
         verdict = Verdict.TOO_SHORT
     elif goal is None:
         verdict = Verdict.NONE
-    elif not is_few and summary.runs > 1 and all(one.is_met(found) for one in limits):
+    elif not may_be_short and summary.runs > 1 and all(one.is_met(found) for one in limits):
         verdict = Verdict.MEETS
     else:
         verdict = Verdict.OPEN
-    needed_s *= verdict is Verdict.TOO_SHORT and (is_short or is_few)
+    needed_s *= verdict is Verdict.TOO_SHORT and may_be_short
     return Judgement(verdict, is_overloaded, load, needed_s, missed)
 
 
@@ -161,21 +158,30 @@ def _is_overloaded(summary: Summary, found: Mapping[str, Estimate], offered: flo
 
 
 def _needed_s(
-    summary: Summary,
-    found: Mapping[str, Estimate],
-    offered: float,
-    load: float | None,
-    has_queue: bool,
-) -> float:
-    """[s] that a run must last for its empty start not to matter.
+    plan: Plan, summary: Summary, found: Mapping[str, Estimate], offered: float, has_queue: bool
+) -> tuple[float, float]:
+    """[s] that a run must last in any case, and unless more seeds show otherwise."""
+    least_s = needed_s = SETTLINGS * summary.task_s
+    if has_queue and (wait := found.get('wait_mean_s')):
+        capacity = found.get(CAPACITY)
+        load = offered / capacity.mean if capacity and capacity.mean else math.inf
+        high_s = wait.high if wait.high is not None and wait.high < math.inf else wait.mean
+        least_s, needed_s = (
+            SETTLINGS * max(summary.task_s + wait.mean, _settling_s(offered / 3600, load, one))
+            for one in (wait.mean, high_s)
+        )
+    if offered and summary.runs and len(summary.waits) < FEWEST_TASKS:
+        enough_s = plan.warmup_s + 3600 * FEWEST_TASKS / offered / summary.runs
+        needed_s = max(needed_s, 1.5 * enough_s, 1.5 * plan.campaign.duration_s)
+    return least_s, needed_s
 
-    In heavy traffic, a queue forgets its start after about 2 / (1 - load)^2 arrivals (Whitt 1989).
-    That is at most 8 times the square of its mean length. The second bound serves teams that are
-    always busy, but work more efficiently as their backlog grows.
+
+def _settling_s(per_s: float, load: float, wait_s: float) -> float:
+    """[s] after which a queue has forgotten that it began empty.
+
+    In heavy traffic, that takes about 2 / (1 - load)^2 arrivals, which is at most 8 times the
+    square of the queue's mean length. The second bound serves large teams, in which few tasks
+    wait, and those that are always busy but work more efficiently as their backlog grows.
     """
-    wait = found.get('wait_mean_s')
-    if not has_queue or wait is None:
-        return SETTLINGS * summary.task_s
-    by_load = 2 / (1 - load) ** 2 if load is not None and load < 1 else math.inf
-    arrivals = min(by_load, 8 * (wait.mean * offered / 3600) ** 2)
-    return SETTLINGS * max(summary.task_s + wait.mean, 3600 * arrivals / offered)
+    by_load = 2 / (1 - load) ** 2 if load < 1 else math.inf
+    return min(by_load, 8 * (wait_s * per_s) ** 2) / per_s
