@@ -23,6 +23,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import yaml
+from campaign_queue import queue_theory_error
 from campaign_speed import ROOT, median_ratio, source_of, time_in_turns
 from harness import Peer, Report, exit_status, parser, publish
 
@@ -148,6 +149,7 @@ def main() -> int:
         'dask_vs_pool': dask_rate / pool_rate,
         'runs_lost': lost,
         'runs_that_differ': differ,
+        'queue_theory_error': queue_theory_error(options.quick),
         **speeds,
     }
     for figure, value in report.figures.items():

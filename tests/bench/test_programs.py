@@ -55,7 +55,13 @@ SHORT_RUNS = (
         'campaign',
         f'--quick --against {ROOT}',
         'bench.QUICK_SEEDS, bench.QUICK_WORK_S = 2, 5.0',
-        ('dask_vs_pool', 'runs_lost', 'runs_that_differ', 'virtual_speed_vs_release'),
+        (
+            'dask_vs_pool',
+            'runs_lost',
+            'runs_that_differ',
+            'virtual_speed_vs_release',
+            'queue_theory_error',
+        ),
     ),
     short_run(
         'consensus',

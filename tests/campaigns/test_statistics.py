@@ -173,8 +173,8 @@ def test_an_export_is_replayed_as_it_arrived_for_any_robot(tmp_path, times):
     (tmp_path / 'export.csv').write_text(
         'task,kind,stops,state,robot,priority,attempt,step,submitted,started,ended,deadline,'
         'detail,parameters,requester,request_id\n'
-        f'task_0001,inspect,shelf_a_north,done,gone_1,100,1,,{times[0]},,,,{"x" * 300},,wms,wms/1\n'
-        f'task_0002,inspect,shelf_b_north,failed,a b,150,2,,{times[1]},,,{times[2]},,,wms,wms/2\n'
+        f'task_0001,inspect,shelf_a_north,done,gone_1,100,1,,{times[0]},,,,{"x" * 300},,wms,1\n'
+        f'task_0002,inspect,shelf_b_north,failed,a b,150,2,,{times[1]},,,{times[2]},,,wms,2\n'
     )
     first, second = plan_of(tmp_path, workload={'orders': 'export.csv'}).orders
     assert (second['at'] - first['at'], second['deadline_s']) == (3600, 300)
