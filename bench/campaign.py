@@ -23,6 +23,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import yaml
+from campaign_physics import virtual_vs_pybullet_error
 from campaign_queue import queue_theory_error
 from campaign_speed import ROOT, median_ratio, source_of, time_in_turns
 from harness import Peer, Report, exit_status, parser, publish
@@ -150,6 +151,7 @@ def main() -> int:
         'runs_lost': lost,
         'runs_that_differ': differ,
         'queue_theory_error': queue_theory_error(options.quick),
+        'virtual_vs_pybullet_error': virtual_vs_pybullet_error(options.quick),
         **speeds,
     }
     for figure, value in report.figures.items():

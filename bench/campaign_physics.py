@@ -42,6 +42,8 @@ from muster.sites.writing import world_text
 
 SITES = ('warehouse', 'office', 'disaster')
 """The first is shipped, and the others are generated."""
+SMALL = {'office': {'rooms': 2}, 'disaster': {'width': 12, 'height': 8, 'victims': 2}}
+"""Their sizes in a quick comparison."""
 DELIVERIES = 0.4
 """Share of the orders; the others are inspections."""
 SKILL_PERIOD_S, SAMPLE_S = 0.05, 0.1
@@ -58,7 +60,7 @@ class Size:
     seeds: range
 
 
-FULL, QUICK = Size(3, 24, range(5)), Size(1, 2, range(1))
+FULL, QUICK = Size(3, 24, range(4)), Size(1, 2, range(1))
 
 
 @dataclass(frozen=True)
@@ -190,14 +192,14 @@ def measure(job: Job, prepare: Callable[[Rehearsal], None] = lambda rehearsal: N
     return Run(outcome.metrics['capacity_per_hour'], outcome.metrics['tasks_per_hour'], seconds)
 
 
-def site_of(name: str) -> World:
-    """As `muster sim world` generates it with seed 0; or a site that muster ships."""
+def site_of(name: str, is_small: bool = False) -> World:
+    """As `muster sim world` generates it with seed 0; or a file, or a site that muster ships."""
     from muster.runtime.files.share import find_config
     from muster_sim.worlds.disaster import disaster
     from muster_sim.worlds.office import office
 
     if generate := {'office': office, 'disaster': disaster}.get(name):
-        return derive_roadmap(generate(random.Random(0)))
+        return derive_roadmap(generate(random.Random(0), **(SMALL[name] if is_small else {})))
     return load_site(find_config(name, 'worlds')).world
 
 
@@ -223,7 +225,8 @@ def jobs(world: World, size: Size, **fields: object) -> Iterator[Job]:
 
 def compare(site: str, size: Size) -> list[tuple[Run, Run]]:
     """Each seed in virtual time and in PyBullet."""
-    return [(measure(job), measure(job, _into_pybullet)) for job in jobs(site_of(site), size)]
+    world = site_of(site, is_small=size == QUICK)
+    return [(measure(job), measure(job, _into_pybullet)) for job in jobs(world, size)]
 
 
 def error_of(pairs: Sequence[tuple[Run, Run]]) -> float:
@@ -239,16 +242,18 @@ def virtual_vs_pybullet_error(quick: bool) -> float:
 
 def main() -> int:
     arguments = parser(__doc__)
-    arguments.add_argument('--sites', nargs='+', default=SITES, help='also shipped ones, by name')
+    arguments.add_argument('--sites', nargs='+', default=SITES, help='also world files')
     options = arguments.parse_args()
-    columns = ('', 'tasks an hour', *PHASES)
+    columns = ('', 'tasks an hour', 'with the end', *PHASES)
     report = Report('campaign_physics', 'Seconds a task', columns, Peer.package('pybullet'))
     for site in options.sites:
         pairs = compare(site, QUICK if options.quick else FULL)
         for engine, runs in zip(('virtual', 'PyBullet'), zip(*pairs, strict=True), strict=True):
             phases = (statistics.fmean(one.seconds[phase] for one in runs) for phase in PHASES)
             rate = statistics.fmean(one.tasks_per_hour for one in runs)
-            report.row(f'{site}, {engine}', f'{rate:.0f}', *(f'{one:.2f}' for one in phases))
+            whole = statistics.fmean(one.whole_per_hour for one in runs)
+            rates = f'{rate:.0f}', f'{whole:.0f}'
+            report.row(f'{site}, {engine}', *rates, *(f'{one:.2f}' for one in phases))
         report.figures[f'error_{site}'] = error_of(pairs)
         by_seed = ', '.join(f'{error_of([one]):+.1%}' for one in pairs)
         report.notes.append(f'{site}: error {error_of(pairs):+.1%}; by seed {by_seed}')

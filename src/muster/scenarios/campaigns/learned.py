@@ -17,14 +17,14 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from pydantic import BaseModel, ConfigDict, Field
+from pydantic import BaseModel, ConfigDict
 
 from muster.core.learning import model
 from muster.core.learning.corrections import Corrections
 from muster.core.learning.model import MAX_KEYS, MAX_VALUE, Parameter, TeamModel, key
 from muster.core.ledger.commands import SetModel
 from muster.core.types import ConfigurationError
-from muster.runtime.files.team_file import Motion
+from muster.runtime.files.team_file import Motion, Team
 from muster.runtime.files.yaml_file import file_error, read_yaml
 from muster.simulation.bodies.kinematic import KinematicBody
 from muster.simulation.bodies.pacing import Pacing
@@ -32,6 +32,8 @@ from muster.simulation.bodies.physique import G1
 from muster.simulation.given_team import GivenTeamRun
 
 REMEDY = 'write it with `muster learning status --json`, after the team has done some tasks'
+RETRY_S = 0.1
+"""[s] between two attempts to put the first model into the ledger."""
 OF_ROBOTS = {'speed': 'speed', 'walking power': 'walking_w'}
 """The field of `motion`, by the name of a quantity."""
 OF_TEAM = {
@@ -74,7 +76,7 @@ class _Learning(_Open):
 
 
 class _Status(_Open):
-    learning: _Learning | None = Field(default=None)
+    learning: _Learning | None = None
 
 
 @dataclass(frozen=True)
@@ -135,7 +137,6 @@ def read_learned(path: Path, axes: Iterable[str] = ()) -> Learned:
         mistakes.append(f'learning.values: nothing has been learned; {REMEDY}')
     if mistakes:
         raise file_error(path, mistakes[:20])
-    _drop_idle_robots(found)
     for axis in axes:
         if _is_overruled(found, re.findall(r'[^.\[\]]+', axis)):
             raise ConfigurationError(
@@ -165,12 +166,6 @@ def _take(found: Learned, quantity: str, name: str, row: _Row) -> None:
     else:
         value = row.learned / math.pi if quantity in model.TURNS else math.log(row.learned / 100)
         found.parameters[key('', quantity, name)] = min(max(value, -MAX_VALUE), MAX_VALUE)
-
-
-def _drop_idle_robots(found: Learned) -> None:
-    """A robot of a kind that has never worked still shows what its team file states."""
-    for name in [name for name, one in found.robots.items() if one == found.stated[name]]:
-        del found.robots[name], found.stated[name]
 
 
 def _is_overruled(found: Learned, path: list[str]) -> bool:
@@ -207,24 +202,27 @@ def _fields(value: object) -> dict[str, Any]:
     return dict(value) if isinstance(value, dict) else {}
 
 
-def embody(run: GivenTeamRun, learned: Learned | None) -> None:
+def embody(run: GivenTeamRun, team: Team, learned: Learned | None) -> None:
     """Give the bodies of a run that has not started a G1's physique, and the learned pace."""
     values = learned.parameters if learned else {}
-    first = TeamModel(
-        number=1, version=1, parameters={name: Parameter(x, 1.0) for name, x in values.items()}
-    )
-    given = [model.parts(name)[2] for name in values if model.parts(name)[1] == model.GIVEN]
-    for robot in run.robots.values():
-        if isinstance(robot.body, KinematicBody):
-            kinds = {*learned.durations_s, *given} if learned else set()
-            robot.body.adopt(G1, learned and Pacing(robot.config, Corrections(first), kinds))
+    parameters = {name: Parameter(value, 1.0) for name, value in values.items()}
+    first = TeamModel(number=1, version=1, parameters=parameters)
+    kinds = {name for _, quantity, name in map(model.parts, values) if quantity == model.GIVEN}
+    kinds.update(learned.durations_s if learned else ())
+    for entry in team.robots:
+        robot = run.robots[entry.name]
+        assert isinstance(robot.body, KinematicBody)
+        # Not the configured speed, which `max_speed` lowers: the learned one includes that limit.
+        speed = entry.own_motion.get('speed', team.motion.speed)
+        pacing = Pacing(robot.config, speed, Corrections(first), kinds) if learned else None
+        robot.body.adopt(G1, pacing)
 
     def tell_the_leader() -> None:
         if not run.ledger.learned.number:
-            run.agenda.after(0.1, tell_the_leader)
+            run.agenda.after(RETRY_S, tell_the_leader)
             host = run.robots[run.leader].host if run.leader else None
             if host is not None and (replica := host._top()) is not None:
                 replica.propose('learned', SetModel(first, run.node_time))
 
-    if values and all(one.config.learning for one in run.robots.values()):
-        run.agenda.after(0.1, tell_the_leader)
+    if values and team.learning:
+        run.agenda.after(RETRY_S, tell_the_leader)

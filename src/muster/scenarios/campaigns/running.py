@@ -91,7 +91,7 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     is_slow = job.plan.slows_heartbeats
     rehearsal = Rehearsal(stage, job.seed, supplies_parcels=True, slows_heartbeats=is_slow)
     run, asked_at = rehearsal.team_run, rehearsal.asked_at
-    embody(run, job.plan.learned)
+    embody(run, stage.team, job.plan.learned)
     batteries = [one.body.battery for one in run.robots.values()]
     levels = [one.level for one in batteries]
     seen: dict[str, _Times] = {}

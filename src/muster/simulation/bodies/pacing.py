@@ -47,28 +47,34 @@ class Pace:
 
 
 class Pacing:
-    """For one body, whose configuration states the learned speed and durations of skills.
+    """For one body, whose configuration states the learned durations of skills.
 
     Parameters
     ----------
+    speed : [m/s] that it has learned.
     learned : the learned values that a team file cannot state: turns, areas, loads, and the time
         of tasks that state their own duration.
     skills : the kinds of task whose time has been learned.
     """
 
     def __init__(
-        self, config: CoordinatorConfig, learned: Corrections, skills: Collection[str]
+        self,
+        config: CoordinatorConfig,
+        speed: float,
+        learned: Corrections,
+        skills: Collection[str],
     ) -> None:
         self.late_s = 0.0
         self._config = config
         self._roadmap = config.roadmap.copy()
+        self._speed = speed
         self._learned = learned
         self._skills = skills
         self._pace: Pace | None = None
 
     def begin(self, spec: TaskSpec, here: Pose2D, is_given: bool, is_work: bool) -> Pace:
         """Work out the pace of the next attempt. An errand only walks at the learned speed."""
-        learned, speed = self._learned, self._config.own_motion.speed
+        learned, speed = self._learned, self._speed
         stops = [pose for pose in map(self._roadmap.pose_of, spec.stops) if pose is not None]
         metres = slowed_m = turns_m = 0.0
         for number, (start, goal) in enumerate(zip((here, *stops), stops, strict=False)):
@@ -106,7 +112,7 @@ class _Paced:
         self._skill, self._pace, self._pacing = skill, pace, pacing
         self._success: SkillStep | None = None
         self._seen_s: float | None = None
-        self._spent_s = self._worked_s = 0.0
+        self._spent_s = self._worked_s = self._progress = 0.0
 
     def step(self, body: BodyView) -> SkillStep:
         passed_s = body.now_s - (body.now_s if self._seen_s is None else self._seen_s)
@@ -116,10 +122,12 @@ class _Paced:
         self._spent_s += 0.0 if is_waiting else passed_s
         self._worked_s += passed_s * (not step.path and step.command == STANDING)
         if step.outcome is not Outcome.SUCCEEDED:
+            self._progress = step.progress
             return step
         self._success = step
         late_s = self._pacing.late_s + self._spent_s - self._pace.seconds
-        if late_s < 0 or self._worked_s < self._pace.work_s:
-            return SkillStep(progress=1.0, activity='working')
+        if (left_s := max(-late_s, self._pace.work_s - self._worked_s)) > 0:
+            self._progress += (1 - self._progress) * passed_s / (passed_s + left_s)
+            return SkillStep(progress=self._progress, activity='working', carries=step.carries)
         self._pacing.late_s = min(late_s, MOST_LATE_S)
         return step
