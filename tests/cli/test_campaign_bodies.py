@@ -176,14 +176,11 @@ def test_bad_files_are_refused(tmp_path, content, fields, words):
 
 @pytest.mark.slow
 def test_a_campaign_predicts_a_slow_team_from_what_that_has_learned(tmp_path, watch, monkeypatch):
-    def capacity(seed, count, **fields):
-        rng = random.Random(seed)
-        orders = [
-            f'carry_parcel,{rng.choice(SHELVES)} {rng.choice(STATIONS)},'
-            if number % 3 == 0
-            else f'inspect,{rng.choice(SHELVES + STATIONS)},'
-            for number in range(count)
-        ]
+    rng = random.Random(0)
+    orders = [f'inspect,{rng.choice(SHELVES + STATIONS)},' for _ in range(14)]
+    orders += [f'carry_parcel,{rng.choice(SHELVES)} {rng.choice(STATIONS)},' for _ in range(6)]
+
+    def capacity(**fields):
         return metrics_of(plan_of(tmp_path, orders, robots=2, **fields))['capacity_per_hour']
 
     def slow_down(run):
@@ -195,8 +192,7 @@ def test_a_campaign_predicts_a_slow_team_from_what_that_has_learned(tmp_path, wa
     watch(slow_down)
     with monkeypatch.context() as slow:
         slow.setattr('muster.skills.inspect.DEFAULT_S', 9.0)
-        capacity(0, 30)
-        true = capacity(1, 18)
+        true = capacity()
     learning = of_team([one.coordinator.learning_status() for one in runs[0].robots.values()])
     team = SimpleNamespace(models=lambda: SimpleNamespace(learning=learning))
     monkeypatch.setattr('muster.client.Client', lambda: nullcontext(team))
@@ -204,5 +200,5 @@ def test_a_campaign_predicts_a_slow_team_from_what_that_has_learned(tmp_path, wa
     (tmp_path / 'learned.json').write_text(muster('learning', 'status', '--json').stdout)
 
     watch(lambda run: None)
-    assert capacity(1, 18, learned='learned.json') == pytest.approx(true, rel=0.15)
-    assert capacity(1, 18) > 1.5 * true
+    assert capacity(learned='learned.json') == pytest.approx(true, rel=0.15)
+    assert capacity() > 1.5 * true
