@@ -4,8 +4,8 @@
 """How well a campaign in virtual time predicts G1s that walk in PyBullet.
 
 A team gets all its orders at the start, so tasks an hour is what it can do. Each run is made as
-`muster campaign` makes it, and again with the bodies and parcels in PyBullet. The physics is
-stepped with the virtual clock, so the computer's load does not change the result.
+`muster campaign` makes it, and again with full heartbeats and with the bodies and parcels in
+PyBullet. The physics is stepped with the virtual clock, so the computer's load has no effect.
 """
 
 from __future__ import annotations
@@ -226,7 +226,8 @@ def jobs(world: World, size: Size, **fields: object) -> Iterator[Job]:
 def compare(site: str, size: Size) -> list[tuple[Run, Run]]:
     """Each seed in virtual time and in PyBullet."""
     world = site_of(site, is_small=size == QUICK)
-    return [(measure(job), measure(job, _into_pybullet)) for job in jobs(world, size)]
+    both = zip(jobs(world, size), jobs(world, size, heartbeats='full'), strict=True)
+    return [(measure(usual), measure(full, _into_pybullet)) for usual, full in both]
 
 
 def error_of(pairs: Sequence[tuple[Run, Run]]) -> float:

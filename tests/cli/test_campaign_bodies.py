@@ -57,7 +57,9 @@ def metrics_of(plan):
 
 
 def seconds_of(folder, order, **fields):
-    return 3600 / metrics_of(plan_of(folder, [order], **fields))['tasks_per_hour']
+    return (
+        3600 / metrics_of(plan_of(folder, [order], heartbeats='full', **fields))['tasks_per_hour']
+    )
 
 
 @pytest.fixture
