@@ -61,7 +61,9 @@ SHORT_RUNS = (
             'runs_that_differ',
             'virtual_speed_vs_release',
             'queue_theory_error',
+            'virtual_vs_pybullet_error',
         ),
+        (pytest.mark.physics,),
     ),
     short_run(
         'consensus',
