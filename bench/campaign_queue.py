@@ -23,8 +23,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from muster.scenarios.campaigns.analysis import Row, row_of
 from muster.scenarios.campaigns.campaign_file import Plan, read_campaign
+from muster.scenarios.campaigns.rows import Row, row_of
 from muster.scenarios.campaigns.running import OK, run_job
 from muster.scenarios.campaigns.staging import stage_run
 from muster.scenarios.campaigns.store import open_store

@@ -12,9 +12,10 @@ import pytest
 from click.testing import CliRunner
 
 from muster.cli.main import cli
-from muster.scenarios.campaigns.analysis import rows, smallest_teams, team_of
+from muster.scenarios.campaigns.analysis import smallest_teams, team_of
 from muster.scenarios.campaigns.judging import Verdict
 from muster.scenarios.campaigns.measuring import AISLE, ROBOTS, Resource
+from muster.scenarios.campaigns.rows import rows
 from muster.scenarios.campaigns.running import CRASHED, Outcome
 from muster.scenarios.campaigns.store import open_store
 
@@ -61,6 +62,8 @@ def test_an_interrupted_search_goes_on_with_the_same_runs(tmp_path):
     for _ in whole:
         with open_store(tmp_path / 'interrupted', plan) as store:
             made += play_all(plan, store, most=3)
+            (answer,) = smallest_teams(plan, store)
+        assert answer.team or answer.undecided, 'it must not say that no team will do'
     assert made == whole
 
 

@@ -12,9 +12,9 @@ from functools import partial
 import pytest
 
 from muster.core.types import ConfigurationError
-from muster.scenarios.campaigns.analysis import row_of
 from muster.scenarios.campaigns.judging import Verdict
 from muster.scenarios.campaigns.measuring import Record, Times, measure
+from muster.scenarios.campaigns.rows import row_of
 from muster.scenarios.campaigns.running import OK, Outcome
 from muster.scenarios.campaigns.store import Store
 from muster.scenarios.campaigns.waits import Waits

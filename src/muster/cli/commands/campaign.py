@@ -23,8 +23,9 @@ from muster.client.exits import ExitCode
 from muster.runtime.preparation import prepare_kernels
 
 if TYPE_CHECKING:
-    from muster.scenarios.campaigns.analysis import Answer, Row
+    from muster.scenarios.campaigns.analysis import Answer
     from muster.scenarios.campaigns.campaign_file import Plan
+    from muster.scenarios.campaigns.rows import Row
     from muster.scenarios.campaigns.running import Job
 
 SHOWN = 10
@@ -93,9 +94,10 @@ def campaign(
     if only and seed is None:
         raise click.UsageError('--only chooses the run of --seed: give a seed too')
     from muster.runtime.files.share import find_config
-    from muster.scenarios.campaigns.analysis import rows, smallest_teams
+    from muster.scenarios.campaigns.analysis import smallest_teams
     from muster.scenarios.campaigns.campaign_file import read_campaign
     from muster.scenarios.campaigns.report import MOST_ROWS, write_report
+    from muster.scenarios.campaigns.rows import rows
     from muster.scenarios.campaigns.running import OK, Job
     from muster.scenarios.campaigns.staging import check_plan, idle_docks
     from muster.scenarios.campaigns.store import open_store, with_stored_release

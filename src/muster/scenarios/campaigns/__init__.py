@@ -6,8 +6,8 @@
 `campaign_file` reads a campaign, and `staging` turns one configuration and seed into a scenario.
 `running` plays it, `activity` watches its robots, and `measuring` and `waits` give its metrics.
 `store` keeps the results, and `study` makes the runs that a grid lacks or that `search` chooses.
-`analysis` sums them up with `estimates`, `judging` and `bottleneck`, for `report` with its
-`charts` and `wording`.
+`rows` sums them up with `estimates`, `judging` and `bottleneck`, and `analysis` names the smallest
+teams for `report`, with its `charts` and `wording`.
 
 May import `play` and `runs`, and everything below `scenarios`.
 """

@@ -171,7 +171,8 @@ class ActivitySampler:
 
     def _stop_at(self, work: StartTask, at: Pose2D) -> str:
         """The named stop of a task at a pose; empty for none."""
-        names = (stop.place for one in (work.spec, *work.spec.steps) for stop in one.stops)
+        stops = itertools.chain(work.spec.stops, *(step.stops for step in work.spec.steps))
+        names = (stop.place for stop in stops)
         metres = {one: separation(self._places[one], at) for one in names if one in self._places}
         return min(
             (x for x in metres if metres[x] < AT_PLACE_M), key=metres.__getitem__, default=''

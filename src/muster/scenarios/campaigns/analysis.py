@@ -1,47 +1,34 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The result of each configuration, and the smallest team that meets a goal."""
+"""The smallest team that meets a goal."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterator
+from dataclasses import dataclass
 
-from muster.scenarios.campaigns.bottleneck import Bottleneck, bottleneck
 from muster.scenarios.campaigns.campaign_file import Configuration, Plan
-from muster.scenarios.campaigns.estimates import Estimate, Summary, estimates
-from muster.scenarios.campaigns.judging import Judgement, Verdict, judge
+from muster.scenarios.campaigns.estimates import Estimate, estimates
+from muster.scenarios.campaigns.measuring import ROBOTS
+from muster.scenarios.campaigns.rows import Row, rows
+from muster.scenarios.campaigns.search import next_jobs
 from muster.scenarios.campaigns.store import Store
 
-__all__ = ['SIZE_AXES', 'Answer', 'Estimate', 'Row', 'estimates', 'row_of', 'rows']
-__all__ += ['smallest_teams', 'team_of']
+__all__ = [
+    'SIZE_AXES',
+    'Answer',
+    'Estimate',
+    'Row',
+    'estimates',
+    'rows',
+    'smallest_teams',
+    'team_of',
+]
 
 SIZE_AXES = ('robots', 'docks', 'squads')
 """What makes a team small, the most important first."""
-
-
-@dataclass(frozen=True)
-class Row:
-    """One configuration over its seeds."""
-
-    configuration: Configuration
-    runs: int
-    """That were measured."""
-    estimates: dict[str, Estimate]
-    meets_goal: bool | None
-    """None without a goal."""
-    may_meet_goal: bool = False
-    """It is not shown to miss it."""
-    judgement: Judgement = Judgement(Verdict.NONE)  # noqa: RUF009
-    bottleneck: Bottleneck | None = None
-    doing: Mapping[str, float] = field(default_factory=dict)
-    """Shares of the robots' time."""
-
-    @property
-    def verdict(self) -> Verdict:
-        return self.judgement.verdict
 
 
 @dataclass(frozen=True)
@@ -57,51 +44,32 @@ class Answer:
     """The largest team below that one which misses it."""
 
 
-def row_of(plan: Plan, store: Store, configuration: Configuration) -> Row:
-    """From the runs that are stored."""
-    key, summary = plan.key(configuration), Summary()
-    for values, details in store.of_configuration(key):
-        summary.add(values, details)
-    found, made = summary.estimates(), store.seeds_of(key)
-    if plan.campaign.search and not made:
-        judgement = Judgement(Verdict.NOT_TRIED)
-    else:
-        is_complete = summary.runs == plan.seeds_beyond(max(made, default=0))
-        judgement = judge(plan, configuration, summary, found, is_complete)
-    has_goal, is_met = plan.campaign.goal is not None, judgement.verdict is Verdict.MEETS
-    return Row(
-        configuration,
-        summary.runs,
-        found,
-        is_met if has_goal else None,
-        has_goal and (is_met or judgement.verdict.is_undecided),
-        judgement,
-        bottleneck(summary.use, summary.waiting),
-        summary.doing,
-    )
-
-
-def rows(plan: Plan, store: Store, given: Configuration | None = None) -> Iterator[Row]:
-    """One for each configuration, or for each with some given values."""
-    return (row_of(plan, store, one) for one in plan.configurations(given))
-
-
 def smallest_teams(plan: Plan, store: Store) -> Iterator[Answer]:
     """For each combination of the other axes, the fewest robots, then docks, then squads that meet
     the goal. None without a goal."""
     if plan.campaign.goal is None:
         return
+    searched = next_jobs(plan, store) if plan.campaign.search else ()
+    pending = {plan.key(job.configuration) for job in searched}
     for given in plan.combinations([one for one in plan.campaign.axes if one not in SIZE_AXES]):
-        team = undecided = rejected = None
+        team = rejected = None
+        undecided: list[Row] = []
         for row in sorted(rows(plan, store, given), key=_size):
             if row.meets_goal:
                 team = row
                 break
-            if row.may_meet_goal:
-                undecided = undecided or row
+            if row.may_meet_goal or (pending and plan.key(row.configuration) in pending):
+                undecided.append(row)
             elif row.runs:
                 rejected = row
-        yield Answer(given, team, undecided, rejected)
+                if row.fails_for_lack and row.limit == ROBOTS:
+                    undecided = [one for one in undecided if not _has_fewer_robots(one, row)]
+        yield Answer(given, team, next(iter(undecided), None), rejected)
+
+
+def _has_fewer_robots(one: Row, other: Row) -> bool:
+    """Whether that is all that sets a smaller team apart."""
+    return one.configuration | {'robots': 0} == other.configuration | {'robots': 0}
 
 
 def team_of(row: Row) -> Configuration:

@@ -79,7 +79,8 @@ def judge(
     load = offered / capacity.mean if offered and capacity and capacity.mean else None
     limits = list(_limits(goal, offered if has_rates and not plan.orders else 0.0)) if goal else []
     missed = tuple(dict.fromkeys(one.metric for one in limits if one.is_missed(found)))
-    is_overloaded = _is_overloaded(summary, found, offered)
+    is_stream = has_rates or len(plan.orders) >= FEWEST_TASKS  # a few orders are only a burst
+    is_overloaded = is_stream and _is_overloaded(summary, found, offered)
     must_keep_up = has_rates and not (goal and _is_about_throughput(goal))
     least_s, needed_s = _needed_s(plan, summary, found, offered, must_keep_up and has_rates)
     is_short = has_rates and least_s > plan.campaign.duration_s

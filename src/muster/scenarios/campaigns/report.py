@@ -19,11 +19,12 @@ from typing import TextIO
 
 from muster.client.exits import FailedError
 from muster.runtime.files.table import as_text
-from muster.scenarios.campaigns.analysis import Row, rows, smallest_teams
+from muster.scenarios.campaigns.analysis import smallest_teams
 from muster.scenarios.campaigns.campaign_file import FIRST_METRICS, LATER_METRICS, Plan, label
 from muster.scenarios.campaigns.charts import MOST_LINES, Line, chart
 from muster.scenarios.campaigns.estimates import Estimate, estimates
 from muster.scenarios.campaigns.judging import Verdict
+from muster.scenarios.campaigns.rows import Row, rows
 from muster.scenarios.campaigns.staging import described
 from muster.scenarios.campaigns.store import Store
 from muster.scenarios.campaigns.study import runs_in_all

@@ -13,10 +13,10 @@ import itertools
 import math
 from collections.abc import Generator, Iterator, Sequence
 
-from muster.scenarios.campaigns.analysis import Row, row_of
 from muster.scenarios.campaigns.campaign_file import Configuration, Plan
 from muster.scenarios.campaigns.judging import CAPACITY, THROUGHPUT, Verdict
 from muster.scenarios.campaigns.measuring import ROBOTS
+from muster.scenarios.campaigns.rows import Row, row_of
 from muster.scenarios.campaigns.running import Job
 from muster.scenarios.campaigns.store import Store
 
@@ -90,25 +90,15 @@ def _next_to_try(
 def _rules_out(axis: str, below: Row | None, above: Row) -> bool:
     """Whether no team between two can be shown to meet the goal. Too many robots can fail by being
     in each other's way, so such a failure says nothing about fewer, unless those fail alike."""
-    if above.verdict not in (Verdict.MISSES, Verdict.OVERLOADED, Verdict.TOO_SHORT):
-        return False
-    if above.verdict is Verdict.TOO_SHORT:
-        return below is not None and below.verdict is Verdict.TOO_SHORT
-    goal_is_monotonic = {'broken_invariants', 'energy_per_task_j'}.isdisjoint(
-        above.judgement.missed
-    )
-    if goal_is_monotonic and (axis != 'robots' or _limit_of(above) == ROBOTS):
+    if above.fails_for_lack and (axis != 'robots' or above.limit == ROBOTS):
         return True
-    return (
-        below is not None
-        and not below.may_meet_goal
-        and _limit_of(below) == _limit_of(above)
-        and (goal_is_monotonic or below.judgement.missed == above.judgement.missed)
-    )
-
-
-def _limit_of(row: Row) -> str:
-    return row.bottleneck.kind if row.bottleneck else ROBOTS
+    if below is None or above.verdict in (Verdict.MEETS, Verdict.OPEN, Verdict.INCOMPLETE):
+        return False
+    if Verdict.TOO_SHORT in (below.verdict, above.verdict):
+        return below.verdict is above.verdict
+    if above.fails_for_lack:
+        return below.fails_for_lack and below.limit == above.limit
+    return not below.may_meet_goal and below.judgement.missed == above.judgement.missed
 
 
 def _shortfall(plan: Plan, row: Row) -> float:

@@ -51,7 +51,7 @@ class Waits:
         from scipy.stats import CensoredData, ecdf  # slow to import
 
         ended, censored = (
-            np.repeat(list(one), list(one.values())) / 1e3 if one else []
+            np.repeat(list(one), np.array([*one.values()], int)) / 1e3
             for one in (self.ended, self.censored)
         )
         survival = ecdf(CensoredData(ended, right=censored)).sf

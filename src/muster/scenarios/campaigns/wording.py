@@ -10,11 +10,12 @@ import math
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
-from muster.scenarios.campaigns.analysis import SIZE_AXES, Answer, Row
+from muster.scenarios.campaigns.analysis import SIZE_AXES, Answer
 from muster.scenarios.campaigns.bottleneck import Bottleneck
 from muster.scenarios.campaigns.campaign_file import Configuration, Goal, Plan, label
 from muster.scenarios.campaigns.judging import CAPACITY, THROUGHPUT, Verdict
 from muster.scenarios.campaigns.measuring import CHARGING, DOCKS, EMPTY, ROBOTS
+from muster.scenarios.campaigns.rows import Row
 from muster.scenarios.campaigns.staging import described
 
 
@@ -83,7 +84,7 @@ VERDICTS = {
     Verdict.OPEN: 'undecided',
     Verdict.TOO_SHORT: 'runs too short',
     Verdict.INCOMPLETE: 'runs missing',
-    Verdict.NOT_TRIED: 'not tried',
+    Verdict.NOT_TRIED: 'not tried yet',
 }
 
 

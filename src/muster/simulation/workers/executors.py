@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import itertools
 import logging
 import time
@@ -193,9 +194,10 @@ def _cluster(address: str) -> Iterator[Workers]:
 
     def progress() -> float:
         try:
-            return float(sum(client.run(progress_of_worker, on_error='ignore').values()))
-        except OSError:
+            amounts = client.run(progress_of_worker, on_error='ignore', callback_timeout=RECOUNT_S)
+        except (OSError, asyncio.TimeoutError):  # a frozen worker must not hold up the others
             return 0.0
+        return float(sum(amounts.values()))
 
     with client:
         answers: dict[str, Any] = client.run(refusal, on_error='ignore')

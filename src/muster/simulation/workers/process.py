@@ -25,6 +25,8 @@ from multiprocessing.connection import Connection
 from queue import SimpleQueue
 from typing import Any
 
+import psutil
+
 from muster.core.types import MusterError
 
 _START = f'import sys; sys.path[:] = sys.argv[2:]; from {__name__} import serve; serve()'
@@ -142,7 +144,7 @@ class Children:
         the call.
 
         While this process and its children take more than `most_bytes` of memory, the largest
-        child is ended. That needs psutil, and 0 means no limit.
+        child is ended. 0 means no limit.
         """
         for is_last in (False, True):
             try:
@@ -202,11 +204,9 @@ class Children:
 
 
 def _resident_bytes(pid: int, with_children: bool = False) -> int:
-    import psutil
-
     total = 0
     with suppress(psutil.Error):
-        process = psutil.Process(pid)
+        process: Any = psutil.Process(pid)  # type: ignore[no-untyped-call]
         for one in (process, *(process.children(recursive=True) if with_children else ())):
             with suppress(psutil.Error):
                 total += one.memory_info().rss
