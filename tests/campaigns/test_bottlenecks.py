@@ -6,9 +6,9 @@
 import pytest
 
 from muster.scenarios.campaigns.bottleneck import bottleneck
-from muster.scenarios.campaigns.running import OK, Job, run_job
+from muster.scenarios.campaigns.running import OK, Job, play, run_job
 
-from .sites import CASES, plan_of
+from .sites import CASES, plan_of, rates
 
 NAMES = {'station': 'station_1', 'lift': 'goods', 'aisle': 'near corridor'}
 
@@ -24,3 +24,14 @@ def test_the_bottleneck_is_named(tmp_path, kind):
     assert (found.kind, found.name) == (kind, NAMES.get(kind, ''))
     if kind == 'station':
         assert outcome.metrics['capacity_per_hour'] == pytest.approx(3600 / 15, rel=0.1)
+
+
+@pytest.mark.slow
+def test_a_search_ends_the_long_run_of_a_team_that_is_far_too_small(tmp_path):
+    work = rates({'kind': 'hold', 'per_hour': 9000, 'places': ['middle_mid'], 'duration_s': 5})
+    goal = {'at_most': {'wait_p95_s': 60}}
+    plan = plan_of(tmp_path, robots=1, duration_s=300, search=True, goal=goal, **work)
+    outcome, trace = play(Job(plan, {}, 0), tmp_path)
+    assert (outcome.status, float(trace[-1].split()[0]) < 100) == (OK, True)
+    assert outcome.metrics['capacity_per_hour'] == pytest.approx(3600 / 5, rel=0.35)
+    assert outcome.metrics['backlog_per_hour'] == pytest.approx(9000 - 3600 / 5, rel=0.2)

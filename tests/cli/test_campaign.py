@@ -60,8 +60,9 @@ def stored(folder):
         return database.execute('SELECT * FROM runs ORDER BY key, seed').fetchall()
 
 
-def test_the_shipped_campaign_can_be_set_up():
-    assert check_plan(read_campaign(find_config('warehouse', 'campaigns'))).scenario.tasks
+@pytest.mark.parametrize('name', ['warehouse', 'wifi'])
+def test_a_shipped_campaign_can_be_set_up(name):
+    assert check_plan(read_campaign(find_config(name, 'campaigns'))).scenario.tasks
 
 
 def test_axes_reach_the_team_the_world_and_the_scenario(tmp_path):

@@ -89,7 +89,7 @@ def campaign(
       muster campaign warehouse
       muster campaign study.yaml --search
       muster campaign study.yaml --scheduler tcp://127.0.0.1:8786
-      muster campaign warehouse --seed 3 --only robots=4 --only loss=0.2
+      muster campaign wifi --seed 3 --only loss=0.2
     """
     if only and seed is None:
         raise click.UsageError('--only chooses the run of --seed: give a seed too')

@@ -8,7 +8,7 @@ from __future__ import annotations
 import itertools
 import math
 from collections import Counter
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
 from muster.core.coordinator.base.effects import StartTask
@@ -54,10 +54,9 @@ class _State(NamedTuple):
 
 
 class ActivitySampler:
-    """Adds up `usage` from the moments at which `sample` is called."""
+    """Looks at the robots of one run."""
 
     def __init__(self, run: GivenTeamRun, world: World) -> None:
-        self.usage = Usage()
         self._run, self._world = run, world
         self._places = {name: world.pose_of(name) for name in world.places}
         self._docks = len(world.docks())
@@ -68,8 +67,8 @@ class ActivitySampler:
         }
         self._nearest: dict[tuple[int, int, str], str] = {}
 
-    def sample(self, seconds: float) -> None:
-        """Count the present moment for so long."""
+    def sample(self, seconds: float, usages: Sequence[Usage]) -> None:
+        """Count the present moment for so long in each of some sums."""
         awarded = {
             robot
             for task in self._run.ledger.open_tasks()
@@ -81,15 +80,17 @@ class ActivitySampler:
             for name, body in self._bodies.items()
         }
         occupied = Counter(one for state in states.values() for one in state.occupies)
-        for resource, count in occupied.items():
-            share = count / max(self._docks, 1) if resource.kind == DOCKS else 1.0
-            self.usage.occupied_s[resource] += share * seconds
-        for name, state in states.items():
-            awaited = self._cause(name, states) if state.lacks_floor else state.awaits
-            if awaited is not None:
-                self.usage.waited_s[awaited] += seconds
-            if state.doing:
-                self.usage.robots_s[state.doing] += seconds
+        awaited = [
+            self._cause(x, states) if one.lacks_floor else one.awaits for x, one in states.items()
+        ]
+        for usage in usages:
+            for resource, count in occupied.items():
+                share = count / max(self._docks, 1) if resource.kind == DOCKS else 1.0
+                usage.occupied_s[resource] += share * seconds
+            for resource in filter(None, awaited):
+                usage.waited_s[resource] += seconds
+            for doing in filter(None, (one.doing for one in states.values())):
+                usage.robots_s[doing] += seconds
 
     def _state(
         self, robot: SimulatedRobot, body: ExecutorBody, awarded: Collection[RobotId]

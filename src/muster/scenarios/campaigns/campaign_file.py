@@ -43,6 +43,10 @@ LATER_METRICS = ('wait_mean_s', 'robot_use', 'capacity_per_hour', 'backlog_per_h
 METRICS = (*FIRST_METRICS, *LATER_METRICS)
 """What is measured of each run."""
 SHARES = ('missed_deadlines', 'undone', 'broken_invariants', 'robot_use')
+OF_QUEUE = frozenset({'wait_p50_s', 'wait_p95_s', 'wait_mean_s', 'missed_deadlines', 'undone'})
+"""Metrics that grow with the length of the run under overload."""
+HOPELESS_BACKLOG = 150
+"""Tasks that must wait before a search ends a run early."""
 WARMUP = 0.2
 """Share of `duration_s` that is not measured, unless the file says otherwise."""
 DEFAULT_ROBOTS = 4
@@ -115,6 +119,12 @@ class Goal(Strict):
             if name in SHARES and not 0 <= limit <= 1:
                 raise ValueError(f'{name} is {limit:g}, but is a share; write 0.05 for 5 %')
         return self
+
+    @property
+    def allows_overload(self) -> bool:
+        """It is only about throughput, which may be tested with more work than a team can do."""
+        is_about_it = bool(self.at_least.keys() & {'tasks_per_hour', 'capacity_per_hour'})
+        return is_about_it and OF_QUEUE.isdisjoint(self.at_most)
 
 
 class Conditions(Strict):
@@ -245,6 +255,17 @@ class Plan:
             per_hour = 3600 * (len(self.orders) - 1) / self._last_order_s
         return per_hour * self._load(configuration)
 
+    def may_end_early(self, configuration: Configuration) -> bool:
+        """Whether a run may end once its backlog is hopeless. A search tries teams that are far too
+        small, and their long runs would be the slowest of all."""
+        campaign = self.campaign
+        if not campaign.search or self.orders or (campaign.goal and campaign.goal.allows_overload):
+            return False
+        if campaign.failures or any(axis.startswith('failures') for axis in configuration):
+            return False
+        arrivals = self.offered_per_hour(configuration) * campaign.duration_s / 3600
+        return arrivals > 2 * HOPELESS_BACKLOG
+
     def timeout_s(self) -> float:
         """That of the file. The default grows with the length of the runs and with the team."""
         campaign = self.campaign
@@ -281,7 +302,8 @@ class Plan:
 
     def key(self, configuration: Configuration) -> str:
         """A digest of all that decides a run's result, but its seed."""
-        return _digest([self._inputs, configuration])
+        early = ['may end early'] if self.may_end_early(configuration) and not self.release else []
+        return _digest([self._inputs, configuration, *early])
 
     @cached_property
     def _inputs(self) -> str:

@@ -15,8 +15,6 @@ from muster.scenarios.campaigns.campaign_file import Configuration, Goal, Plan
 from muster.scenarios.campaigns.estimates import Estimate, Summary
 
 THROUGHPUT, CAPACITY = 'tasks_per_hour', 'capacity_per_hour'
-OF_QUEUE = frozenset({'wait_p50_s', 'wait_p95_s', 'wait_mean_s', 'missed_deadlines', 'undone'})
-"""Metrics that grow without end, or with the length of the run, under overload."""
 FEWEST_TASKS = 60
 """If none of so many tasks is late, fewer than 5 % are, with 95 % confidence."""
 SETTLINGS = 5
@@ -81,7 +79,7 @@ def judge(
     missed = tuple(dict.fromkeys(one.metric for one in limits if one.is_missed(found)))
     is_stream = has_rates or len(plan.orders) >= FEWEST_TASKS  # a few orders are only a burst
     is_overloaded = is_stream and _is_overloaded(summary, found, offered)
-    must_keep_up = has_rates and not (goal and _is_about_throughput(goal))
+    must_keep_up = has_rates and not (goal and goal.allows_overload)
     least_s, needed_s = _needed_s(plan, summary, found, offered, must_keep_up and has_rates)
     is_short = has_rates and least_s > plan.campaign.duration_s
     may_be_short = has_rates and needed_s > plan.campaign.duration_s
@@ -138,13 +136,6 @@ def _limits(goal: Goal, offered: float) -> Iterator[_Limit]:
             yield _Limit(name, least)
     for name, most in ({'broken_invariants': 0.0} | goal.at_most).items():
         yield _Limit(name, most=most)
-
-
-def _is_about_throughput(goal: Goal) -> bool:
-    """Such a goal may be tested with more work than the team can do."""
-    return bool(goal.at_least.keys() & {THROUGHPUT, CAPACITY}) and OF_QUEUE.isdisjoint(
-        goal.at_most
-    )
 
 
 def _is_overloaded(summary: Summary, found: Mapping[str, Estimate], offered: float) -> bool:

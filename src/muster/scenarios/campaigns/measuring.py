@@ -33,7 +33,7 @@ class Resource(NamedTuple):
 
 @dataclass
 class Usage:
-    """[s] after the warm-up, summed over the robots."""
+    """[s] in the measured time, summed over the robots."""
 
     robots_s: defaultdict[str, float] = field(default_factory=lambda: defaultdict(float))
     occupied_s: defaultdict[Resource, float] = field(default_factory=lambda: defaultdict(float))
@@ -80,13 +80,15 @@ class Record:
     unsent_deadlines: int = 0
     """Of tasks that had not arrived when the run ended."""
     is_broken: bool = False
+    ended_early: bool = False
+    """Its backlog was hopeless. It has no steady state, so it is measured from its start."""
     usage: Usage | None = None
     """None: only the times of the tasks tell what the robots did."""
 
 
 def measure(plan: Plan, record: Record) -> tuple[dict[str, float], Details]:
     """The metrics that are defined, and the details."""
-    begin, end = plan.warmup_s, _end_of_measuring(plan, record)
+    begin, end = 0.0 if record.ended_early else plan.warmup_s, _end_of_measuring(plan, record)
     span_s = max(end - begin, 1.0)
     counted = [one for one in record.tasks if one.arrived >= begin]
     waits = Waits.of(
@@ -133,7 +135,7 @@ def measure(plan: Plan, record: Record) -> tuple[dict[str, float], Details]:
 def _end_of_measuring(plan: Plan, record: Record) -> float:
     """Rates are measured while tasks arrive, and an order list until it is done."""
     least_s = plan.campaign.duration_s if plan.campaign.workload.rates else 0.0
-    if record.is_broken:
+    if record.is_broken or record.ended_early:
         least_s = min(least_s, record.end)
     if not plan.orders:
         return least_s

@@ -17,7 +17,7 @@ from pathlib import Path
 from muster.core.types import ConfigurationError, TaskState
 from muster.runtime.files.scenario_file import Stage
 from muster.scenarios.campaigns.activity import ActivitySampler
-from muster.scenarios.campaigns.campaign_file import Configuration, Plan
+from muster.scenarios.campaigns.campaign_file import HOPELESS_BACKLOG, Configuration, Plan
 from muster.scenarios.campaigns.learned import embody
 from muster.scenarios.campaigns.measuring import Details, Record, Times, Usage, measure
 from muster.scenarios.campaigns.staging import scratch_folder, stage_run
@@ -99,6 +99,8 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     spent_j = 0.0
     activity, plan = ActivitySampler(run, stage.world), job.plan
     measured_until = math.inf if plan.orders else plan.campaign.duration_s
+    whole, warm = Usage(), Usage()
+    may_end_early, is_hopeless = plan.may_end_early(job.configuration), False
 
     def just_now(team_time: float) -> float:
         """A moment since the last sample, on the simulation's clock: team time may jump when a
@@ -107,12 +109,14 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
         return team_time and max(run.agenda.now - age_s, 1e-9)
 
     def sample() -> None:
-        nonlocal spent_j
+        nonlocal spent_j, is_hopeless
         if len(ended) == len(stage.scenario.tasks):
             return  # the run may go on for failures that are still due
         now, tasks = rehearsal.elapsed_s, stage.scenario.tasks
-        if plan.warmup_s < now <= measured_until:
-            activity.sample(SAMPLE_S)
+        if 0 < now <= measured_until:
+            activity.sample(SAMPLE_S, (whole, warm) if now > plan.warmup_s else (whole,))
+            if may_end_early and _is_hopeless(len(seen), len(seen) - len(ended) - len(batteries)):
+                is_hopeless, run.seconds = True, run.agenda.now
         report_progress(job.effort * max(len(ended) / len(tasks), now / run.seconds))
         for index, battery in enumerate(batteries):
             spent_j += max(levels[index] - battery.level, 0.0) * battery.capacity_j
@@ -134,7 +138,14 @@ def _in_virtual_time(job: Job, stage: Stage) -> tuple[Outcome, Sequence[str]]:
     sample()
     times = {request.removeprefix(f'{RUN}/'): one for request, one in seen.items()}
     end = run.agenda.now, spent_j, result.violation
-    return _measured(job, stage, times, *end, activity.usage), result.trace
+    return _measured(
+        job, stage, times, *end, whole if is_hopeless else warm, is_hopeless
+    ), result.trace
+
+
+def _is_hopeless(arrived: int, waiting: int) -> bool:
+    """Even at full load, chance makes a backlog of only about the square root of the arrivals."""
+    return waiting > max(HOPELESS_BACKLOG, 6 * math.sqrt(arrived))
 
 
 def _in_pybullet(job: Job, stage: Stage, folder: Path) -> Outcome:
@@ -185,10 +196,12 @@ def _measured(
     spent_j: float,
     violation: str,
     usage: Usage | None = None,
+    ended_early: bool = False,
 ) -> Outcome:
     """`times` and `end` are on the engine's clock, which is ahead of the scenario's."""
     tasks = stage.scenario.tasks
     seen = [(task, times[task.name]) for task in tasks if task.name in times]
+    tasks = tuple(task for task, _ in seen) if ended_early else tasks
     ahead_s = min((one.arrived - task.at for task, one in seen), default=0.0)
     arrived = []
     for task, one in seen:
@@ -205,6 +218,7 @@ def _measured(
         robots=len(stage.team.robots),
         spent_j=spent_j,
         is_broken=bool(violation),
+        ended_early=ended_early,
         usage=usage,
     )
     return Outcome(BROKEN if violation else OK, violation, *measure(job.plan, record))
