@@ -3,7 +3,8 @@
 
 """What-if studies: `muster campaign`.
 
-`campaign_file` reads a campaign, and `staging` turns one configuration and seed into a scenario.
+`campaign_file` reads a campaign, with the `arrivals` of its order list.
+`staging` turns one configuration and seed into a scenario.
 `running` plays it, `activity` watches its robots, and `measuring` and `waits` give its metrics.
 `store` keeps the results, and `study` makes the runs that a grid lacks or that `search` chooses.
 `rows` sums them up with `estimates`, `judging` and `bottleneck`, and `analysis` names the smallest

@@ -9,9 +9,8 @@ import hashlib
 import itertools
 import json
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from datetime import datetime
 from functools import cached_property
 from pathlib import Path
 from typing import Annotated, Any, Literal
@@ -19,16 +18,14 @@ from typing import Annotated, Any, Literal
 from pydantic import Field, model_validator
 
 from muster import __version__
-from muster.core.coordinator.requests.spelling import Names
-from muster.core.types import CONFIRM, MISSION, ConfigurationError, Step, TaskSpec
 from muster.runtime.files.limits import MAX_ITEMS
 from muster.runtime.files.share import find_config, is_file
 from muster.runtime.files.team_file import FINITE, Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
-from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_document import parse_yaml
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Notes, typed
+from muster.scenarios.campaigns.arrivals import Spelling, read_arrivals
 from muster.scenarios.campaigns.learned import Learned, read_learned
 from muster.sites import load_site
 from muster.sites.trial import SKILLS, SPEED
@@ -62,10 +59,6 @@ DEFAULT_TEAM = {
     },
     'coordination': {'timing': 'wifi'},
 }
-ORDER_FIELDS = (
-    *('priority', 'deadline_is_soft', 'late_cost', 'duration_spread_s'),
-    *('capabilities', 'quantities', 'robots_needed', 'is_critical', 'exclusive', 'retries'),
-)
 NEEDS_HEARTBEATS = re.compile(
     r'(team\.)?(loss|delay_s|failures|timing|coordination|between_squads)\b'
 )
@@ -256,8 +249,8 @@ class Plan:
         return per_hour * self._load(configuration)
 
     def may_end_early(self, configuration: Configuration) -> bool:
-        """Whether a run may end once its backlog is hopeless. A search tries teams that are far too
-        small, and their long runs would be the slowest of all."""
+        """Whether a run may end once its backlog is hopeless. A search tries teams that are far
+        too small, and their long runs would be the slowest of all."""
         campaign = self.campaign
         if not campaign.search or self.orders or (campaign.goal and campaign.goal.allows_overload):
             return False
@@ -350,10 +343,12 @@ def read_campaign(path: Path, search: bool | None = None) -> Plan:
             unplaced = [{k: v for k, v in one.items() if k != 'start'} for one in team['robots']]
             team = team | {'robots': unplaced}
     orders = campaign.workload.orders
-    spelling = _Spelling(team.get('skills') or (), world)
+    spelling = Spelling(team.get('skills') or (), world)
     file = path.parent / Path(orders).expanduser()
-    arrivals = _arrivals(file, spelling, world.level_of('')) if orders else ()
-    rates = tuple(map(spelling.rate, campaign.workload.rates))
+    arrivals = read_arrivals(file, spelling, world.level_of('')) if orders else ()
+    rates = tuple(
+        x.model_copy(update=spelling.rate(x.kind, x.places)) for x in campaign.workload.rates
+    )
     campaign = campaign.model_copy(
         update={'workload': campaign.workload.model_copy(update={'rates': rates})}
     )
@@ -369,82 +364,3 @@ def read_campaign(path: Path, search: bool | None = None) -> Plan:
 
 def _text(path: Path) -> str:
     return decode(read_bytes(path), str(path))
-
-
-class _Spelling:
-    """Skills and places may be written in any letter case, as for a running team."""
-
-    def __init__(self, skills: Iterable[str], world: World) -> None:
-        self._kinds = Names({*skills, MISSION, CONFIRM})
-        self._places = Names(world.places)
-        self._sources = Names({*world.places, *(one.kind for one in world.places.values())})
-
-    def rate(self, rate: Rate) -> Rate:
-        places = tuple(map(self._sources.of, rate.places))
-        return rate.model_copy(update={'kind': self._kinds.of(rate.kind), 'places': places})
-
-    def work(self, work: TaskSpec | Step) -> dict[str, Any]:
-        return {
-            'kind': self._kinds.of(work.kind),
-            'stops': [
-                self._places.of(one.place) if one.place else [one.pose.x, one.pose.y, one.pose.yaw]
-                for one in work.stops
-            ],
-            'duration_s': work.duration_s,
-            'parameters': json.loads(work.parameters or '{}'),
-        }
-
-
-def _arrivals(path: Path, spelling: _Spelling, first_level: str) -> tuple[dict[str, Any], ...]:
-    """An order arrives at its `not_before`, or else when it was `submitted`. Dates count from the
-    earliest arrival in the list."""
-    from muster.client.orders.reading import in_words, read_orders
-
-    orders = read_orders(path, replays=True)
-    starts = [one.times.get('earliest_start_s') for one in orders]
-    origin = min((one for one in starts if isinstance(one, datetime)), default=None)
-    arrivals, mistakes = [], []
-    names: dict[str, str] = {}
-    for order in orders:
-        spec = order.work.to_spec(0.0)
-        times = {'earliest_start_s': spec.earliest_start_s, 'deadline_s': spec.deadline_s}
-        for name, at in order.times.items():
-            if not isinstance(at, datetime):
-                times[name] = at
-            elif origin is not None:
-                times[name] = (at - origin).total_seconds() or (-1 if name == 'deadline_s' else 0)
-            else:
-                mistakes.append((order.line, 'deadline: is a date; give not_before as one too'))
-        at, due = max(times['earliest_start_s'], 0.0), times['deadline_s']
-        if spec.starts_with or not set(spec.predecessors) <= names.keys():
-            text = 'names a task of a running team; in a campaign, name only earlier rows'
-            mistakes.append((order.line, text))
-        stops = itertools.chain(spec.stops, *(step.stops for step in spec.steps))
-        if any(not one.place and one.pose.level not in ('', first_level) for one in stops):
-            text = 'in a campaign, coordinates are on the first level; name a place instead'
-            mistakes.append((order.line, text))
-        if any(step.kind.lower() == CONFIRM for step in spec.steps):
-            mistakes.append((order.line, f'nobody confirms in a campaign; remove {CONFIRM} steps'))
-        if due and due <= at:
-            mistakes.append((order.line, 'deadline: is not after not_before; postpone it'))
-        times = {'at': at, 'deadline_s': due - at if due else 0.0}
-        after = [names[one] for one in spec.predecessors if one in names]
-        names[order.key] = f'order-{order.line}'
-        fields = _fields(spec, spelling)
-        arrivals.append({'name': names[order.key], 'after': after, **times, **fields})
-    if mistakes:
-        raise ConfigurationError(in_words(path, mistakes))
-    return tuple(arrivals)
-
-
-def _fields(spec: TaskSpec, spelling: _Spelling) -> dict[str, Any]:
-    return {
-        **{name: getattr(spec, name) for name in ORDER_FIELDS},
-        **spelling.work(spec),
-        'robot': spec.robot.lower(),
-        'steps': [spelling.work(step) for step in spec.steps],
-        'roles': [
-            {'name': one.name, 'capabilities': one.capabilities, 'quantities': one.quantities}
-            for one in spec.roles
-        ],
-    }
