@@ -23,7 +23,7 @@ from muster.scenarios.campaigns.analysis import smallest_teams
 from muster.scenarios.campaigns.campaign_file import FIRST_METRICS, LATER_METRICS, Plan, label
 from muster.scenarios.campaigns.charts import MOST_LINES, Line, chart
 from muster.scenarios.campaigns.estimates import Estimate, estimates
-from muster.scenarios.campaigns.judging import Verdict
+from muster.scenarios.campaigns.judging import CAPACITY, THROUGHPUT, Verdict
 from muster.scenarios.campaigns.rows import Row, rows
 from muster.scenarios.campaigns.staging import described
 from muster.scenarios.campaigns.store import Store
@@ -47,6 +47,7 @@ MOST_WARNINGS = 20
 YES_NO = {True: 'yes', False: 'no', None: ''}
 STYLE = (
     'td small { color: var(--faint); display: block; white-space: nowrap; }\n'
+    'body { max-width: 90rem; } th { font-size: .85rem; }\n'
     'h3 { font-size: 1rem; margin: 1rem 0 0; } ul { margin: .25rem 0 .75rem; }\n'
 )
 HEADINGS = [one.heading for one in SHOWN.values()]
@@ -220,7 +221,13 @@ def _by_axis(plan: Plan, store: Store, axis: str) -> Iterator[str]:
             line = {label(one.configuration[axis]): one.estimates for one in found}
             if any(line.values()):
                 lines[described(given)] = line
-    picture = chart(axis, values, lines, plan.campaign.goal)
+    goal = plan.campaign.goal
+    if plan.campaign.search and lines:
+        values = [one for one in values if any(line.get(one) for line in lines.values())]
+    if goal and THROUGHPUT in goal.at_least and not (plan.orders or plan.release):
+        judged = {CAPACITY if name == THROUGHPUT else name: x for name, x in goal.at_least.items()}
+        goal = goal.model_copy(update={'at_least': judged})
+    picture = chart(axis, values, lines, goal)
     yield f'<img alt="Each metric against {escape(axis)}" src="{picture}">'
     if is_averaged:
         table = ([escape(value), *_cells(one)] for value, one in lines[''].items())
