@@ -44,6 +44,8 @@ OF_QUEUE = frozenset({'wait_p50_s', 'wait_p95_s', 'wait_mean_s', 'missed_deadlin
 """Metrics that grow with the length of the run under overload."""
 HOPELESS_BACKLOG = 150
 """Tasks that must wait before a search ends a run early."""
+EARLIER_RELEASES = ('0.2.0',)
+"""Whose results can still be reported."""
 WARMUP = 0.2
 """Share of `duration_s` that is not measured, unless the file says otherwise."""
 DEFAULT_ROBOTS = 4
@@ -307,9 +309,9 @@ class Plan:
         fields = self.campaign.model_dump(exclude=unused)
         del fields['workload']['orders'], fields['learned']
         fields |= {'learned': self.learned.content()} if self.learned else {}
-        if self.slows_heartbeats and not self.release:
-            fields['heartbeats'] = 'slow'
         release = self.release or __version__
+        if self.slows_heartbeats and release not in EARLIER_RELEASES:
+            fields['heartbeats'] = 'slow'
         return _digest([release, fields, self.world, self.team, self.health, self.orders])
 
 

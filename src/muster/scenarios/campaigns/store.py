@@ -18,6 +18,7 @@ import msgspec
 from muster.client.exits import FailedError
 from muster.core.types import ConfigurationError
 from muster.scenarios.campaigns.campaign_file import (
+    EARLIER_RELEASES,
     FIRST_METRICS,
     LATER_METRICS,
     METRICS,
@@ -28,7 +29,6 @@ from muster.scenarios.campaigns.estimates import Values
 from muster.scenarios.campaigns.measuring import Details
 from muster.scenarios.campaigns.running import BROKEN, CRASHED, HUNG, OK, Job, Outcome
 
-EARLIER_RELEASES = ('0.2.0',)
 _COLUMNS = ', '.join(METRICS)
 _DETAILED = 'LEFT JOIN details USING (key, seed)'
 _DETAILS = msgspec.json.Decoder(Details)
