@@ -9,10 +9,12 @@ from __future__ import annotations
 import heapq
 import itertools
 import math
-from bisect import bisect_right
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from bisect import bisect_left, bisect_right
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import TypeAlias
+
+import msgspec
 
 from muster.core.floor.geometry import Floats
 from muster.core.floor.graph import Arc, FloorGraph, meets
@@ -67,7 +69,7 @@ class Query:
     For arcs, `metres` says what they allow."""
 
 
-class _Windows(NamedTuple):
+class _Windows(msgspec.Struct, gc=False):
     """The intervals of time in which a move or a spot is free."""
 
     begins: list[float]
@@ -75,7 +77,7 @@ class _Windows(NamedTuple):
     toll_s: float
 
 
-class _State(NamedTuple):
+class _State(msgspec.Struct, gc=False):
     spot: int
     stage: int
     arrives: float
@@ -89,6 +91,9 @@ class _State(NamedTuple):
     parent: _State | None
 
 
+_Entry: TypeAlias = tuple[float, int, _State, Arc | bool, float]
+"""A bound on the cost, a tie-breaker and a state. Then an arc to follow and its duration; or False
+to expand the state, or True to end the plan there."""
 _ALWAYS = _Windows([-math.inf], [math.inf], 0.0)
 
 
@@ -104,6 +109,12 @@ class Search:
         self._windows: dict[object, _Windows] = {}
         self._goals = [self._number(goal, is_start=False) for goal in query.goals]
         self._start = self._number(query.start, is_start=True)
+        stages = range(len(self._goals) + 1)
+        self._closed: set[tuple[int, int, float]] = set()
+        """The spot, the stage and the end of the interval of each state that was expanded."""
+        self._finished: list[set[int]] = [set() for _ in stages]
+        """By stage, the spots that were expanded and have no other interval."""
+        self._estimates: list[dict[int, float]] = [{} for _ in stages]
         self._later = [0.0] * (len(self._goals) + 1)
         """By stage, an estimate of the cost after its goal."""
         self._later_m = [0.0] * len(self._goals)
@@ -121,19 +132,17 @@ class Search:
         first = self._state(
             None, start, query.at, query.at, self._must_leave(), 0.0, query.heading
         )
-        queue: list[tuple[float, int, _State, Arc | bool]] = [(0.0, 0, first, False)]
-        closed: set[tuple[int, int, float]] = set()
-        finished: set[tuple[int, int]] = set()
+        queue: list[_Entry] = [(0.0, 0, first, False, 0.0)]
+        closed, finished, push = self._closed, self._finished, heapq.heappush
         while queue and self.visits < most_visits:
-            bound, _, state, arc = heapq.heappop(queue)
+            bound, _, state, arc, seconds = heapq.heappop(queue)
             self.visits += 1
             if arc is True:
                 return self._steps(state)
             if arc is not False:  # a move is examined only when it is the most promising
-                for reached in self._follow(state, arc):
-                    if (reached.spot, reached.stage, reached.must_leave) not in closed:
-                        bound = reached.cost + self._estimate(reached.spot, reached.stage)
-                        heapq.heappush(queue, (bound, -next(order), reached, False))
+                for reached in self._follow(state, arc, seconds):
+                    bound = reached.cost + self._estimate(reached.spot, reached.stage)
+                    push(queue, (bound, -next(order), reached, False, 0.0))
                 continue
             spot, stage = state.spot, state.stage
             if (spot, stage, state.must_leave) in closed:
@@ -144,36 +153,73 @@ class Search:
                 if state.leaves + metres / query.speed > query.by:
                     continue
             if self._at_spot(spot).begins == _ALWAYS.begins:
-                finished.add((spot, stage))
+                finished[stage].add(spot)
             if stage == len(self._goals):
                 if query.ends_at_goal and spot == self._goals[-1] and state.must_leave == math.inf:
                     return self._steps(state)
                 if (bound := state.cost + self._rest_s(state)) < math.inf:
-                    heapq.heappush(queue, (bound, -next(order), state, True))
-            for arc in self._arcs(spot):
-                if (arc.to, stage) not in finished:
-                    bound = state.cost + self._seconds(state, arc) + self._estimate(arc.to, stage)
-                    if bound < math.inf:
-                        heapq.heappush(queue, (bound, -next(order), state, arc))
+                    push(queue, (bound, -next(order), state, True, 0.0))
+            for arc, seconds, estimate in self._onward(state):
+                if (bound := state.cost + seconds + estimate) < math.inf:
+                    push(queue, (bound, -next(order), state, arc, seconds))
         return None
 
-    def _follow(self, state: _State, arc: Arc) -> Iterator[_State]:
-        """The earliest arrival in each interval in which a move is free."""
-        windows, seconds = self._on_arc(state, arc), self._seconds(state, arc)
+    def _onward(self, state: _State) -> list[tuple[Arc, float, float]]:
+        """The arcs from a state, each with its duration and the estimate at its end."""
+        stage, query, found = state.stage, self._query, []
+        finished, estimates = self._finished[stage], self._estimates[stage]
+        speed, metres_of, back = query.speed, query.metres.item, state.heading.conjugate()
+        for arc in self._arcs(state.spot):
+            to, move, number, heading = arc
+            if to in finished:
+                continue
+            if (estimate := estimates.get(to)) is None:
+                estimate = estimates[to] = self._estimate(to, stage)
+            if move >= 0:
+                metres: float = metres_of(number)
+            else:
+                metres = abs(self._point(to) - self._point(state.spot))
+            turn = 1.0 - (heading * back).real if back else 0.0
+            seconds = metres / speed + TURN_S * (turn + math.sqrt(abs(turn)) / 3)
+            found.append((arc, seconds, estimate))
+        return found
+
+    def _follow(self, state: _State, arc: Arc, seconds: float) -> list[_State]:
+        """The earliest arrival in each interval in which a move is free, if it is a new state."""
+        there, found = self._at_spot(arc.to), []
+        if self._leads_to_nothing_new(state, arc.to, there, seconds):
+            return found
+        windows = self._on_arc(state, arc)
         for begins, ends in zip(windows.begins, windows.ends, strict=True):
-            starts = max(begins, state.leaves)
+            starts = begins if begins > state.leaves else state.leaves
             if starts > state.must_leave:
-                return
-            if starts + seconds <= ends:
-                there, arrives = self._at_spot(arc.to), starts + seconds
+                break
+            if (arrives := starts + seconds) <= ends:
                 index = bisect_right(there.begins, arrives) - 1
                 until = (
                     there.ends[index] if index >= 0 and there.ends[index] >= arrives else arrives
                 )
                 cost = state.cost + arrives - state.leaves + windows.toll_s
-                yield self._state(
+                reached = self._state(
                     state, arc.to, starts, arrives, until, cost, arc.heading, arc.move
                 )
+                if (arc.to, reached.stage, until) not in self._closed:
+                    found.append(reached)
+        return found
+
+    def _leads_to_nothing_new(
+        self, state: _State, spot: int, there: _Windows, seconds: float
+    ) -> bool:
+        """Whether every interval of a spot in which the robot could arrive is closed already.
+        That is so for most moves, and saves looking at the steps that conflict with them."""
+        stage = state.stage
+        if state.parent is None or (stage < len(self._goals) and spot == self._goals[stage]):
+            return False
+        earliest, latest = state.leaves + seconds, state.must_leave + seconds
+        for index in range(bisect_left(there.ends, earliest), bisect_right(there.begins, latest)):
+            if (spot, stage, there.ends[index]) not in self._closed:
+                return False
+        return True
 
     def _state(
         self,
@@ -194,14 +240,6 @@ class Search:
                 leaves += self._query.stay_s
             stage += 1
         return _State(spot, stage, arrives, leaves, until, cost, heading, starts, move, parent)
-
-    def _seconds(self, state: _State, arc: Arc) -> float:
-        if arc.move >= 0:
-            metres: float = self._query.metres.item(arc.number)
-        else:
-            metres = abs(self._point(arc.to) - self._point(state.spot))
-        turn = 1.0 - (arc.heading * state.heading.conjugate()).real if state.heading else 0.0
-        return metres / self._query.speed + TURN_S * (turn + math.sqrt(abs(turn)) / 3)
 
     def _estimate(self, spot: int, stage: int) -> float:
         query = self._query
@@ -258,7 +296,7 @@ class Search:
             until = step.leaves if at_end else step.ends
             if until == math.inf and step.robot in movable:
                 until, toll_s = step.ends, toll_s + PUSH_S
-            if ((step.b - step.a) * against).real > 0.5:
+            if against and ((step.b - step.a) * against).real > 0.5:
                 toll_s += ONCOMING_S
             busy.append((-math.inf if step.is_held else step.starts, until))
         if not busy:
