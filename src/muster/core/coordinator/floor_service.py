@@ -300,7 +300,7 @@ class FloorService:
             text = _blockage(controller, now)
             self._warn(Warn('floor_blocked', bool(text), text))
             if holds:
-                top.propose(PROPOSAL, SetFloor(holds))
+                top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
                 self.due = min(self.due, now + 0.02)
             else:
                 self._answer(controller, now)

@@ -287,6 +287,8 @@ class Replica:
         self._proposals: list[tuple[str, Command]] = []
         self._is_urgent = False
         """Somebody waits for one of the proposals."""
+        self._is_awaited = False
+        """Followers wait to see one of them committed."""
         self._patience_s = math.inf
         """For how long those may wait for others, even if nothing is being committed."""
         self._held_since = now
@@ -484,16 +486,23 @@ class Replica:
     # Proposing
 
     def propose(
-        self, key: str, command: Command, may_wait: bool = False, patience_s: float = 0.0
+        self,
+        key: str,
+        command: Command,
+        may_wait: bool = False,
+        patience_s: float = 0.0,
+        concerns_followers: bool = True,
     ) -> None:
         """Have the leader append a command at the end of the step, unless one of that key is under
         way. One that may wait leaves with whatever the leader says next, be it a heartbeat.
-        One with patience waits at most so long for others."""
+        One with patience waits at most so long for others. Followers that a command does not
+        concern learn of its commit with the next append."""
         if key not in self._under_way:
             self._under_way[key] = 0
             self._proposals.append((key, command))
             if not may_wait:
                 self._is_urgent, self._patience_s = True, min(self._patience_s, patience_s)
+                self._is_awaited |= concerns_followers
 
     def change_members(self, planned: Membership, now: float) -> None:
         """Have the leader begin a change of the group, if one is due and none is under way. One
@@ -636,12 +645,13 @@ class Replica:
             return
         proposals, self._proposals = self._proposals, []
         self._held_since = now
-        is_urgent, self._is_urgent, self._patience_s = self._is_urgent, False, math.inf
+        is_awaited, self._is_awaited = self._is_awaited, False
+        self._is_urgent, self._patience_s = False, math.inf
         if not self.raft.is_leader:
             return
         commands = [encode_command(command) for _, command in proposals]
         try:
-            indices = self.raft.propose(commands, now, is_urgent)
+            indices = self.raft.propose(commands, now, is_awaited)
         except NotLeaderError:
             for key, _ in proposals:
                 del self._under_way[key]
