@@ -19,7 +19,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 from msgspec import structs
 
@@ -61,6 +61,7 @@ from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.safeguards.site_change import OutdatedAttempt
 from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, SkillStep, Trouble
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
+from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.runtime.site_traffic import traffic_of
 

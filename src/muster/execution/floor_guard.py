@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import cmath
 import math
-from dataclasses import replace
 
 from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor import geometry
@@ -27,6 +26,7 @@ from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import RouteObstacles
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, SkillStep, Twist2D
+from muster.execution.values import replace
 
 STOPS_S = 1.0
 """[s] after its last command to walk at which a body stands."""

@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import dataclasses
 import enum
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from muster.core.types import ASKED, FALLEN, STUCK
 
@@ -65,3 +67,20 @@ class Twist2D:
     vx: float = 0.0
     vy: float = 0.0
     wz: float = 0.0
+
+
+if TYPE_CHECKING:  # mypy checks the names and types of the changes only for this function
+    from dataclasses import replace as replace
+else:
+
+    def replace(value, /, **changes):
+        """`dataclasses.replace` for the views and steps that are copied in every period.
+
+        It does not call `__init__`, which takes ten times as long for a large frozen class.
+        """
+        kind = type(value)
+        if '__slots__' in kind.__dict__:
+            return dataclasses.replace(value, **changes)
+        copy = object.__new__(kind)
+        copy.__dict__.update(value.__dict__, **changes)
+        return copy

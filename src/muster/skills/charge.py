@@ -9,12 +9,11 @@ A robot whose pilot can dock walks to the place before the dock, and leaves the 
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution import piloted
 from muster.execution.skill_parameters import Parameter
 from muster.execution.skills import BodyView, SkillStep, Trouble
+from muster.execution.values import replace
 from muster.runtime.files.world_file import DOCK, World
 from muster.skills.approach import Approach
 from muster.skills.fitness import failed, unfit_step

@@ -5,10 +5,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from muster.core.types import Outcome, TaskSpec
 from muster.execution.skills import BodyView, SkillStep
+from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.stay import Stay
 

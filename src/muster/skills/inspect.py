@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
-from dataclasses import replace
 
 import numpy as np
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.execution.skill_parameters import Parameter
 from muster.execution.skills import BodyView, Result, SkillStep, Trouble
+from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.fitness import failed
 from muster.skills.parameters import parameter_of

@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import msgspec
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
 from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble
+from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.carry_parcel import LIES_AT_M, CarryParcel
 from muster.skills.routing import gap

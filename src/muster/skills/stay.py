@@ -6,11 +6,11 @@ have in common."""
 
 from __future__ import annotations
 
-from dataclasses import replace
 from functools import partial
 
 from muster.core.types import ConfigurationError, Outcome, TaskSpec
 from muster.execution.skills import BodyView, SkillStep
+from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 from muster.skills.approach import Approach
 from muster.skills.arrival import Arrival, tolerance_m

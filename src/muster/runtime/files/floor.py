@@ -6,6 +6,7 @@ floor, and its occupancy map."""
 
 from __future__ import annotations
 
+import functools
 import math
 import threading
 import weakref
@@ -103,7 +104,7 @@ class Floor:
     def is_clear(self, a: Pose2D, b: Pose2D, margin: float = BODY_M) -> bool:
         """Whether a body can walk from one pose to another in a straight line."""
         count = max(2, math.ceil(math.hypot(b.x - a.x, b.y - a.y) / SAMPLE_M) + 1)
-        line = np.linspace((a.x, a.y), (b.x, b.y), count)
+        line = _shares(count) * (b.x - a.x, b.y - a.y) + (a.x, a.y)
         return bool(self.clearance(line).min() >= margin)
 
     def obstacle_at(self, pose: Pose2D, room_m: float = BODY_M) -> str:
@@ -153,6 +154,12 @@ def floor_of(world: Solids, level: str = '') -> Floor:
         if level not in floors:
             floors[level] = Floor(world, level)
         return floors[level]
+
+
+@functools.lru_cache(maxsize=256)
+def _shares(count: int) -> Array:
+    """(count, 1) evenly from 0 to 1."""
+    return np.linspace(0.0, 1.0, count)[:, np.newaxis]
 
 
 def _least_distances(points: Array, rectangles: Array) -> Array:

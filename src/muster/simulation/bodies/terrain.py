@@ -111,10 +111,14 @@ class Terrain:
         if not self.shows_neighbours:
             return ()
         here = self.bodies[robot].pose
+        west, east = here.x - SENSING_M, here.x + SENSING_M
         near = [
-            body.pose
+            at
             for name, body in self.bodies.items()
-            if name != robot and separation(here, body.pose) <= SENSING_M and self._is_there(name)
+            if west <= (at := body.pose).x <= east
+            and separation(here, at) <= SENSING_M
+            and name != robot
+            and self._is_there(name)
         ]
         if self._obstacles or self._people_levels:
             others = (*self._outlines(), *self._person_poses())

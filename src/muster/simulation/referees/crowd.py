@@ -105,7 +105,10 @@ class Crowd:
     def moved(self, robot: RobotId, at: Pose2D) -> None:
         """A body has walked, or was carried, to a pose."""
         self._place(robot, at)
+        reach_m = math.inf if self._touching else max(APART_M, self.least_gap_m)
         for other, pose in self._poses.items():
+            if abs(pose.x - at.x) > reach_m:
+                continue
             metres = separation(at, pose)
             if other != robot and metres < self.least_gap_m and self._is_there(other):
                 self.least_gap_m = metres

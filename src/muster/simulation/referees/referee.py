@@ -240,7 +240,7 @@ class Referee:
 
     def _check_ledger(self, robot: RobotId, group: _Group, replica: Replica) -> None:
         applied = replica.applied_index
-        if applied % DIGEST_EVERY:
+        if applied % round(DIGEST_EVERY * self._hosts[robot].config.poll_scale):
             return
         digest = ledger_digest(replica.ledger)
         if group.digests.setdefault(applied, digest) != digest:
