@@ -25,6 +25,7 @@ from pathlib import Path
 import yaml
 from campaign_physics import virtual_vs_pybullet_error
 from campaign_queue import queue_theory_error
+from campaign_shift import fast_vs_full_error, shift_speeds
 from campaign_speed import ROOT, median_ratio, source_of, time_in_turns
 from harness import Peer, Report, exit_status, parser, publish
 
@@ -127,13 +128,13 @@ def virtual_speeds(folder: Path, work_s: float, against: str, rounds: int) -> di
 def main() -> int:
     arguments = parser(__doc__)
     arguments.add_argument(
-        '--against', default=RELEASE, help='the commit or checkout whose speed to compare with'
+        '--against', help='the commit or checkout whose speed to compare with, not the releases'
     )
     options = arguments.parse_args()
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         work_s, seeds = (QUICK_WORK_S, QUICK_SEEDS) if options.quick else (WORK_S, SEEDS)
-        speeds = virtual_speeds(folder, work_s, options.against, min(seeds, ROUNDS))
+        speeds = virtual_speeds(folder, work_s, options.against or RELEASE, min(seeds, ROUNDS))
         plan = plan_of(folder, 200, work_s, axes={'robots': [2, 3]}, seeds=seeds)
         with open_workers(WORKERS) as workers:
             local, pool_rate = timed(workers, plan)
@@ -152,6 +153,8 @@ def main() -> int:
         'runs_that_differ': differ,
         'queue_theory_error': queue_theory_error(options.quick),
         'virtual_vs_pybullet_error': virtual_vs_pybullet_error(options.quick),
+        'fast_vs_full_error': fast_vs_full_error(options.quick),
+        **shift_speeds(options.quick, options.against),
         **speeds,
     }
     for figure, value in report.figures.items():

@@ -9,6 +9,7 @@ so that a change of the machine's speed affects both.
 
 from __future__ import annotations
 
+import inspect
 import os
 import statistics
 import subprocess
@@ -38,13 +39,24 @@ def source_of(version: str, folder: Path) -> Path:
 
 
 def time_in_turns(
-    players: Mapping[str, tuple[Path, Path]], seconds: float, rounds: int
+    players: Mapping[str, tuple[Path, Path]],
+    seconds: float,
+    rounds: int,
+    warmup_s: float = 0.0,
+    as_campaign: bool = False,
 ) -> dict[str, list[float]]:
-    """Virtual seconds per processor second in each round, by player: a source and a scenario."""
+    """Virtual seconds per processor second in each round, by player: a source and a scenario.
+
+    Parameters
+    ----------
+    warmup_s : is played before the seconds that are timed.
+    as_campaign : versions whose campaigns slow the heartbeats do so.
+    """
+    arguments = [str(seconds), str(warmup_s), str(int(as_campaign))]
     speeds: dict[str, list[float]] = {name: [] for name in players}
     with ExitStack() as stack:
         processes = {
-            name: stack.enter_context(_start(*player, seconds)) for name, player in players.items()
+            name: stack.enter_context(_start(*one, arguments)) for name, one in players.items()
         }
         for _ in range(rounds + 1):  # the first loads or compiles the kernels
             for name, process in processes.items():
@@ -61,10 +73,10 @@ def median_ratio(speeds: list[float], others: list[float]) -> float:
     return statistics.median(one / other for one, other in zip(speeds, others, strict=True))
 
 
-def _start(source: Path, scenario: Path, seconds: float) -> subprocess.Popen[str]:
+def _start(source: Path, scenario: Path, arguments: list[str]) -> subprocess.Popen[str]:
     paths = os.pathsep.join(str(source / part) for part in ('src', 'sim'))
     return subprocess.Popen(
-        [sys.executable, __file__, str(scenario), str(seconds)],
+        [sys.executable, __file__, str(scenario), *arguments],
         env={**os.environ, 'PYTHONPATH': paths, 'OPENBLAS_NUM_THREADS': '1'},
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
@@ -80,7 +92,7 @@ def _stop() -> None:
     raise _TimeIsUp
 
 
-def _play(scenario: Path, seconds: float) -> None:
+def _play(scenario: Path, seconds: float, warmup_s: float, as_campaign: float) -> None:
     """Once for each line of the input; prints the processor time."""
     from muster.cli.play.rehearsal import Rehearsal  # the path that every release has
 
@@ -90,17 +102,20 @@ def _play(scenario: Path, seconds: float) -> None:
         from muster.runtime.scenario_file import read_scenario
 
     stage = read_scenario(scenario)
+    can_slow = 'slows_heartbeats' in inspect.signature(Rehearsal).parameters
+    options = {'slows_heartbeats': True} if as_campaign and can_slow else {}
+    began: list[float] = []
     for _ in sys.stdin:
-        rehearsal = Rehearsal(stage, 0)
-        agenda = rehearsal._run.agenda
-        agenda.at(seconds, _stop)
-        began = time.process_time()
+        rehearsal = Rehearsal(stage, 0, **options)
+        agenda, end_s = rehearsal._run.agenda, warmup_s + seconds
+        agenda.at(warmup_s, lambda: began.append(time.process_time()))
+        agenda.at(end_s, _stop)
         with suppress(_TimeIsUp):
             rehearsal.run()
-        if agenda.now != seconds:
-            raise SystemExit(f'the run ended after {agenda.now} of {seconds} s')
-        print(time.process_time() - began, flush=True)
+        if agenda.now != end_s:
+            raise SystemExit(f'the run ended after {agenda.now} of {end_s} s')
+        print(time.process_time() - began.pop(), flush=True)
 
 
 if __name__ == '__main__':
-    _play(Path(sys.argv[1]), float(sys.argv[2]))
+    _play(Path(sys.argv[1]), *map(float, sys.argv[2:]))

@@ -62,6 +62,8 @@ SHORT_RUNS = (
             'virtual_speed_vs_release',
             'queue_theory_error',
             'virtual_vs_pybullet_error',
+            'shift_speed_vs_release',
+            'fast_vs_full_error',
         ),
         (pytest.mark.physics,),
     ),
