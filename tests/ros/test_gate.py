@@ -13,7 +13,7 @@ from muster.core.site.zones import Narrows, Zones
 from muster.core.types import Pose2D
 from muster.execution.authority import Authority
 from muster.execution.gate import LOOKS_S, Gate
-from muster.execution.skills import SkillStep, Twist2D
+from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 PLACES = {'hall': Pose2D(0, 0), 'door': Pose2D(10, 0), 'yard': Pose2D(20, 0), 'end': Pose2D(30, 0)}
 LANES = (('hall', 'door'), ('door', 'yard'), ('yard', 'end'))
@@ -41,6 +41,22 @@ def test_a_body_that_may_enter_walks_on() -> None:
         assert gate.let(AHEAD, Pose2D(x, 0), OPEN) == AHEAD
         assert gate.wait_at is None
     assert gate.whereabouts == Whereabouts('', False, 5)
+
+
+@pytest.mark.parametrize(
+    ('x_at', 'returns_after_s'),
+    [(lambda t: 7.0, 21), (lambda t: 6 + t / 25, None)],
+    ids=['stands', 'creeps on'],
+)
+def test_a_led_body_returns_its_zone_only_if_it_gets_nowhere(x_at, returns_after_s) -> None:
+    gate, returned = Gate(ZONES), []
+    for second in range(100):
+        here = Pose2D(x_at(second), 0)
+        view = BodyView(second, here, Twist2D(), 1.0, False, is_led=True)
+        gate.let(AHEAD, here, OPEN, view)
+        if not gate.whereabouts.zone:
+            returned.append(second)
+    assert min(returned, default=None) == returns_after_s
 
 
 def test_a_skill_that_does_not_listen_is_stopped_at_the_edge() -> None:
