@@ -103,8 +103,9 @@ class PhysicalParcels(Parcels):
             self._put(name, None)
 
     def take(self, robot: RobotId, here: Pose2D) -> None:
-        hands = self._physics.hands
-        with patch.object(hands, '_single', [hands.names.index(self._meant[robot])]):
+        hands, meant = self._physics.hands, self._meant.get(robot)
+        within = [number for number, name in enumerate(hands.names) if meant in (name, None)]
+        with patch.object(hands, '_single', within):
             if name := hands.take(self._numbers[robot]):
                 self._carried[robot] = name
 

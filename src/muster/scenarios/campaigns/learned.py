@@ -61,7 +61,7 @@ RANGES = {
 class _Open(BaseModel):
     """A later release may print more."""
 
-    model_config = ConfigDict(extra='ignore', allow_inf_nan=False)
+    model_config = ConfigDict(extra='ignore', allow_inf_nan=False, str_strip_whitespace=True)
 
 
 class _Row(_Open):
@@ -116,7 +116,7 @@ def read_learned(path: Path, axes: Iterable[str] = ()) -> Learned:
     found, seen, mistakes = Learned(), set(), []
     for number, row in enumerate(learning.values):
         where = f'learning.values[{number}]'
-        if re.fullmatch(UNUSED, row.quantity):
+        if re.fullmatch(UNUSED, row.quantity, re.IGNORECASE):
             continue
         quantity, name = _quantity_of(row)
         least, most, unit = RANGES.get(quantity, (0.0, 0.0, ''))
@@ -148,10 +148,10 @@ def read_learned(path: Path, axes: Iterable[str] = ()) -> Learned:
 def _quantity_of(row: _Row) -> tuple[str, str]:
     """With the name of its robot, skill or area; empty for a row that no team prints."""
     if row.robot:
-        return OF_ROBOTS.get(row.quantity, ''), row.robot
+        return OF_ROBOTS.get(row.quantity.lower(), ''), row.robot.lower()
     for pattern, quantity in OF_TEAM.items():
-        if match := re.fullmatch(pattern, row.quantity):
-            return quantity, match[1]
+        if match := re.fullmatch(pattern, row.quantity, re.IGNORECASE):
+            return quantity, match[1] if quantity == model.AREA else match[1].lower()
     return '', ''
 
 
