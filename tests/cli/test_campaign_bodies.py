@@ -140,7 +140,7 @@ def test_results_are_keyed_by_the_values_which_travel_with_the_plan(tmp_path):
         return plan_of(tmp_path, ['inspect,station_1,'], **fields)
 
     first = plan(learned=status(tmp_path, ROWS))
-    retyped = [(robot.upper(), f' {name.title()} ', *x) for robot, name, *x in ROWS[::-1]]
+    retyped = [(robot.upper(), f' {name} ', *x) for robot, name, *x in ROWS[::-1]]
     assert plan(learned=status(tmp_path, retyped, 'copy.json')).key({}) == first.key({})
     changed = plan(learned=status(tmp_path, [*ROWS, SLOW_AREA]))
     assert len({first.key({}), changed.key({}), plan().key({})}) == 3

@@ -151,7 +151,7 @@ def _quantity_of(row: _Row) -> tuple[str, str]:
         return OF_ROBOTS.get(row.quantity.lower(), ''), row.robot.lower()
     for pattern, quantity in OF_TEAM.items():
         if match := re.fullmatch(pattern, row.quantity, re.IGNORECASE):
-            return quantity, match[1] if quantity == model.AREA else match[1].lower()
+            return quantity, match[1]
     return '', ''
 
 
