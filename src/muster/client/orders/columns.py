@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from muster.core.types import MISSION
 from muster.runtime.files.moments import When
 from muster.runtime.files.stops import PLACE_PREFIX, stop_of
 from muster.runtime.files.table import Row, Table
@@ -164,6 +165,8 @@ class Columns:
         ):
             if group in groups:
                 fields[field] = fields.get(field, {}) | groups[group]
+        if self._is_export and fields.get('kind') == MISSION:
+            mistakes.append('an export lacks the steps of a mission; remove this row')
         if (submitted := fields.pop('submitted', None)) and 'earliest_start_in_s' not in fields:
             fields.setdefault('not_before', submitted)
         stops = groups.get('stop', {})
