@@ -34,7 +34,7 @@ class Strip(msgspec.Struct, frozen=True, array_like=True):
         numbers: list[int] = []
         last = None
         for point in line:
-            if (pair := _centimetres(point)) != last:
+            if (pair := (round(100 * point.real), round(100 * point.imag))) != last:
                 numbers += pair
                 last = pair
         return cls(level, tuple(numbers[: 2 * MOST_POINTS]), round(100 * room_m))
@@ -46,11 +46,6 @@ class Strip(msgspec.Struct, frozen=True, array_like=True):
     @property
     def room_m(self) -> float:
         return self.room_cm / 100
-
-
-@lru_cache(maxsize=4096)
-def _centimetres(point: complex) -> tuple[int, int]:
-    return round(100 * point.real), round(100 * point.imag)
 
 
 @lru_cache(maxsize=1024)

@@ -64,6 +64,8 @@ STEADY_PERIOD_S, SLOW_SENSE_S = 0.3, 1.0
 whose routine checks are slowed."""
 STEADY_SPEED, STEADY_TURN = 0.02, 0.05
 """[m/s] and [rad/s] by which a command may change and still count as the same."""
+CRUISING_SPEED, CRUISING_SLACK = 0.45, 5.0
+"""[m/s] from which a body is not about to arrive, and the factor on those changes then."""
 REACTION_S = 0.02
 """[s] from an effect of the coordinator to the next step of an idle executor."""
 
@@ -380,5 +382,9 @@ class ExecutorBody(SimulatedBody):
 
 def _is_steady(before: SkillStep, after: SkillStep) -> bool:
     a, b = before.command, after.command
-    is_same = abs(a.vx - b.vx) + abs(a.vy - b.vy) < STEADY_SPEED and abs(a.wz - b.wz) < STEADY_TURN
-    return is_same and (before.activity, before.grip) == (after.activity, after.grip)
+    slack = CRUISING_SLACK if min(a.vx, b.vx) >= CRUISING_SPEED else 1.0
+    return (
+        abs(a.vx - b.vx) + abs(a.vy - b.vy) < slack * STEADY_SPEED
+        and abs(a.wz - b.wz) < slack * STEADY_TURN
+        and (before.activity, before.grip) == (after.activity, after.grip)
+    )
