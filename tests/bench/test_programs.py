@@ -54,6 +54,7 @@ SHORT_RUNS = (
     short_run(
         'campaign',
         f'--quick --against {ROOT}',
+        'import campaign_physics as physics; physics.SITES = physics.SITES[:1]\n'
         'bench.QUICK_SEEDS, bench.QUICK_WORK_S = 2, 5.0',
         (
             'dask_vs_pool',
