@@ -186,10 +186,10 @@ class Search:
 
     def _follow(self, state: _State, arc: Arc, seconds: float) -> list[_State]:
         """The earliest arrival in each interval in which a move is free, if it is a new state."""
-        there, found = self._at_spot(arc.to), []
+        there = self._at_spot(arc.to)
         if self._leads_to_nothing_new(state, arc.to, there, seconds):
-            return found
-        windows = self._on_arc(state, arc)
+            return []
+        windows, found = self._on_arc(state, arc), []
         for begins, ends in zip(windows.begins, windows.ends, strict=True):
             starts = begins if begins > state.leaves else state.leaves
             if starts > state.must_leave:
