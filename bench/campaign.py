@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Campaigns on Dask beside local processes, and the speed of runs in virtual time.
+"""Campaigns on Dask beside local processes, and the speed and accuracy of runs in virtual time.
 
 One campaign is run on two local processes, on two Dask workers, and on those workers again while
 one is killed. The scheduler and the workers are separate processes on loopback.
@@ -42,6 +42,13 @@ ROUNDS = 10
 WORK_S, QUICK_WORK_S = 40.0, 20.0
 DASK = (sys.executable, '-m', 'dask')
 LOOPBACK = ('--host', '127.0.0.1', '--no-dashboard', '--dashboard-address', '127.0.0.1:0')
+ERRORS = {
+    'heartbeats': fast_vs_full_error,
+    'physics': virtual_vs_pybullet_error,
+    'queue': queue_theory_error,
+}
+"""Each function gives the figure of its own name."""
+PARTS = ('speed', 'dask', 'shift', *ERRORS)
 Results = dict[tuple[str, int], Outcome | Exception]
 
 
@@ -125,43 +132,54 @@ def virtual_speeds(folder: Path, work_s: float, against: str, rounds: int) -> di
     }
 
 
-def main() -> int:
-    arguments = parser(__doc__)
-    arguments.add_argument(
-        '--against', help='the commit or checkout whose speed to compare with, not the releases'
-    )
-    options = arguments.parse_args()
-    with tempfile.TemporaryDirectory() as name:
-        folder = Path(name)
-        work_s, seeds = (QUICK_WORK_S, QUICK_SEEDS) if options.quick else (WORK_S, SEEDS)
-        speeds = virtual_speeds(folder, work_s, options.against or RELEASE, min(seeds, ROUNDS))
-        plan = plan_of(folder, 200, work_s, axes={'robots': [2, 3]}, seeds=seeds)
-        with open_workers(WORKERS) as workers:
-            local, pool_rate = timed(workers, plan)
-        with cluster(folder) as (address, processes), open_workers(0, address) as workers:
-            _, dask_rate = timed(workers, plan)
-            remote, _ = timed(workers, plan, processes[0].kill)
-            was_killed = processes[0].poll() is not None
+def on_dask(folder: Path, work_s: float, seeds: int) -> tuple[dict[str, float], list[str]]:
+    """The figures of a cluster beside local processes, and what went wrong."""
+    plan = plan_of(folder, 200, work_s, axes={'robots': [2, 3]}, seeds=seeds)
+    with open_workers(WORKERS) as workers:
+        local, pool_rate = timed(workers, plan)
+    with cluster(folder) as (address, processes), open_workers(0, address) as workers:
+        _, dask_rate = timed(workers, plan)
+        remote, _ = timed(workers, plan, processes[0].kill)
+        was_killed = processes[0].poll() is not None
     lost = plan.size - sum(isinstance(one, Outcome) for one in remote.values())
     differ = sum(remote.get(key) != one for key, one in local.items())
-    report = Report('campaign', 'Campaigns', ('figure', 'value'), Peer.package('distributed'))
-    report.figures |= {
+    figures = {
         'pool_runs_per_s': pool_rate,
         'dask_runs_per_s': dask_rate,
         'dask_vs_pool': dask_rate / pool_rate,
         'runs_lost': lost,
         'runs_that_differ': differ,
-        'queue_theory_error': queue_theory_error(options.quick),
-        'virtual_vs_pybullet_error': virtual_vs_pybullet_error(options.quick),
-        'fast_vs_full_error': fast_vs_full_error(options.quick),
-        **shift_speeds(options.quick, options.against),
-        **speeds,
     }
+    checks = {'runs were lost': lost, 'runs differ': differ, 'no worker died': not was_killed}
+    return figures, [text for text, is_so in checks.items() if is_so]
+
+
+def main() -> int:
+    arguments = parser(__doc__)
+    arguments.add_argument('--only', nargs='+', choices=PARTS, default=PARTS)
+    arguments.add_argument(
+        '--against', help='the commit or checkout whose speed to compare with, not the releases'
+    )
+    options = arguments.parse_args()
+    report = Report('campaign', 'Campaigns', ('figure', 'value'), Peer.package('distributed'))
+    work_s, seeds = (QUICK_WORK_S, QUICK_SEEDS) if options.quick else (WORK_S, SEEDS)
+    failures: list[str] = []
+    with tempfile.TemporaryDirectory() as name:
+        if 'speed' in options.only:
+            against, rounds = options.against or RELEASE, min(seeds, ROUNDS)
+            report.figures |= virtual_speeds(Path(name), work_s, against, rounds)
+        if 'dask' in options.only:
+            figures, failures = on_dask(Path(name), work_s, seeds)
+            report.figures |= figures
+    if 'shift' in options.only:
+        report.figures |= shift_speeds(options.quick, options.against)
+    for part, error in ERRORS.items():
+        if part in options.only:
+            report.figures[error.__name__] = error(options.quick)
     for figure, value in report.figures.items():
         report.row(figure, f'{value:.3g}')
     publish(report, options.json)
-    checks = {'runs were lost': lost, 'runs differ': differ, 'no worker died': not was_killed}
-    return exit_status([text for text, is_so in checks.items() if is_so])
+    return exit_status(failures)
 
 
 if __name__ == '__main__':

@@ -53,20 +53,9 @@ SHORT_RUNS = (
     ),
     short_run(
         'campaign',
-        f'--quick --against {ROOT}',
-        'import campaign_physics as physics; physics.SITES = physics.SITES[:1]\n'
+        f'--quick --against {ROOT} --only speed dask',
         'bench.QUICK_SEEDS, bench.QUICK_WORK_S = 2, 5.0',
-        (
-            'dask_vs_pool',
-            'runs_lost',
-            'runs_that_differ',
-            'virtual_speed_vs_release',
-            'queue_theory_error',
-            'virtual_vs_pybullet_error',
-            'shift_speed_vs_release',
-            'fast_vs_full_error',
-        ),
-        (pytest.mark.physics,),
+        ('dask_vs_pool', 'runs_lost', 'runs_that_differ', 'virtual_speed_vs_release'),
     ),
     short_run(
         'consensus',
@@ -173,6 +162,23 @@ def test_a_benchmark_measures_muster(run, program, arguments, prelude, figures):
     measured = json.loads(finished.stdout.splitlines()[-1])['figures']
     assert measured
     assert set(figures) <= measured.keys()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ('part', 'figure'),
+    [
+        ('shift', 'shift_speed_vs_release'),
+        ('heartbeats', 'fast_vs_full_error'),
+        ('queue', 'queue_theory_error'),
+        pytest.param('physics', 'virtual_vs_pybullet_error', marks=pytest.mark.physics),
+    ],
+)
+def test_each_further_part_of_the_campaign_benchmark_gives_its_figure(run, part, figure):
+    one_site = 'import campaign_physics as physics; physics.SITES = physics.SITES[:1]'
+    finished = run('campaign', f'--quick --against {ROOT} --only {part}', one_site)
+    assert finished.returncode == 0, finished.stderr
+    assert json.loads(finished.stdout.splitlines()[-1])['figures'][figure] >= 0
 
 
 def test_consensus_fails_when_a_member_of_muster_does_not_start(run):
