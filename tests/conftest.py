@@ -3,6 +3,7 @@
 
 """Shared by all tests: seeds, the breadth of a run, reruns, priorities and DDS domains."""
 
+import faulthandler
 import gc
 import os
 import signal
@@ -122,6 +123,15 @@ def _no_coverage_in_children():
     """A pytest that a test starts would otherwise act as a worker of this coverage run."""
     with pytest.MonkeyPatch.context() as patch:
         patch.delenv('SLIPCOVER_ENABLED', raising=False)
+        yield
+
+
+@pytest.fixture(scope='session', autouse=True)
+def _crashes_keep_their_traceback():
+    """rclpy's `EventsExecutor` would send it to the captured output, which a crash loses."""
+    with pytest.MonkeyPatch.context() as patch:
+        if faulthandler.is_enabled():
+            patch.setattr(faulthandler, 'enable', lambda *arguments, **options: None)
         yield
 
 

@@ -6,9 +6,11 @@ garbage with."""
 
 from __future__ import annotations
 
+import atexit
 import io
 import json
 import os
+import shutil
 import tempfile
 import warnings
 from collections.abc import Callable, Iterable
@@ -277,6 +279,7 @@ def recordings() -> Iterable[bytes]:
 def file(read: Callable[[Path], object], name: str) -> Callable[[bytes], object]:
     """A reader of files, as one of bytes. Files beside it are those of muster."""
     folder = Path(tempfile.mkdtemp(prefix='muster_fuzz_', dir=_memory()))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
     path = folder / name
 
     def taken(data: bytes) -> object:
