@@ -146,7 +146,7 @@ class Host:
                 config.floor,
                 config.starts,
                 rng,
-                self._top,
+                self.top_replica,
                 self._top_seats,
                 self._top_floor,
             )
@@ -234,12 +234,12 @@ class Host:
         if self.traffic is None or now.steady < self.traffic.due:
             return effects
         effects += self.traffic.tick(self.coordinator, now.steady)
-        if (top := self._top()) is not None and top.has_proposals:
+        if (top := self.top_replica()) is not None and top.has_proposals:
             self._floors_due = -math.inf
             effects += self._tick(now)
         return effects
 
-    def _top(self) -> Replica | None:
+    def top_replica(self) -> Replica | None:
         """This robot's replica of the ledger of the whole team, if it has one."""
         if not self._floors:
             return self.coordinator.replica

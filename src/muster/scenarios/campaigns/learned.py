@@ -221,7 +221,7 @@ def embody(run: GivenTeamRun, team: Team, learned: Learned | None) -> None:
         if not run.ledger.learned.number:
             run.agenda.after(RETRY_S, tell_the_leader)
             host = run.robots[run.leader].host if run.leader else None
-            if host is not None and (replica := host._top()) is not None:
+            if host is not None and (replica := host.top_replica()) is not None:
                 replica.propose('learned', SetModel(first, run.node_time))
 
     if values and team.learning:
