@@ -31,6 +31,7 @@ from muster.core.types import (
     RobotProfile,
     separation,
 )
+from muster.core.vehicles.config import VehicleConfig
 
 WALK = 'go_to'
 """The kind of task by which bodies go where nobody has sent them: out of zones, home, ahead."""
@@ -38,7 +39,7 @@ ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""
 SITE_FIELDS = (
     *('roadmap', 'docks', 'zones', 'home', 'obstacle_at'),
-    *('aisles', 'spots', 'floor', 'evacuation_places'),
+    *('aisles', 'spots', 'floor', 'evacuation_places', 'walking_only'),
 )
 """The fields of a configuration that follow from the world file."""
 DRIVE = 'muster.drive'
@@ -138,6 +139,10 @@ class CoordinatorConfig:
     """The ledger's version that the fields in `SITE_FIELDS` are from; 0: `world_file`."""
     poll_scale: float = 1.0
     """Multiplies the periods of routine checks. Only simulations without faults raise it."""
+    vehicles: Mapping[RobotId, VehicleConfig] = field(default_factory=dict)
+    """The wheeled vehicles that the team watches or commands. They need `floor`."""
+    walking_only: frozenset[tuple[str, str]] = frozenset()
+    """The lanes that vehicles cannot use, such as those with doors or stairs."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -24,6 +24,7 @@ from muster.core.ledger.history import Archive
 from muster.core.site.rules import RouteConditions
 from muster.core.traffic.guide import Permit
 from muster.core.types import GroupId, Response, RobotId, Severity, TaskId, TaskSpec
+from muster.core.vehicles.messages import VehicleCommand
 
 
 class Persist(msgspec.Struct, frozen=True):
@@ -90,6 +91,13 @@ class GrantFloor(msgspec.Struct, frozen=True):
     """Steady time at which the body returns the floor ahead, unless another answer has come."""
     is_enforced: bool = True
     """False while the team has a member that cannot hold floor."""
+
+
+class TellVehicle(msgspec.Struct, frozen=True):
+    """Publish a command now, or never: one that waited for the broker could be out of date."""
+
+    vehicle: RobotId
+    command: VehicleCommand
 
 
 class Reroute(msgspec.Struct, frozen=True):
@@ -162,6 +170,7 @@ Effect: TypeAlias = (
     | StopTask
     | ClearZone
     | GrantFloor
+    | TellVehicle
     | Reroute
     | SwitchSite
     | Reply

@@ -26,6 +26,7 @@ from muster.core.types import (
     TaskId,
     TaskResult,
 )
+from muster.core.vehicles.messages import VehicleNews
 
 
 class EnvelopeReceived(msgspec.Struct, frozen=True):
@@ -143,6 +144,27 @@ class SearchEnded(msgspec.Struct, frozen=True):
     """`Search.group`, carried back."""
 
 
+class BrokerLinked(msgspec.Struct, frozen=True):
+    """This member has subscribed to the vehicles' topics, or has lost the broker. Only a `Host`
+    takes this event and the next two."""
+
+    is_up: bool
+
+
+class VehicleHeard(msgspec.Struct, frozen=True):
+    """A valid message of a vehicle has arrived from the broker."""
+
+    vehicle: RobotId
+    news: VehicleNews
+
+
+class VehicleStopAsked(msgspec.Struct, frozen=True):
+    """An operator's emergency stop of a commanded vehicle has arrived, or its release."""
+
+    vehicle: RobotId
+    is_stopped: bool
+
+
 Event: TypeAlias = (
     EnvelopeReceived
     | Persisted
@@ -157,4 +179,7 @@ Event: TypeAlias = (
     | ModelTrained
     | RecordsRead
     | SitePrepared
+    | BrokerLinked
+    | VehicleHeard
+    | VehicleStopAsked
 )

@@ -27,6 +27,7 @@ from muster.core.coordinator.base.effects import (
     StartTask,
     StopTask,
     SwitchSite,
+    TellVehicle,
     Warn,
 )
 from muster.core.coordinator.base.post import Post
@@ -74,6 +75,9 @@ class Outbox:
         self._body.append(effect)
 
     def grant_floor(self, effect: GrantFloor) -> None:
+        self._body.append(effect)
+
+    def tell_vehicle(self, effect: TellVehicle) -> None:
         self._body.append(effect)
 
     def reroute(self, effect: Reroute) -> None:

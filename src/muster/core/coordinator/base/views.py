@@ -24,6 +24,7 @@ from muster.core.types import (
     ScheduleStatus,
     TaskId,
 )
+from muster.core.vehicles.messages import VehicleView
 
 
 class Role(enum.IntEnum):
@@ -223,6 +224,7 @@ class Controls(msgspec.Struct, frozen=True, kw_only=True):
     help: tuple[HelpRequest, ...] = ()
     """The open requests for help, oldest first."""
     sites: SiteHistory | None = None
+    vehicles: tuple[VehicleView, ...] = ()
 
     def acknowledgement(self, robot: RobotId, code: str, at: float) -> Acknowledgement | None:
         """Find the acknowledgement of an alert that was raised at team time `at`."""
