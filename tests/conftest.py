@@ -34,6 +34,7 @@ BACKGROUND_FOLDERS = (
     'simulation',
     'sites',
     'traffic',
+    'vda5050',
 )
 """Their tests get the mark `background`, unless they are marked `ros`, `team` or `real_time`."""
 IDLE_TIMEOUT_S = 1800

@@ -11,6 +11,7 @@ import pytest
 from pydantic import BaseModel
 
 from muster.models.serving import ladder_file
+from muster.runtime import vehicle_entries
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files import (
     gait_file,
@@ -43,6 +44,9 @@ MODELS: dict[str, type[BaseModel]] = {
     'allocation': team_file.Allocation,
     'retention': team_file.Retention,
     'help': team_file.Help,
+    'vda5050': vehicle_entries.Vda5050Entry,
+    'broker': vehicle_entries.BrokerEntry,
+    'vehicles': vehicle_entries.VehicleEntry,
     'World files': world_file.World,
     'levels': site_entries.Level,
     'lifts': site_entries.Lift,

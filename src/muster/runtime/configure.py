@@ -31,7 +31,7 @@ from muster.runtime.files.team_file import (
     Team,
 )
 from muster.runtime.files.world_file import EVACUATION, PARKING, World
-from muster.runtime.site_traffic import floor_graph_of, traffic_of
+from muster.runtime.site_traffic import floor_graph_of, traffic_of, walking_only_of
 
 
 def coordinator_config(
@@ -99,6 +99,8 @@ def coordinator_config(
         spots=spots,
         starts={one.name: team.start_pose(one.name) for one in team.robots},
         home_places={one.name: one.home for one in team.robots if one.home},
+        vehicles={one.name: one.config() for one in team.vehicles},
+        walking_only=walking_only_of(world) if team.vehicles else frozenset(),
     )
 
 

@@ -46,12 +46,12 @@ def _restriction(world: Any, name: str, clearance: Clearance) -> Rule:
     lanes = frozenset(lane(*ends) for ends in entry.lanes)
     polygons: dict[str, list[list[complex]]] = defaultdict(list)
     for stairs in (one for one in world.stairs if one.name in entry.stairs):
-        outline = _rectangle(complex(*stairs.center), stairs.size[0], stairs.size[1], stairs.yaw)
+        outline = rectangle(complex(*stairs.center), stairs.size[0], stairs.size[1], stairs.yaw)
         polygons[world.level_of(stairs.level)].append(outline)
     for lift in map(world.lifts.__getitem__, entry.lifts):
         for at in map(world.pose_of, lift.places):
             side = lift.width * CABIN_SHARE
-            polygons[at.level].append(_rectangle(complex(at.x, at.y), side, side, at.yaw))
+            polygons[at.level].append(rectangle(complex(at.x, at.y), side, side, at.yaw))
     for level in sorted({world.pose_of(a).level for a, _ in lanes}):
         polygons[level] += _floor_of_lanes(world, lanes, level, clearance)
     regions = {level: Region(found) for level, found in polygons.items() if found}
@@ -72,6 +72,7 @@ def _floor_of_lanes(
     ]
 
 
-def _rectangle(center: complex, length: float, width: float, yaw: float) -> list[complex]:
+def rectangle(center: complex, length: float, width: float, yaw: float) -> list[complex]:
+    """The corners of a rectangle, in turn."""
     corners = (complex(x * length, y * width) / 2 for x, y in ((1, 1), (-1, 1), (-1, -1), (1, -1)))
     return [center + cmath.rect(1.0, yaw) * corner for corner in corners]

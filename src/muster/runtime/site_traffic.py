@@ -11,19 +11,23 @@ from functools import partial
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
 from muster.core.site.graph import Floats
-from muster.core.site.rules import lane
+from muster.core.site.regions import Region
+from muster.core.site.rules import Lane, lane
 from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.detection import find_aisles
 from muster.core.traffic.spots import Spots
 from muster.core.types import Pose2D, separation
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import DOCK, PARKING, SEAT, World
+from muster.runtime.rulebook import rectangle
 
 STAY_M = 0.8
 """[m] around a place where robots stay for long that belong to no aisle."""
 ZONE_M = 2.5
 """[m] around a zone's refuge that belong to no aisle, so that nobody holds one and waits for the
 other."""
+TOUCH_M = 0.1
+"""[m] from a door or from stairs within which a lane counts as leading through them."""
 
 _lock = threading.Lock()
 _newest: list[tuple[World, Aisles, Spots]] = []
@@ -46,6 +50,21 @@ def floor_graph_of(world: World, config: FloorConfig) -> FloorGraph:
             parts = world.roadmap(), partial(_clearance, world), world.one_at_a_time()
             _graphs[:] = [(world, FloorGraph(*parts, config, parking))]
         return _graphs[0][1]
+
+
+def walking_only_of(world: World) -> frozenset[Lane]:
+    """The lanes that lead through a door or over stairs, which vehicles do not use."""
+    found = {lane(*door.lane) for door in world.doors if door.lane}
+    leaves = (world.leaf(door) for door in world.doors if door.posts)
+    for box in (*leaves, *(stairs.flights()[0] for stairs in world.stairs)):
+        region = Region([rectangle(complex(*box.center), box.size[0], box.size[1], box.yaw)])
+        for names in world.lanes:
+            a, b = map(world.pose_of, names)
+            line = complex(a.x, a.y), complex(b.x, b.y)
+            is_near = a.level == world.level_of(box.level) and region.may_be_near(line, TOUCH_M)
+            if is_near and region.least_distance(line) < TOUCH_M:
+                found.add(lane(*names))
+    return frozenset(found)
 
 
 def _build(world: World) -> tuple[Aisles, Spots]:

@@ -23,6 +23,7 @@ from muster.core.learning.own_models import MAX_MODELS
 from muster.core.raft.timing import LAN, TIMINGS
 from muster.core.squads.forming import form_squads
 from muster.core.types import ConfigurationError, Pose2D, RobotProfile
+from muster.core.vehicles.config import VEHICLE
 from muster.runtime.files.call_entry import CallEntry
 from muster.runtime.files.member_entry import MemberEntry, RobotName, shared_addresses
 from muster.runtime.files.obstructions import blocked_lanes, blocked_places
@@ -32,6 +33,7 @@ from muster.runtime.files.text_file import warn
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml, with_lines
 from muster.runtime.files.yaml_values import Angle
+from muster.runtime.vehicle_entries import Vda5050Entry, VehicleEntry
 
 Amounts = dict[str, Annotated[float, Field(gt=0, allow_inf_nan=False)]]
 """How much of what, such as payload_kg: 8."""
@@ -319,6 +321,8 @@ class Team(Strict):
     robots: tuple[RobotEntry, ...] = Field(min_length=1)
     witnesses: tuple[MemberEntry, ...] = ()
     """Members without a body. They vote, take no task and hold no floor."""
+    vda5050: Vda5050Entry | None = None
+    """Wheeled vehicles that the team watches or commands, and their broker."""
     skills: dict[str, SkillEntry]
     motion: Motion = Motion()
     body: BodyBounds = BodyBounds()
@@ -360,6 +364,8 @@ class Team(Strict):
         yield from shared_addresses(
             {f'{key}[{n}]': one for key, listed in lists.items() for n, one in enumerate(listed)}
         )
+        if self.vda5050 is not None:
+            yield from self.vda5050.mistakes_in_team(counts, self.skills)
         if self.names_network and self.network == 'localhost':
             yield (
                 'network is localhost, but members have an address or an interface; write '
@@ -400,6 +406,10 @@ class Team(Strict):
     def members(self) -> tuple[MemberEntry, ...]:
         """The robots, then the witnesses."""
         return (*self.robots, *self.witnesses)
+
+    @property
+    def vehicles(self) -> tuple[VehicleEntry, ...]:
+        return self.vda5050.vehicles if self.vda5050 is not None else ()
 
     @property
     def member_names(self) -> tuple[str, ...]:
@@ -447,7 +457,9 @@ class Team(Strict):
     def unheard_of(self) -> str:
         """What skills require and no robot of the file has, in words; empty for nothing. No error,
         since a robot that joins a team names only itself."""
+        commanded = [one for one in self.vehicles if one.is_commanded]
         known = {name for robot in self.robots for name in robot.capabilities}
+        known.update(name for one in commanded for name in (VEHICLE, *one.capabilities))
         found = [
             f'skills.{kind}.requires names {name}'
             for kind, skill in self.skills.items()
@@ -466,7 +478,10 @@ class Team(Strict):
 def read_team(path: Path) -> tuple[Team, World]:
     """Read a team file and the world file it names; ConfigurationError lists every mistake."""
     team = _with_squads(read_yaml(path, Team))
-    if team.witnesses and len(squads := {one.squad for one in team.robots}) > 1:
+    squads = {one.squad for one in team.robots}
+    if team.vda5050 and (mistakes := list(team.vda5050.mistakes_in_squads(len(squads)))):
+        raise file_error(path, mistakes)
+    if team.witnesses and len(squads) > 1:
         mistake = (
             f'witnesses are for a team of one squad, but this one has {len(squads)}; give all '
             'robots the same squad, or remove the witnesses'
@@ -502,6 +517,8 @@ def _for_team(team: Team, world: World, world_file: Path, name: str) -> World:
 
 
 def _unknown_to_the_world(team: Team, world: World) -> Iterator[str]:
+    if team.vda5050 is not None:
+        yield from team.vda5050.mistakes_in_world(world.places, world.levels)
     for number, robot in enumerate(team.robots):
         if robot.home and robot.home not in world.places:
             yield (

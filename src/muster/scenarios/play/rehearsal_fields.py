@@ -20,7 +20,10 @@ from muster.simulation.bodies.parcels import FETCHING
 
 HONOURED: Mapping[str, str] = {
     'Team': 'team world robots skills motion coordination between_squads allocation tools costs '
-    'retention learning body witnesses help',
+    'retention learning body witnesses help vda5050',
+    'Vda5050Entry': 'vehicles',
+    'VehicleEntry': 'name control capabilities quantities speed radius_m actions home charger '
+    'charge_below charge_to silent_s',
     'Help': 'when timeout_s',
     'MemberEntry': 'name',
     'BodyBounds': 'radius_m pose_error_m reaction_s deceleration',
@@ -62,6 +65,7 @@ HONOURED: Mapping[str, str] = {
 
 _NO_PHYSICS = 'bodies have no physics'
 _NO_ADDRESSES = dict.fromkeys(('address', 'interface'), 'the network is simulated')
+_NO_MQTT = 'vehicles and their broker are modelled'
 _NO_MODELS = 'no models run'
 _STOPS_ONLY = 'a task is its stops and its duration'
 _NO_SERVERS = f'no server is called: {_STOPS_ONLY}'
@@ -74,6 +78,10 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
         'keys': 'messages are not signed',
         'operators': 'requests are not signed',
     },
+    'Vda5050Entry': dict.fromkeys(('broker', 'prefix'), _NO_MQTT),
+    'VehicleEntry': dict.fromkeys(
+        ('manufacturer', 'serial_number', 'version', 'prefix', 'maps'), _NO_MQTT
+    ),
     'Help': {'drive_speed': 'nobody drives a robot'},
     'Retention': {'archive_days': 'nothing is archived'},
     'MemberEntry': _NO_ADDRESSES,

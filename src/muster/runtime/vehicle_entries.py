@@ -1,0 +1,227 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The section `vda5050` of a team file: the MQTT broker, and the vehicles that it reaches.
+
+No field holds a secret. A password is named by its file, or comes from the environment.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Container, Iterator
+from ipaddress import ip_address
+from typing import Annotated, Any, Literal
+
+from pydantic import ConfigDict, Field, field_validator, model_validator
+
+from muster.core.vehicles.config import VehicleConfig
+from muster.runtime.files.member_entry import RobotName
+from muster.runtime.files.yaml_file import Strict
+
+USERNAME_VARIABLE, PASSWORD_VARIABLE = 'MUSTER_BROKER_USERNAME', 'MUSTER_BROKER_PASSWORD'
+Positive = Annotated[float, Field(gt=0, allow_inf_nan=False)]
+Text = Annotated[str, Field(min_length=1)]
+_NOT_IN_TOPICS = re.compile(r'[+#$\x00-\x1f\x7f-\x9f\ud800-\udfff]')
+
+
+class BrokerEntry(Strict):
+    """How members reach the broker. Paths are relative to the team file."""
+
+    model_config = ConfigDict(hide_input_in_errors=True)
+
+    host: str
+    port: int | None = Field(default=None, ge=1, le=65535)
+    """Left out, 8883 with TLS and 1883 without."""
+    tls: bool = True
+    """The broker's certificate and its host name are always verified."""
+    ca_file: str = ''
+    """The authorities that may have signed the broker's certificate; left out, the system's."""
+    certificate_file: str = ''
+    """The member's own certificate, if the broker asks for one."""
+    key_file: str = ''
+    """Its private key; left out, the certificate's file holds it."""
+    username_file: str = ''
+    password_file: str = ''
+
+    @model_validator(mode='before')
+    @classmethod
+    def _holds_no_secret(cls, given: Any) -> Any:
+        if isinstance(given, dict) and given.keys() & {'username', 'password'}:
+            raise ValueError(
+                'credentials do not belong in a team file, which is copied and recorded; use '
+                f'username_file and password_file, or {USERNAME_VARIABLE} and {PASSWORD_VARIABLE}'
+            )
+        return given
+
+    @field_validator('host')
+    @classmethod
+    def _is_only_a_host(cls, host: str) -> str:
+        if not re.fullmatch(r'(?:[\w-]{1,63}\.)*[\w-]{1,63}\.?', host, re.ASCII):
+            try:
+                ip_address(host)
+            except ValueError:
+                # The value is not repeated, since a URL may hold a password.
+                raise ValueError(
+                    'must be a host name or an IP address, without a scheme, user or port'
+                ) from None
+        return host
+
+    @model_validator(mode='after')
+    def _files_go_together(self) -> BrokerEntry:
+        if not self.tls and (self.ca_file or self.certificate_file):
+            raise ValueError('has a certificate file, but tls is false; remove one or the other')
+        if self.key_file and not self.certificate_file:
+            raise ValueError('has key_file, but no certificate_file; name the certificate too')
+        return self
+
+    @property
+    def address(self) -> tuple[str, int]:
+        """The host and the port."""
+        return self.host, self.port or (8883 if self.tls else 1883)
+
+
+class VehicleEntry(Strict):
+    """One vehicle. `VehicleConfig` describes the fields that it shares."""
+
+    model_config = ConfigDict(allow_inf_nan=False)
+
+    name: str = RobotName
+    manufacturer: Text
+    serial_number: Text
+    version: Literal['2.0', '2.1', '3.0'] = '2.0'
+    control: Literal['command', 'watch'] = 'command'
+    """`watch`: another system commands it, and the team sends it nothing."""
+    prefix: str = ''
+    """What its topics begin with; left out, the section's."""
+    maps: dict[str, Text] = Field(default_factory=dict)
+    """Its map id for each level, where that differs from the site's."""
+    capabilities: tuple[str, ...] = ()
+    quantities: dict[str, Positive] = Field(default_factory=dict)
+    speed: float | None = Field(default=None, ge=0.01, le=20)
+    radius_m: float | None = Field(default=None, gt=0, le=10)
+    actions: dict[str, Text] | None = None
+    home: str = ''
+    charger: str = ''
+    charge_below: float = Field(default=VehicleConfig.charge_below, ge=0, le=1)
+    charge_to: float = Field(default=VehicleConfig.charge_to, gt=0, le=1)
+    silent_s: float = Field(default=VehicleConfig.silent_s, gt=0)
+
+    @field_validator('version', mode='before')
+    @classmethod
+    def _may_have_a_patch_level(cls, version: Any) -> Any:
+        return str(version).removesuffix('.0') if str(version).count('.') == 2 else version
+
+    @field_validator('manufacturer', 'serial_number')
+    @classmethod
+    def _is_one_level_of_a_topic(cls, text: str) -> str:
+        if '/' in text:
+            raise ValueError(
+                f"is {text[:70]!r}, but must have no /; copy it from the vehicle's topic"
+            )
+        return _part_of_topic(text)
+
+    @field_validator('prefix')
+    @classmethod
+    def _begins_a_topic(cls, prefix: str) -> str:
+        return _part_of_topic(prefix.rstrip('/'))
+
+    @model_validator(mode='after')
+    def _charging_ends(self) -> VehicleEntry:
+        if self.charge_to <= self.charge_below:
+            raise ValueError(
+                f'charge_to is {self.charge_to:g}, but must be more than charge_below '
+                f'({self.charge_below:g})'
+            )
+        return self
+
+    @property
+    def is_commanded(self) -> bool:
+        """The team gives it orders."""
+        return self.control == 'command'
+
+    def config(self) -> VehicleConfig:
+        """What the coordinator needs to know of the vehicle."""
+        shared = self.model_dump(include=set(VehicleConfig.__dataclass_fields__))
+        return VehicleConfig(is_commanded=self.is_commanded, **shared)
+
+
+class Vda5050Entry(Strict):
+    """The section as a whole."""
+
+    broker: BrokerEntry
+    prefix: str = ''
+    """What topics begin with; left out, `uagv/v2`, or `vda5050/v3` for a vehicle of 3.0."""
+    vehicles: tuple[VehicleEntry, ...] = Field(min_length=1)
+
+    @field_validator('prefix')
+    @classmethod
+    def _begins_a_topic(cls, prefix: str) -> str:
+        return _part_of_topic(prefix.rstrip('/'))
+
+    def topic_of(self, vehicle: VehicleEntry) -> str:
+        """A vehicle's topics, without their last level."""
+        standard = 'vda5050/v3' if vehicle.version == '3.0' else 'uagv/v2'
+        prefix = vehicle.prefix or self.prefix or standard
+        return f'{prefix}/{vehicle.manufacturer}/{vehicle.serial_number}'
+
+    def mistakes_in_team(self, members: Container[str], skills: Container[str]) -> Iterator[str]:
+        """What contradicts the rest of the team file."""
+        names: set[str] = set()
+        topics: dict[str, str] = {}
+        for where, one in self._located():
+            if one.name in members or one.name in names:
+                yield (
+                    f'{where}.name is {one.name!r}, like that of a robot, a witness or another '
+                    'vehicle; choose another'
+                )
+            names.add(one.name)
+            if (first := topics.setdefault(self.topic_of(one), where)) != where:
+                yield (
+                    f'{where}.serial_number and its manufacturer are those of {first}; list each '
+                    'vehicle once'
+                )
+            for kind in one.actions or ():
+                if kind == 'go_to':
+                    yield f'{where}.actions names go_to, which needs no action; remove it'
+                elif kind not in skills:
+                    yield f'{where}.actions names {kind!r}, which is not in skills; add it there'
+
+    def mistakes_in_world(self, places: Container[str], levels: Collection[str]) -> Iterator[str]:
+        """What names something that the world lacks."""
+        for where, one in self._located():
+            for field, place in (('home', one.home), ('charger', one.charger)):
+                if place and place not in places:
+                    yield (
+                        f'{where}.{field} is {place!r}, which is no place of the world; name one '
+                        'of its places, or leave it out'
+                    )
+            if not levels and len(one.maps) > 1:
+                yield f'{where}.maps has several entries, but the world has one level; keep one'
+            for level in one.maps if levels else ():
+                if level not in levels:
+                    yield (
+                        f'{where}.maps names the level {level!r}, but those of the world are '
+                        f'{", ".join(levels)}; name one of them'
+                    )
+
+    def mistakes_in_squads(self, squads: int) -> Iterator[str]:
+        """Only the leader of a single squad commands vehicles."""
+        for where, one in self._located():
+            if one.is_commanded and squads > 1:
+                yield (
+                    f'{where}: only a team of one squad commands vehicles, but this one has '
+                    f'{squads}; give all robots the same squad, or write `control: watch`'
+                )
+
+    def _located(self) -> Iterator[tuple[str, VehicleEntry]]:
+        return ((f'vda5050.vehicles[{n}]', one) for n, one in enumerate(self.vehicles))
+
+
+def _part_of_topic(text: str) -> str:
+    if _NOT_IN_TOPICS.search(text) or len(text) > 200:
+        raise ValueError(
+            f'is {text[:70]!r}, but a part of an MQTT topic has at most 200 characters, and no +, '
+            '#, $ or control character'
+        )
+    return text
