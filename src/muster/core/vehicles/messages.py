@@ -109,7 +109,7 @@ class OrderNode(msgspec.Struct, frozen=True, array_like=True):
     """[m/s] at most on the edge; 0: no limit."""
 
 
-class VehicleOrder(msgspec.Struct, frozen=True, tag='order'):
+class VehicleOrder(msgspec.Struct, frozen=True, tag='order', tag_field='is'):
     """An order, or an update that begins with the last released node of the one before."""
 
     id: str
@@ -119,7 +119,7 @@ class VehicleOrder(msgspec.Struct, frozen=True, tag='order'):
     """At the last node. It blocks driving and all other actions."""
 
 
-class InstantAction(msgspec.Struct, frozen=True, tag='instant'):
+class InstantAction(msgspec.Struct, frozen=True, tag='instant', tag_field='is'):
     """An action that a vehicle does at once, whatever its order."""
 
     id: str
