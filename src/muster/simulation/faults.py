@@ -14,6 +14,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.types import GroupId, RobotId
+from muster.simulation.vehicles.faults import VehicleFault
 
 STOLEN = 0.2
 """Share of the runs in which robots have keys, and one loses them for a while."""
@@ -293,6 +294,7 @@ Fault: TypeAlias = (
     | WrongClock
     | LostMajority
     | LateConfirmation
+    | VehicleFault
 )
 BuildingFault: TypeAlias = SilentBuilding | LiftRecall
 """Faults of doors and lifts. They need a site that has those, so `draw_schedule` draws none."""

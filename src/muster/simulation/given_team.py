@@ -27,12 +27,15 @@ from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.timed import TimedBody
 from muster.simulation.clock import draw_clock
-from muster.simulation.faults import Fault
+from muster.simulation.faults import BuildingFault, Fault
 from muster.simulation.no_body import NoBody
+from muster.simulation.referees.crowd import Crowd
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.run import TeamRun
 from muster.simulation.sites import world_of
+from muster.simulation.vehicles.faults import VehicleFault
+from muster.simulation.vehicles.fleet import Fleet, VehicleSetup
 
 
 @dataclass(frozen=True)
@@ -61,6 +64,8 @@ class GivenTeam:
     pose_lag_s: float = 0.0
     legs: Mapping[RobotId, Legs] = field(default_factory=dict)
     """What moves bodies in a world, in place of `KinematicLegs`."""
+    vehicles: Mapping[RobotId, VehicleSetup] = field(default_factory=dict)
+    """Vehicles of the configuration that do not start at home, full and as it describes them."""
 
 
 class GivenTeamRun(TeamRun):
@@ -73,6 +78,8 @@ class GivenTeamRun(TeamRun):
         self, team: GivenTeam, seed: int, seconds: float, faults: Sequence[Fault] = ()
     ) -> None:
         self._team = team
+        self.fleet: Fleet | None = None
+        """Of a team with vehicles."""
         self.on_ended: Callable[[StartTask, SkillStep], None] = lambda start, last: None
         """Called with the last step of every attempt."""
         self.is_over: Callable[[], bool] = lambda: False
@@ -87,6 +94,7 @@ class GivenTeamRun(TeamRun):
             has_zones=bool(first.zones),
         )
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
+        self._mission_referee.vehicles = first.vehicles
         self.referee.on_began = self._mission_referee.began
 
     @property
@@ -108,6 +116,15 @@ class GivenTeamRun(TeamRun):
     def note(self, text: str) -> None:
         """Add a line to the trace."""
         self._tell(text)
+
+    def inflict(self, fault: Fault | BuildingFault) -> None:
+        super().inflict(fault)
+        if isinstance(fault, VehicleFault):
+            assert self.fleet is not None, 'the team has no vehicles'
+            self._later(fault, self.fleet.inflict(fault))
+
+    def _is_there(self, name: RobotId) -> bool:
+        return name not in self.robots or super()._is_there(name)
 
     def _play(self) -> None:
         while self.agenda.now < self.seconds and not self.is_over():
@@ -157,6 +174,11 @@ class GivenTeamRun(TeamRun):
             # would count as missed deadlines.
             clock = replace(draw_clock(rng, config.membership.clock_drift), skew_s=0.0)
             self._add(config, clock, body)
+        if first.vehicles:
+            crowd = self.traffic.crowd or Crowd(self.agenda, first.aisles)
+            site = self.agenda, self.terrain, crowd
+            self.fleet = Fleet(first, team.vehicles, *site, self._stream, self.bites)
+            self.shared.broker = self.fleet.broker
 
 
 def _thriftier(stated: MotionProfile, truth: MotionProfile) -> MotionProfile:

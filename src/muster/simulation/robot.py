@@ -31,9 +31,11 @@ from muster.core.coordinator.base.effects import (
     StartTask,
     StopTask,
     SwitchSite,
+    TellVehicle,
     Warn,
 )
 from muster.core.coordinator.base.events import (
+    BrokerLinked,
     EnvelopeReceived,
     Event,
     ModelsSensed,
@@ -41,6 +43,8 @@ from muster.core.coordinator.base.events import (
     RequestReceived,
     SearchEnded,
     StorageFailed,
+    VehicleHeard,
+    VehicleStopAsked,
 )
 from muster.core.coordinator.base.replica import Replica, belongs
 from muster.core.coordinator.base.sites import SitePrepared
@@ -59,6 +63,7 @@ from muster.simulation.clock import Clock
 from muster.simulation.disk import Disk
 from muster.simulation.network import Network
 from muster.simulation.referees.referee import Referee
+from muster.simulation.vehicles.broker import Broker, Client
 
 SEARCH_STEPS = 20
 """Of the search for a better plan: enough to find trades in so small a team."""
@@ -80,6 +85,8 @@ class Surroundings:
     sent_bytes: int = 0
     edited_files: int = 0
     """Edits of robots' files that are not undone yet: tasks may wait for that."""
+    broker: Broker | None = None
+    """Of a team with vehicles."""
 
     def replicas(self, group: GroupId) -> list[Replica]:
         """The copies of one group's ledger, on all robots that are up."""
@@ -185,6 +192,14 @@ class SimulatedRobot:
         life = self._lives
         link = ProcessLink(lambda: self.now().steady, self._lease_remaining_s)
         self.body.process_started(partial(self._from_body, life), link)
+        if self.shared.broker is not None:
+            self.shared.broker.attach(
+                Client(
+                    self.name,
+                    lambda is_up: self._step(BrokerLinked(is_up)),
+                    lambda vehicle, news: self._step(VehicleHeard(vehicle, news)),
+                )
+            )
         self._tick(life)
 
     def crash(self) -> None:
@@ -200,6 +215,8 @@ class SimulatedRobot:
         for disk in self.disks.values():
             disk.crash()
         self.body.process_died()
+        if self.shared.broker is not None:
+            self.shared.broker.detach(self.name)
         self.shared.referee.crashed(self.name)
 
     def stall(self) -> None:
@@ -247,6 +264,10 @@ class SimulatedRobot:
 
     def request(self, request: Request) -> None:
         self._step(RequestReceived(request))
+
+    def stop_vehicle(self, vehicle: RobotId, is_stopped: bool) -> None:
+        """An operator's emergency stop of a vehicle arrives, or its release."""
+        self._step(VehicleStopAsked(vehicle, is_stopped))
 
     def prepared(self, site: SitePrepared) -> None:
         """The process has read a world file."""
@@ -354,6 +375,8 @@ class SimulatedRobot:
                     self.body.clear(effect)
                 case GrantFloor():
                     self.body.grant_floor(effect)
+                case TellVehicle() if self.shared.broker is not None:
+                    self.shared.broker.command(self.name, effect.vehicle, effect.command)
                 case Reroute():
                     self.body.reroute(effect)
                 case SwitchSite():

@@ -117,7 +117,7 @@ def watch_rules(run: GivenTeamRun, world: World, team: Team) -> RuleReferee:
     """Have the bodies of a run checked against the rules of its world."""
 
     def poses() -> dict[RobotId, Pose2D]:
-        return {name: body.pose for name, body in run.terrain.bodies.items()}
+        return {name: body.pose for name, body in run.terrain.bodies.items() if name in run.robots}
 
     return RuleReferee(run.agenda, world, team, poses, lambda: NODE_TIME_S + run.agenda.now)
 

@@ -89,27 +89,31 @@ class Crowd:
         self._is_there = is_there
         self._agenda = agenda
         self._poses: dict[RobotId, Pose2D] = {}
+        self._wider_m: dict[RobotId, float] = {}
+        """By how much the radius of a vehicle exceeds that of a robot."""
         self._touching: set[frozenset[RobotId]] = set()
         self._inside: set[RobotId] = set()
         self._working: set[RobotId] = set()
         self._walks: dict[RobotId, _Walk] = {}
         """Of the bodies that want to walk."""
 
-    def appears(self, robot: RobotId, at: Pose2D) -> None:
+    def appears(self, robot: RobotId, at: Pose2D, radius_m: float | None = None) -> None:
         """A body is put on the floor. It may overlap others until they have parted."""
+        if radius_m is not None:
+            self._wider_m[robot] = radius_m - TOUCH_M / 2
         self._place(robot, at)
-        for other, pose in self._poses.items():
-            if other != robot and separation(at, pose) < TOUCH_M:
+        for other in self._poses:
+            if other != robot and self._between(robot, other) < TOUCH_M:
                 self._touching.add(frozenset((robot, other)))
 
     def moved(self, robot: RobotId, at: Pose2D) -> None:
         """A body has walked, or was carried, to a pose."""
         self._place(robot, at)
-        reach_m = math.inf if self._touching else max(APART_M, self.least_gap_m)
+        reach_m = math.inf if self._touching or self._wider_m else max(APART_M, self.least_gap_m)
         for other, pose in self._poses.items():
             if abs(pose.x - at.x) > reach_m:
                 continue
-            metres = separation(at, pose)
+            metres = self._between(robot, other)
             if other != robot and metres < self.least_gap_m and self._is_there(other):
                 self.least_gap_m = metres
             if other == robot or (metres > APART_M and not self._touching):
@@ -156,6 +160,11 @@ class Crowd:
             if a.robot != b.robot and conflict(a.names, b.names):
                 text = f'{a.robot} and {b.robot} may walk into each other'
                 raise InvariantViolationError('I9', self._agenda.now, text)
+
+    def _between(self, one: RobotId, other: RobotId) -> float:
+        """[m] between the centres of two robots that would leave the same gap as these bodies."""
+        wider_m = self._wider_m.get(one, 0.0) + self._wider_m.get(other, 0.0)
+        return separation(self._poses[one], self._poses[other]) - wider_m
 
     def _is_behind_work(self, at: Pose2D, path: Sequence[Pose2D]) -> bool:
         line = [complex(one.x, one.y) for one in (at, *path) if one.level in ('', at.level)]

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Container, Sequence
 from itertools import pairwise
 
 from muster.core.coordinator.base.effects import StartTask
@@ -28,6 +28,8 @@ class JobReferee:
     """
 
     def __init__(self, agenda: Agenda, newest: Callable[[], Ledger], bites: Counter[str]) -> None:
+        self.vehicles: Container[RobotId] = ()
+        """Their steps are judged by the referee of vehicles."""
         self._agenda = agenda
         self._newest = newest
         self._bites = bites
@@ -61,7 +63,12 @@ class JobReferee:
         for task in self._newest().tasks.values():
             steps, last = task.spec.steps, self._begun.get(task.id, (0, -1))[1]
             is_by_robot = task.robot in task.ended  # a person may mark it done at any step
-            if steps and task.state is TaskState.DONE and is_by_robot:
+            if (
+                steps
+                and task.state is TaskState.DONE
+                and is_by_robot
+                and task.robot not in self.vehicles
+            ):
                 self._bites['missions done'] += 1
                 if _next_on_body(steps, last + 1) < len(steps):
                     self._fail('I11', f'{task.id} is done after step {last} of {len(steps)}')

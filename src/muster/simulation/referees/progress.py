@@ -46,6 +46,8 @@ class ProgressReferee:
         self.worst_s = 0.0
         """Longest that anything stood still while it should have moved."""
         self._shared = shared
+        self._vehicles = config.vehicles
+        """They have no lease, so their tasks stay with them however long they are silent."""
         self._period_s = CHECK_S * config.poll_scale
         self._able: tuple[frozenset[RobotId], frozenset[RobotId]] | None = None
         self._stuck_since: dict[Hashable, float] = {}
@@ -152,7 +154,8 @@ class ProgressReferee:
         if any(one.task_id == task.id and one.robot in group for one in ledger.duty.inbox):
             return False  # it waits for a person, also on a robot that has fallen
         if task.is_held:
-            return any(robot not in fit for robot in task.crew if task.is_at_work(robot))
+            crew = (robot for robot in task.crew if robot not in self._vehicles)
+            return any(robot not in fit for robot in crew if task.is_at_work(robot))
         if task.is_interrupted:
             return False
         if any(mate.state is not TaskState.PENDING or mate.spec.deadline_s for mate in mates):

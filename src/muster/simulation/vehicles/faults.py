@@ -1,0 +1,52 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Faults of the broker and of vehicles."""
+
+from __future__ import annotations
+
+from typing import TypeAlias
+
+import msgspec
+
+from muster.core.types import RobotId
+
+
+class BrokerOutage(msgspec.Struct, frozen=True, tag='broker_outage'):
+    """The broker dies, and starts again without its retained messages."""
+
+    at: float
+    lasts_s: float
+
+
+class BrokerCut(msgspec.Struct, frozen=True, tag='broker_cut'):
+    """These members or vehicles cannot reach the broker."""
+
+    at: float
+    lasts_s: float
+    clients: tuple[RobotId, ...]
+
+
+class BrokerWeather(msgspec.Struct, frozen=True, tag='broker_weather'):
+    """Messages to and from the broker are lost and delayed."""
+
+    at: float
+    lasts_s: float
+    loss: float
+    """[0..1]"""
+    delay_s: float = 0.0
+    """Mean of the extra latency."""
+
+
+class VehicleTrouble(msgspec.Struct, frozen=True, tag='vehicle_trouble'):
+    """A vehicle stops for a reason of its own."""
+
+    at: float
+    lasts_s: float
+    vehicle: RobotId
+    kind: str
+    """One of `TROUBLES`."""
+
+
+FATAL_ERROR, OWN_ESTOP, MANUAL_MODE, RESTART = TROUBLES = ('error', 'estop', 'manual', 'restart')
+VehicleFault: TypeAlias = BrokerOutage | BrokerCut | BrokerWeather | VehicleTrouble

@@ -1,0 +1,215 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The vehicles of one run, on its floor and behind its broker."""
+
+from __future__ import annotations
+
+import random
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.floor.geometry import to_line
+from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
+from muster.core.vehicles.config import VehicleConfig
+from muster.core.vehicles.messages import VehicleCommand, VehicleError, VehicleNews
+from muster.simulation.agenda import Agenda
+from muster.simulation.bodies.terrain import Terrain
+from muster.simulation.referees.crowd import Crowd
+from muster.simulation.vehicles import faults
+from muster.simulation.vehicles.broker import Broker, Client
+from muster.simulation.vehicles.other_control import OtherControl
+from muster.simulation.vehicles.vehicle import ModelledVehicle, VehicleTraits
+
+TICK_S = 0.1
+CLEAR_M = 3.0
+"""[m] from all other bodies at which another fleet control releases a route."""
+FREE_M = 1.5
+"""[m] from all other bodies at which a vehicle without a home starts."""
+BREAKDOWN = VehicleError('driveFault', 'A drive has failed.', is_fatal=True)
+
+
+@dataclass(frozen=True)
+class VehicleSetup:
+    """How a vehicle begins a run. What is None follows from the team file."""
+
+    start: Pose2D | None = None
+    traits: VehicleTraits | None = None
+    battery: float = 1.0
+
+
+class _Occupant:
+    """A vehicle as the sensors of robots see it."""
+
+    has_fallen = False
+
+    def __init__(self, pose: Pose2D) -> None:
+        self.pose = pose
+
+    def carried_to(self, pose: Pose2D) -> None:
+        """Vehicles use no lift."""
+
+
+class Fleet:
+    """Moves the vehicles, and shows their true poses to the checkers of traffic.
+
+    Parameters
+    ----------
+    stream : gives the random numbers for a purpose.
+    """
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        setups: Mapping[RobotId, VehicleSetup],
+        agenda: Agenda,
+        terrain: Terrain,
+        crowd: Crowd,
+        stream: Callable[[str], random.Random],
+        bites: Counter[str],
+    ) -> None:
+        self.broker = Broker(agenda, stream('broker'), bites)
+        self.vehicles: dict[RobotId, ModelledVehicle] = {}
+        self.on_command: Callable[[RobotId, VehicleCommand], None] = lambda *_: None
+        """Called before a vehicle takes a command of the team."""
+        self._agenda = agenda
+        self._terrain = terrain
+        self._crowd = crowd
+        self._bites = bites
+        self._controls: dict[RobotId, OtherControl] = {}
+        self._troubles: Counter[tuple[RobotId, str]] = Counter()
+        lanes = _driving_lanes(config)
+        for name, entry in config.vehicles.items():
+            setup = setups.get(name, VehicleSetup())
+            start = setup.start or self._start_of(entry, config, lanes)
+            traits = setup.traits or _traits_of(entry)
+            self.vehicles[name] = ModelledVehicle(start, traits, setup.battery)
+            terrain.bodies[name] = _Occupant(start)
+            crowd.appears(name, start, traits.radius_m)
+            self._switch_on(name)
+            if not entry.is_commanded:
+                rng, is_clear = stream(f'control {name}'), partial(self._is_clear, name)
+                self._controls[name] = OtherControl(config.roadmap, lanes, rng, is_clear)
+        agenda.after(TICK_S, self._tick)
+
+    def inflict(self, fault: faults.VehicleFault) -> Callable[[], None]:
+        """Have a fault begin, and return what ends it."""
+        broker = self.broker
+        match fault:
+            case faults.BrokerOutage():
+                broker.stop()
+                return broker.start
+            case faults.BrokerWeather(loss=loss, delay_s=delay_s):
+                broker.weather.append((loss, delay_s))
+                return partial(broker.weather.remove, (loss, delay_s))
+            case faults.BrokerCut(clients=clients):
+                _for_each(broker.cut, clients)
+                return partial(_for_each, broker.mend, clients)
+            case faults.VehicleTrouble(vehicle=name, kind=kind):
+                self._bites[f'vehicle troubles: {kind}'] += 1
+                self._count_trouble(name, kind, 1)
+                return partial(self._count_trouble, name, kind, -1)
+
+    def _count_trouble(self, name: RobotId, kind: str, change: int) -> None:
+        was_on = self._troubles[name, kind] > 0
+        self._troubles[name, kind] += change
+        is_on, vehicle = self._troubles[name, kind] > 0, self.vehicles[name]
+        if kind == faults.FATAL_ERROR:
+            vehicle.fault = BREAKDOWN if is_on else None
+        elif kind == faults.OWN_ESTOP:
+            vehicle.is_estopped = is_on
+        elif kind == faults.MANUAL_MODE:
+            vehicle.set_automatic(not is_on)
+        elif is_on and not was_on:
+            vehicle.restart()
+            self.broker.detach(name)
+        elif not is_on:
+            self._switch_on(name)
+
+    def _switch_on(self, name: RobotId) -> None:
+        def linked(is_up: bool) -> None:
+            if is_up:
+                self._publish(name, self.vehicles[name].connect())
+
+        def take(command: VehicleCommand) -> None:
+            self.on_command(name, command)
+            self._publish(name, self.vehicles[name].take(command))
+
+        self.broker.attach(Client(name, linked, on_command=take))
+
+    def _publish(self, name: RobotId, news: Iterable[VehicleNews]) -> None:
+        for one in news:
+            self.broker.report(name, one)
+
+    def _tick(self) -> None:
+        now = self._agenda.now
+        self._agenda.after(TICK_S, self._tick)
+        for name, vehicle in self.vehicles.items():
+            self._publish(name, vehicle.advance(now))
+            body, control = self._terrain.bodies[name], self._controls.get(name)
+            if body.pose != vehicle.pose:
+                body.pose = vehicle.pose
+                self._crowd.moved(name, vehicle.pose)
+            if control is not None and (order := control.order_for(vehicle, now)) is not None:
+                self._bites['trips of watched vehicles'] += 1
+                self._publish(name, vehicle.take(order))
+            is_free = self.broker.is_calm and not vehicle.is_held
+            path = vehicle.route if is_free else ()
+            self._crowd.strives(name, vehicle.pose, path, vehicle.running is not None)
+
+    def _is_clear(self, name: RobotId, route: Sequence[Pose2D]) -> bool:
+        """The team can keep off a route only if it hears of it, and is not on it already."""
+        line = [complex(at.x, at.y) for at in route]
+        others = (
+            at
+            for other, body in self._terrain.bodies.items()
+            if other != name
+            for at in (body.pose, *(self.vehicles[other].base if other in self.vehicles else ()))
+            if at.level == route[0].level
+        )
+        is_heard = self.broker.is_calm and self.broker.is_linked(name)
+        return is_heard and all(to_line(complex(at.x, at.y), line) > CLEAR_M for at in others)
+
+    def _start_of(
+        self, entry: VehicleConfig, config: CoordinatorConfig, lanes: Sequence[tuple[str, str]]
+    ) -> Pose2D:
+        places = config.roadmap.places
+        if entry.home:
+            return places[entry.home]
+        homes = (places[one.home] for one in config.vehicles.values() if one.home)
+        taken = [*homes, *(body.pose for body in self._terrain.bodies.values())]
+        exits = Counter(name for ends in lanes for name in ends)
+        for name in sorted(exits, key=exits.__getitem__):
+            if all(separation(places[name], at) > FREE_M for at in taken):
+                return places[name]
+        raise ConfigurationError(f'no place is free for {entry.name} to start at; give it a home')
+
+
+def _for_each(act: Callable[[RobotId], None], names: Iterable[RobotId]) -> None:
+    for name in names:
+        act(name)
+
+
+def _driving_lanes(config: CoordinatorConfig) -> list[tuple[str, str]]:
+    places = config.roadmap.places
+    return [
+        (a, b)
+        for a, b in sorted(config.roadmap.lanes)
+        if places[a].level == places[b].level
+        and not {(a, b), (b, a)} & config.walking_only
+        and not (config.zones.at(places[a]) or config.zones.at(places[b]))
+    ]
+
+
+def _traits_of(entry: VehicleConfig) -> VehicleTraits:
+    usual = VehicleTraits()
+    return replace(
+        usual,
+        speed=entry.speed or usual.speed,
+        radius_m=entry.radius_m or usual.radius_m,
+        payload_kg=entry.quantities.get('payload_kg', usual.payload_kg),
+        actions=tuple(dict.fromkeys((*usual.actions, *(entry.actions or {}).values()))),
+    )
