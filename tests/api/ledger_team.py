@@ -68,6 +68,7 @@ class LedgerTeam:
         self.lost_before = 0
         self.stops = []
         self.driven = []
+        self.vehicles = ()
         self._history = HistoryRecorder()
         self._events, self._actions, self._schedules = [], [], {}
         self._entry = 0
@@ -167,6 +168,7 @@ class LedgerTeam:
             paused=duty.paused,
             help=duty.inbox,
             closed_lanes=tuple(Closure(*lane) for lane in closed),
+            vehicles=self.vehicles,
         )
 
     async def expected_ends(self):

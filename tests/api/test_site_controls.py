@@ -15,7 +15,8 @@ from muster.client.transport import Closure
 from muster.core.ledger.commands import CancelTask, FireSchedule, FoundGroup, SetSchedule
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import RobotProfile, Schedule, TaskSpec
+from muster.core.types import Pose2D, RobotProfile, Schedule, TaskSpec
+from muster.core.vehicles.messages import VehicleView
 from muster.runtime.access.operators import Right
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
@@ -41,6 +42,15 @@ def test_places_skills_the_map_and_closures_are_those_of_the_team(client, call):
     client.close_lane('b', 'a')
     assert client.closures() == [Closure('a', 'b')]
     assert call('GET', '/closures').json() == {'closures': [{'a': 'a', 'b': 'b'}]}
+
+
+def test_vehicles_are_listed_with_their_base(server, client, call):
+    assert client.vehicles() == []
+    cart = VehicleView(name='cart', is_commanded=True, pose=Pose2D(1, 2), base=(Pose2D(3, 2),))
+    server.team.vehicles = (cart, VehicleView(name='tug', is_commanded=False))
+    assert client.vehicles() == list(server.team.vehicles)
+    first, second = call('GET', '/vehicles').json()['vehicles']
+    assert (first['name'], first['base'][0]['x'], second['pose']) == ('cart', 3, None)
 
 
 def test_health_needs_no_token_and_fails_without_a_leader(server):

@@ -355,6 +355,12 @@ async def get_team(call: Call) -> Status:
     return await call.team.status()
 
 
+@_route('GET', '/vehicles', wire.Vehicles)
+async def list_vehicles(call: Call) -> wire.Vehicles:
+    """List the wheeled vehicles that the team commands or watches."""
+    return wire.Vehicles((await call.team.status()).vehicles)
+
+
 @_route('GET', '/time', wire.Time)
 async def get_time(call: Call) -> wire.Time:
     """Read the team's time."""

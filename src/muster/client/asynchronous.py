@@ -54,6 +54,7 @@ from muster.core.ledger.task import Task
 from muster.core.model_versions import RolloutAction
 from muster.core.rollout.status import Models
 from muster.core.types import Pause, Request, Response, RobotId, Stop, TaskId, TaskState
+from muster.core.vehicles.messages import VehicleView
 from muster.runtime.site_listing import PlaceRecord, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 
@@ -512,6 +513,10 @@ class AsyncClient:
     async def alerts(self) -> list[Alert]:
         """The active alerts, and who has acknowledged each."""
         return list((await self.status()).alerts)
+
+    async def vehicles(self) -> list[VehicleView]:
+        """The wheeled vehicles that the team commands or watches."""
+        return list((await self.status()).vehicles)
 
     async def help_requests(self) -> list[types.HelpRequest]:
         """The open requests for help, oldest first."""

@@ -26,6 +26,7 @@ from muster.core.types import (
     TaskId,
     TaskResult,
 )
+from muster.core.vehicles.messages import VehicleView
 from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
 from muster.runtime.storage.archive import TaskFilter
 
@@ -67,6 +68,7 @@ class Status(msgspec.Struct, frozen=True, kw_only=True):
     closed_lanes: tuple[Closure, ...] = ()
     help: tuple[HelpRequest, ...] = ()
     """The open requests for help, oldest first."""
+    vehicles: tuple[VehicleView, ...] = ()
 
 
 class DriveCommand(msgspec.Struct, frozen=True):

@@ -35,6 +35,7 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
+from muster.core.vehicles.messages import VehicleView
 from muster.runtime.site_listing import PlaceRecord, SkillRecord
 
 PREFIX = '/api/v1'
@@ -154,6 +155,12 @@ class SiteVersions(msgspec.Struct, frozen=True):
     """The versions of the site that the team keeps, oldest first. The last is in use."""
 
     versions: tuple[SiteRecord, ...]
+
+
+class Vehicles(msgspec.Struct, frozen=True):
+    """The wheeled vehicles that the team commands or watches."""
+
+    vehicles: tuple[VehicleView, ...]
 
 
 class Closures(msgspec.Struct, frozen=True):

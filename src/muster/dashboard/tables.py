@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 
 from rich import box
 from rich.table import Table
@@ -16,6 +16,7 @@ from muster.core.coordinator.base.views import RobotSummary, RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.missions import step_in_words
 from muster.core.types import RobotId, Severity, Stop, TaskSpec, TaskState
+from muster.core.vehicles.messages import VehicleView
 from muster.invariants.record import Record
 
 STATE_STYLES = {
@@ -100,6 +101,32 @@ def robots_table(
     for name in sorted({*summaries, *robots}):
         table.add_row(*_robot_row(name, team, summaries.get(name), robots.get(name), specs))
     return table
+
+
+def vehicles_tables(vehicles: Sequence[VehicleView]) -> list[Table]:
+    """The table of a team's vehicles, or nothing if it has none."""
+    headings = ('vehicle', 'control', 'speaker', 'battery', 'fit', 'task', 'doing', 'errors')
+    table = Table(*headings, box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
+    for one in vehicles:
+        trouble = vehicle_trouble(one)
+        table.add_row(
+            Text(one.name),
+            Text('commanded' if one.is_commanded else 'watched'),
+            Text(one.speaker),
+            Text('' if one.battery is None else f'{one.battery:.0%}', justify='right'),
+            Text(trouble or 'yes', style='bold red' if trouble else ''),
+            Text(one.task_id),
+            Text(one.activity),
+            Text('; '.join(one.errors)),
+        )
+    return [table] if vehicles else []
+
+
+def vehicle_trouble(view: VehicleView) -> str:
+    """Why a vehicle needs attention; empty if it does not."""
+    if not view.is_heard:
+        return 'not heard' if view.speaker else 'no member reaches the broker'
+    return view.unfit_reason if view.is_commanded else ''
 
 
 def tasks_table(

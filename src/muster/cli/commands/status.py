@@ -42,13 +42,13 @@ def status(is_about_talk: bool, as_json: bool) -> None:
     """Show the state of the team.
 
     The output has the leader and term, the active alerts, and each robot's battery, fitness,
-    current task and role in consensus.
+    current task and role in consensus. Vehicles have a table of their own.
     """
     from muster.cli.terminal.listing import team_fields
     from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.alert_lines import alert_lines
     from muster.dashboard.consensus_table import consensus_table
-    from muster.dashboard.tables import robots_table, team_line
+    from muster.dashboard.tables import robots_table, team_line, vehicles_tables
     from muster.dashboard.talk_table import talk_tables
 
     with TeamLink(team_environment()) as link:
@@ -74,13 +74,14 @@ def status(is_about_talk: bool, as_json: bool) -> None:
         else:
             print_rich(*talk_tables(rates))
     elif as_json:
-        print_json(team_fields(team, robots, observer.alerts.values()))
+        print_json(team_fields(team, robots, observer.alerts.values(), controls.vehicles))
     else:
         print_rich(
             team_line(team),
             *_control_lines(controls),
             *alert_lines(observer.alerts.values()),
             robots_table(team, robots, observer.tasks),
+            *vehicles_tables(controls.vehicles),
             consensus_table(robots[name] for name in sorted(robots)),
         )
 

@@ -14,6 +14,7 @@ from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId
+from muster.core.vehicles.messages import VehicleView
 from muster.invariants.record import Record
 
 UNTOLD = ('rank', 'group', 'ready', 'ended', 'failed_by', 'avoid', 'failed_on', 'account')
@@ -41,7 +42,10 @@ def explanation_fields(
 
 
 def team_fields(
-    team: TeamView, robots: dict[str, RobotView], alerts: Iterable[Record]
+    team: TeamView,
+    robots: dict[str, RobotView],
+    alerts: Iterable[Record],
+    vehicles: Iterable[VehicleView] = (),
 ) -> dict[str, Any]:
     """The team as its leader sees it, each robot completed by its own word; what was not measured
     is null."""
@@ -49,6 +53,7 @@ def team_fields(
     fields['alerts'] = [
         {'robot': one.robot, 'at': one.at, **one.data, 'text': one.detail} for one in alerts
     ]
+    fields['vehicles'] = [all_fields(one) for one in vehicles]
     for robot in fields['robots']:
         own = robots.get(robot['robot'])
         robot['own'] = _robot_fields(own) if own is not None else None

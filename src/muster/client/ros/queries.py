@@ -66,6 +66,7 @@ def status(link: TeamLink) -> Job[Status]:
         paused=told.paused,
         help=told.help,
         closed_lanes=tuple(Closure(*lane) for lane in told.closed_lanes),
+        vehicles=told.vehicles,
     )
 
 

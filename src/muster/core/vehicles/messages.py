@@ -141,6 +141,8 @@ class VehicleView(msgspec.Struct, frozen=True, kw_only=True):
     is_heard: bool = False
     unfit_reason: str = ''
     """Why it takes no work."""
+    is_stopped: bool = False
+    """By an operator's emergency stop."""
     pose: Pose2D | None = None
     """Where it was last heard."""
     radius_m: float = 0.0

@@ -10,6 +10,7 @@
     closed     lanes on which nobody can walk
     blocked    lanes on which a robot or an obstacle leaves no room
     robots     by name
+    vehicles   by name
     members    each robot's share in each consensus group, by `group/robot`
     tasks      by id, in the order of submission
     ends       [s] when tasks should end, by id; only those for which their robots can say
@@ -70,6 +71,7 @@ from muster.dashboard.web.rows import (
     schedule_row,
     task_row,
     team_row,
+    vehicle_row,
 )
 from muster.dashboard.web.tail import Tail
 from muster.dashboard.web.traffic import LiveTraffic
@@ -281,6 +283,7 @@ class TeamDocument:
             'closed': self._closed,
             'blocked': self._blocked,
             'robots': robots,
+            'vehicles': {one.name: vehicle_row(one) for one in self._controls.vehicles},
             'members': {
                 key: row
                 for name, view in heard.robots.items()

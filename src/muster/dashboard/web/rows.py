@@ -23,8 +23,9 @@ from muster.core.coordinator.base.views import (
 from muster.core.ledger.missions import awaits_confirmation, steps_done
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, ScheduleStatus, Severity, Stop
+from muster.core.vehicles.messages import VehicleView
 from muster.dashboard.condition import condition
-from muster.dashboard.tables import TOLD_BY_LEADER, said_of, why
+from muster.dashboard.tables import TOLD_BY_LEADER, said_of, vehicle_trouble, why
 from muster.dashboard.web.merge_patch import Document
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 from muster.ros.base.diagnostics import judge
@@ -88,10 +89,7 @@ def robot_row(
     elif view is not None:
         row |= {
             'squad': view.squad,
-            'x': round(view.pose.x, 2),
-            'y': round(view.pose.y, 2),
-            'yaw': round(view.pose.yaw, 2),
-            **({'level': view.pose.level} if view.pose.level else {}),
+            **_position(view.pose),
             **_charge(view.battery),
             'task': view.task_id,
             'activity': view.activity,
@@ -104,6 +102,32 @@ def robot_row(
             **unheard,
         }
     return row
+
+
+def vehicle_row(view: VehicleView) -> Document:
+    """One vehicle, with the fields of a robot's row where it has them."""
+    reason = vehicle_trouble(view)
+    return {
+        'mode': 'lost' if not view.is_heard else 'unfit' if reason else 'well',
+        'reason': reason,
+        'squad': '',
+        **(_position(view.pose) if view.pose is not None else {}),
+        **(_charge(view.battery) if view.battery is not None else {}),
+        'task': view.task_id,
+        'activity': view.activity,
+        'is_stopped': view.is_stopped,
+        'is_watched': not view.is_commanded,
+        'radius': view.radius_m,
+        'base': [point_of(node) for node in view.base],
+        'horizon': [point_of(node) for node in view.horizon],
+        'speaker': view.speaker,
+        'errors': list(view.errors),
+    }
+
+
+def _position(pose: Pose2D) -> Document:
+    level = {'level': pose.level} if pose.level else {}
+    return {'x': round(pose.x, 2), 'y': round(pose.y, 2), 'yaw': round(pose.yaw, 2), **level}
 
 
 def member_row(robot: str, group: GroupView) -> Document:

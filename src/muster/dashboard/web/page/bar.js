@@ -47,10 +47,10 @@ export function bar(team, open) {
       say(byId('team-name'), name);
       say(byId('team-leader'), leader ? `${leader} leads` : '');
     }
-    if (!patch || patch.robots) {
-      const robots = Object.values(now.robots);
+    if (!patch || patch.robots || patch.vehicles) {
+      const robots = Object.values({ ...now.robots, ...now.vehicles });
       const lost = robots.some((robot) => robot.mode === 'lost' || robot.mode === 'unfit');
-      set('robots', robots.length);
+      set('robots', Object.keys(now.robots).length);
       set('trouble', robots.filter(needsSomebody).length, lost ? 'bad' : 'warn');
     }
     if (!patch || patch.tasks) {
@@ -72,7 +72,7 @@ export function bar(team, open) {
       set('help', asking.size, 'bad');
       figures.help.node.hidden = !asking.size;
     }
-    const trouble = Object.entries(now.robots).filter(([name, one]) => asking.has(name) || needsSomebody(one)).length;
+    const trouble = Object.entries({ ...now.robots, ...now.vehicles }).filter(([name, one]) => asking.has(name) || needsSomebody(one)).length;
     const title = `${trouble ? `(${trouble}) ` : ''}${now.team.name ?? 'muster'}`;
     if (document.title !== title) document.title = title;
   });

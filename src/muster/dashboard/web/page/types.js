@@ -167,6 +167,8 @@
  * @property {'NONE' | 'FINISHING' | 'HOLDING'} [pause]
  * @property {number} [silent_s]
  *
+ * @typedef {Robot & {is_watched: boolean, radius: number, base: Point[], horizon: Point[], speaker: string, errors: string[]}} Vehicle
+ *
  * @typedef {{cause: string, name: string, seconds: number, share: number}} Waited
  *
  * @typedef {object} Traffic see `muster.dashboard.traffic.summary`; empty until there is a team
@@ -228,6 +230,7 @@
  * @property {Record<string, [string, string]>} closed
  * @property {Record<string, [string, string]>} blocked
  * @property {Record<string, Robot>} robots
+ * @property {Record<string, Vehicle>} vehicles
  * @property {Record<string, Member>} members
  * @property {Record<string, Task>} tasks
  * @property {Record<string, number>} ends when tasks should end

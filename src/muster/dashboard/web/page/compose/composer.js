@@ -52,7 +52,8 @@ export function composer(team, start, steering, map, choose) {
   const priority = select([['50', 'Low'], ['100', 'Normal'], ['200', 'High']]);
   priority.value = '100';
   const deadline = element('input', { type: 'number', min: 1, placeholder: 'none' });
-  const robot = select([['', 'Any'], ...Object.keys(team.now.robots).map((name) => [name, name])]);
+  const commanded = Object.keys(team.now.vehicles).filter((name) => !team.now.vehicles[name].is_watched);
+  const robot = select([['', 'Any'], ...[...Object.keys(team.now.robots), ...commanded].map((name) => [name, name])]);
   const labels = checked(element('input', { placeholder: 'order=4711, ward=3' }), readLabels);
   const repeat = recurrence(Boolean(start.isRecurring));
   const places = Object.keys(team.now.floor.places ?? {}).map((name) => element('option', { value: name }));

@@ -10,6 +10,7 @@ import { placeDetails } from './place.js';
 import { robotDetails } from './robot.js';
 import { squadDetails } from './squad.js';
 import { taskDetails } from './task.js';
+import { vehicleDetails } from './vehicle.js';
 
 /** @typedef {import('../types.js').Choice} Choice */
 
@@ -37,7 +38,7 @@ export function details(team, steering, map, choose) {
 
   /** @type {Record<Choice['kind'], (id: string) => Detail>} */
   const KINDS = {
-    robot: (id) => robotDetails(team, id, steering),
+    robot: (id) => (Object.hasOwn(team.now.vehicles, id) ? vehicleDetails : robotDetails)(team, id, steering),
     task: (id) => taskDetails(team, id, steering),
     squad: (id) => squadDetails(team, id, steering),
     place: (id) => placeDetails(team, id, steering, choose),

@@ -9,6 +9,7 @@ import { duration, idle, MODES, percent, plain, short, work } from '../parts/wor
 import { chargeOf, levelOf } from '../panel/robots.js';
 import { confirm } from '../steer/confirm.js';
 import { facts } from './facts.js';
+import { halting } from './halting.js';
 import { locateForm } from './locate.js';
 
 /** @typedef {import('../live/team.js').Team} Team */
@@ -53,14 +54,11 @@ export function robotDetails(team, name, steering) {
   );
   breaking.addEventListener('change', breakIt);
   const leave = element('button.button.grave', { type: 'button', onclick: letGo }, 'Have it leave …');
-  const stop = element('button.button.grave', { type: 'button', onclick: () => steering.stop(true, [name]) }, 'Stop');
-  const goOn = element('button.button', { type: 'button', onclick: letGoOn }, 'Let it go on …');
+  const halts = halting(team, name, steering, 'robot');
   const home = element('button.button', { type: 'button', onclick: () => send(true) }, 'Send home');
   const back = element('button.button', { type: 'button', onclick: () => send(false) }, 'Call back');
-  const pause = element('button.button', { type: 'button', onclick: () => setPaused(true) }, 'Pause robot');
-  const resume = element('button.button', { type: 'button', onclick: () => setPaused(false) }, 'Resume robot …');
   const getUp = element('button.button', { type: 'button', onclick: haveItGetUp }, 'Have it get up …');
-  if (!steering.mayNot) choices.append(stop, goOn, pause, resume, getUp, home, back, leave, breaking);
+  if (!steering.mayNot) choices.append(...halts.buttons, getUp, home, back, leave, breaking);
   const locating = locateForm(team, name, steering);
 
   async function haveItGetUp() {
@@ -72,19 +70,6 @@ export function robotDetails(team, name, steering) {
   async function send(is_home) {
     const said = is_home ? `${name} ends what it is at, and goes home.` : `${name} works again.`;
     await steering.ask({ type: 'set_home', robot: name, is_home }, () => said);
-  }
-
-  /** @param {boolean} is_paused */
-  async function setPaused(is_paused) {
-    const text = 'It may move at once. See that nobody is near it.';
-    if (!is_paused && !(await confirm(`Resume ${name}?`, text, 'Resume'))) return;
-    const said = is_paused ? `${name} stands, and keeps its tasks.` : `${name} goes on.`;
-    await steering.ask({ type: 'pause_robot', robot: name, is_paused }, () => said);
-  }
-
-  async function letGoOn() {
-    const text = 'It may move at once. See that nobody is near it.';
-    if (await confirm(`Let ${name} go on?`, text, 'Let it go on')) await steering.stop(false, [name]);
   }
 
   async function letGo() {
@@ -130,10 +115,7 @@ export function robotDetails(team, name, steering) {
         lacks: (robot.lacks ?? []).map(plain).join(', '),
         has: (robot.capabilities ?? []).map(plain).join(', '),
       });
-      stop.hidden = Boolean(robot.is_stopped);
-      goOn.hidden = !robot.is_stopped;
-      pause.hidden = Boolean(team.now.controls.paused?.includes(name));
-      resume.hidden = !pause.hidden;
+      halts.update(robot);
       getUp.hidden = !robot.reason?.includes('fallen');
       home.hidden = Boolean(robot.is_sent_home);
       back.hidden = !robot.is_sent_home;

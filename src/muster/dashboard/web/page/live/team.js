@@ -18,6 +18,7 @@ function blank() {
     closed: {},
     blocked: {},
     robots: {},
+    vehicles: {},
     members: {},
     tasks: {},
     ends: {},

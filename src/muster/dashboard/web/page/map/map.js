@@ -19,6 +19,7 @@ import { Motion } from './motion.js';
 import { drawParcels } from './parcels.js';
 import { past } from './past.js';
 import { drawNames, drawRobot, drawWalked, drawWay } from './robots.js';
+import { drawOrder, drawVehicle } from './vehicles.js';
 import { Viewport } from './viewport.js';
 import { drawWaiting, placesOfWaiting, pointOf } from './waiting.js';
 
@@ -164,7 +165,8 @@ export class TeamMap {
   /** @param {Choice | null} choice */
   mark(choice) {
     this.#chosen = choice;
-    const robot = choice?.kind === 'robot' ? this.team.now.robots[choice.id] : undefined;
+    const { robots, vehicles } = this.team.now;
+    const robot = choice?.kind === 'robot' ? (robots[choice.id] ?? vehicles[choice.id]) : undefined;
     const [first] = choice?.kind === 'task' ? this.team.crewOf(choice.id) : [];
     const isAtIt = this.team.now.robots[first]?.task === choice?.id;
     const level = (isAtIt ? this.team.now.robots[first] : robot)?.level;
@@ -220,7 +222,7 @@ export class TeamMap {
       if (!this.#site.bounds && this.#view.isFitted) this.fit();
     }
     if (!patch || patch.robots || patch.tasks || patch.floor || patch.closed || patch.team) this.#soon();
-    if (patch?.parcels) this.#soon();
+    if (patch?.parcels || patch?.vehicles) this.#soon();
     if (patch?.traffic && this.#showsHeat) this.#soon();
   }
 
@@ -277,6 +279,18 @@ export class TeamMap {
       }));
   }
 
+  /** The slider's pictures of the past have none. */
+  #vehicles() {
+    return Object.entries(this.#past ? {} : this.team.now.vehicles)
+      .filter(([, vehicle]) => vehicle.x !== undefined && this.#levels.has(vehicle.level))
+      .map(([name, vehicle]) => ({
+        name,
+        vehicle,
+        pose: { x: vehicle.x ?? 0, y: vehicle.y ?? 0, yaw: vehicle.yaw ?? 0 },
+        isChosen: this.#isChosen(name),
+      }));
+  }
+
   /** A robot is chosen itself, or by its squad or task. @param {string} name */
   #isChosen(name) {
     if (this.#chosen?.kind === 'robot') return this.#chosen.id === name;
@@ -300,9 +314,11 @@ export class TeamMap {
     const ink = this.#blank(this.surface);
     if (this.#showsHeat) drawHeat(ink, view, this.traffic, levels);
     const robots = this.#robots(time);
+    const vehicles = this.#vehicles();
     if (this.#editor && !this.#place) {
       // Routes and parcels would hide the lanes; robots matter, because they may be in the way.
       ink.globalAlpha = 0.45;
+      for (const vehicle of vehicles) drawVehicle(ink, view, vehicle, colours);
       for (const robot of robots) drawRobot(ink, view, robot, colours);
       ink.globalAlpha = 1;
       this.#editor.draw(ink, colours);
@@ -325,13 +341,15 @@ export class TeamMap {
       for (const part of levels.stretches(later)) drawWay(ink, view, part, colour, 0.45);
       for (const part of levels.stretches([here, ...way])) drawWay(ink, view, part, colour, isChosen ? 1 : 0.55);
     }
+    for (const vehicle of vehicles) drawOrder(ink, view, vehicle, colours);
     this.#drawChosen(ink);
+    for (const vehicle of vehicles) drawVehicle(ink, view, vehicle, colours);
     for (const robot of robots) drawRobot(ink, view, robot, colours);
     const parcels = Object.entries(this.#past?.parcels ?? now.parcels).filter(([, one]) => levels.has(one.at[2]));
     drawParcels(ink, view, parcels, robots.map((one) => one.pose), colours);
     const waiting = this.#waiting.filter((one) => levels.has(one.at[2]));
     if (!this.#past) drawWaiting(ink, view, waiting, colours);
-    drawNames(ink, view, robots, colours);
+    drawNames(ink, view, [...robots, ...vehicles], colours);
     this.#drawMarks(ink);
     if (!this.#past && this.#motion.isUnderWay(time)) this.#soon();
   }
@@ -380,7 +398,8 @@ export class TeamMap {
 
   /** @param {number} left @param {number} top */
   #find(left, top) {
-    return hit(left, top, this.#view, this.#place ? [] : this.#robots(), this.#levels.floor);
+    const bodies = this.#place ? [] : [...this.#robots(), ...this.#vehicles()];
+    return hit(left, top, this.#view, bodies, this.#levels.floor);
   }
 
   /** @param {number} left @param {number} top */
@@ -406,11 +425,11 @@ export class TeamMap {
 
   /** Say what is under the pointer. @param {Choice | null} choice */
   #tell(choice, left = 0, top = 0) {
-    const { robots, tasks, closed, blocked } = this.team.now;
+    const { robots, vehicles, tasks, closed, blocked } = this.team.now;
     this.surface.classList.toggle('over', choice !== null && !this.#place);
     this.tip.hidden = !choice || (choice.kind === 'lane' && !(choice.id in { ...blocked, ...closed }));
     if (!choice || this.tip.hidden) return;
-    const robot = robots[choice.id];
+    const robot = robots[choice.id] ?? vehicles[choice.id];
     if (choice.kind === 'robot' && robot) say(this.tip, `${choice.id}: ${doing(robot, tasks)}`);
     else if (choice.kind === 'lane') say(this.tip, choice.id in closed ? 'closed' : 'blocked');
     else say(this.tip, choice.id);

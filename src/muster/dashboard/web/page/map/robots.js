@@ -80,7 +80,7 @@ function disc(ink, radius) {
  * @param {number} radius
  * @param {string} colour
  */
-function drawArrow(ink, yaw, radius, colour) {
+export function drawArrow(ink, yaw, radius, colour) {
   ink.save();
   ink.rotate(-yaw);
   ink.fillStyle = colour;
@@ -99,7 +99,7 @@ function drawArrow(ink, yaw, radius, colour) {
  * @param {string} colour
  * @param {number} radius
  */
-function drawMark(ink, sign, colour, radius) {
+export function drawMark(ink, sign, colour, radius) {
   ink.fillStyle = colour;
   ink.font = `700 ${radius * 1.5}px system-ui, sans-serif`;
   ink.textAlign = 'center';

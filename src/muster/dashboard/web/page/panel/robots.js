@@ -1,7 +1,7 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** How each robot is, and what it is at. Those that need somebody are one click away. */
+/** How each robot and vehicle is, and what it is at. Those that need somebody are one click away. */
 
 import { chart, plot } from '../parts/chart.js';
 import { dress, element, icon, say, show } from '../parts/elements.js';
@@ -30,6 +30,12 @@ export function levelOf(battery) {
 /** @param {Robot} robot */
 export function needsSomebody(robot) {
   return robot.mode !== 'well' || levelOf(robot.battery) === 'bad';
+}
+
+/** What precedes the text of a vehicle's row. @param {Robot | import('../types.js').Vehicle} robot */
+function sortOf(robot) {
+  if (!('is_watched' in robot)) return '';
+  return robot.is_watched ? 'watched vehicle: ' : 'vehicle: ';
 }
 
 /** @type {Record<string, (robot: Robot) => boolean>} */
@@ -71,13 +77,13 @@ export function robotsView(team, choose) {
       };
     },
     fill(parts, name) {
-      const robot = team.now.robots[name];
+      const robot = team.now.robots[name] ?? team.now.vehicles[name];
       if (!robot) return;
       show(parts.sign, robot.mode);
       say(parts.name, name);
-      dress(parts.name, `robot-name squad-${colourOf(robot.squad)}`);
+      dress(parts.name, 'is_watched' in robot ? '' : `robot-name squad-${colourOf(robot.squad)}`);
       const storey = (team.now.floor.levels ?? []).length > 1 && robot.level;
-      const text = `${storey ? `${storey}: ` : ''}${doing(robot, team.now.tasks)}`;
+      const text = `${sortOf(robot)}${storey ? `${storey}: ` : ''}${doing(robot, team.now.tasks)}`;
       say(parts.doing, text);
       parts.doing.title = robot.reason || text;
       const isWell = robot.mode === 'well' || robot.mode === 'limited';
@@ -97,10 +103,10 @@ export function robotsView(team, choose) {
     /** @type {Record<string, number>} */
     const counts = { trouble: 0, busy: 0, idle: 0 };
     const names = [];
-    for (const [name, robot] of Object.entries(team.now.robots)) {
+    for (const [name, robot] of Object.entries({ ...team.now.robots, ...team.now.vehicles })) {
       for (const kind of Object.keys(counts)) if (KINDS[kind](robot)) counts[kind]++;
       if (!belongs(robot)) continue;
-      if (words.length && !fits(words, `${name} ${robot.squad} ${robot.level ?? ''} ${doing(robot, team.now.tasks)}`)) continue;
+      if (words.length && !fits(words, `${name} ${robot.squad} ${sortOf(robot)} ${robot.level ?? ''} ${doing(robot, team.now.tasks)}`)) continue;
       names.push(name);
     }
     // As people count: g1_2 before g1_10.
@@ -119,7 +125,7 @@ export function robotsView(team, choose) {
     filterBy: (kind) => search.choose(kind),
     /** @param {import('../live/team.js').Patch | null} patch */
     update(patch) {
-      if (!patch || patch.robots) list();
+      if (!patch || patch.robots || patch.vehicles) list();
     },
     /** @param {import('../types.js').Choice | null} choice */
     mark: (choice) => rows.mark(choice?.kind === 'robot' ? choice.id : ''),

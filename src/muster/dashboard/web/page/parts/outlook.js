@@ -18,13 +18,13 @@ const DATED_S = 12 * 3600;
  * @param {string} id
  * @param {Document} team
  */
-export function waitsFor(id, { now, tasks, robots, team, closed, cut_off, controls }) {
+export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_off, controls }) {
   const task = tasks[id];
   if (!isOpen(task)) return '';
   if (task.is_interrupted) return 'an operator to resume it';
   if (task.awaits_confirmation) return 'a confirmation';
   const name = task.state === 'PENDING' ? '' : (task.crew?.[0] ?? '');
-  const robot = robots[name];
+  const robot = robots[name] ?? vehicles[name];
   if (robot?.mode === 'lost') return `${name}, which is not heard`;
   if (controls.is_evacuating) return 'the end of the evacuation';
   const request = controls.help?.find((one) => one.task_id === id);

@@ -108,7 +108,7 @@ export function age(task, now) {
  * @param {Document['tasks']} tasks
  */
 export function doing(robot, tasks) {
-  if (robot.mode === 'lost') return `not heard for ${duration(robot.lost_s ?? 0)}`;
+  if (robot.mode === 'lost') return robot.lost_s === undefined ? robot.reason : `not heard for ${duration(robot.lost_s)}`;
   if (robot.mode === 'unfit' || robot.mode === 'holding') return robot.reason;
   return work(robot, tasks) || robot.reason || idle(robot);
 }
