@@ -75,6 +75,7 @@ setup(
         'ros': ros_wheels(),
         'sim': [*ros_wheels(), *requirements('sim.in'), 'pip'],
         'dask': requirements('dask.in'),
+        'vda5050': requirements('vda5050.in'),
         'test': ['pytest', 'hypothesis'],
     },
     zip_safe=False,

@@ -53,6 +53,7 @@ MODELS: dict[str, type[BaseModel]] = {
     'speed_limits': site_entries.SpeedLimit,
     'areas': site_entries.Area,
     'restrictions': site_entries.Restriction,
+    'layout': site_entries.LayoutEdge,
     'maps': site_entries.OccupancyMap,
     'zones': world_file.ZoneEntry,
     'walls': world_file.Wall,

@@ -101,6 +101,7 @@ def coordinator_config(
         home_places={one.name: one.home for one in team.robots if one.home},
         vehicles={one.name: one.config() for one in team.vehicles},
         walking_only=walking_only_of(world) if team.vehicles else frozenset(),
+        bends=world.bends(),
     )
 
 

@@ -87,5 +87,5 @@ def site_listing(
         )
         for kind, one in team.skills.items()
     )
-    site_map = SiteMap(world.model_dump(mode='json', by_alias=True))
+    site_map = SiteMap(world.model_dump(mode='json', by_alias=True, exclude={'layout'}))
     return SiteListing(places, skills, site_map, name, sha256, text)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import threading
 from functools import partial
+from itertools import pairwise
 
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.graph import FloorGraph
@@ -53,8 +54,11 @@ def floor_graph_of(world: World, config: FloorConfig) -> FloorGraph:
 
 
 def walking_only_of(world: World) -> frozenset[Lane]:
-    """The lanes that lead through a door or over stairs, which vehicles do not use."""
+    """The lanes that lead through a door or over stairs, or are not in the vehicles' layout."""
     found = {lane(*door.lane) for door in world.doors if door.lane}
+    if world.layout:
+        known = {lane(*ends) for edge in world.layout for ends in pairwise(edge.places)}
+        found |= {lane(*ends) for ends in world.lanes} - known
     leaves = (world.leaf(door) for door in world.doors if door.posts)
     for box in (*leaves, *(stairs.flights()[0] for stairs in world.stairs)):
         region = Region([rectangle(complex(*box.center), box.size[0], box.size[1], box.yaw)])

@@ -18,7 +18,7 @@ from muster.runtime.site_listing import Difference
 NOT_ON_ROUTES = frozenset(
     {
         *('name', 'bounds', 'parcels', 'people', 'places'),
-        *('speed_limits', 'planning_speed', 'passing_m'),
+        *('speed_limits', 'planning_speed', 'passing_m', 'layout'),
     }
 )
 """The fields of a world file that make no route wrong by themselves."""

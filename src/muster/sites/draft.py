@@ -42,6 +42,8 @@ class Draft:
     """Further points that the bounds must include."""
     reserved: set[str] = field(default_factory=set)
     """The file's own names, which generated names avoid."""
+    merged: dict[str, str] = field(default_factory=dict)
+    """For each place that was merged into another at the same position, that other one."""
     left_out: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
 
@@ -74,8 +76,8 @@ class Draft:
 
     def add_path(
         self, a: str, b: str, bends: Iterable[Point], speed: float = 0.0, zone: str = ''
-    ) -> None:
-        """Allow travel along a curve, through a new waypoint at each bend."""
+    ) -> tuple[str, ...]:
+        """Allow travel along a curve, through a new waypoint at each bend. Returns its places."""
         level = self.places[a].level
         waypoints = [
             self.add_place('', Place(x=round(x, 3), y=round(y, 3), level=level), f'{a}_{b}_{n}')
@@ -83,6 +85,7 @@ class Draft:
         ]
         for arc in itertools.pairwise((a, *waypoints, b)):
             self.add_arc(*arc, speed, [zone])
+        return (a, *waypoints, b)
 
     def lanes(self) -> list[Arc]:
         """Each pair of joined places once, in the direction that was added first."""

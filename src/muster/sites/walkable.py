@@ -58,6 +58,7 @@ def merge_stacked(draft: Draft) -> None:
         if a != b:
             draft.add_arc(a, b, speed)
     draft.zones = {name: list(map(merged, members)) for name, members in draft.zones.items()}
+    draft.merged |= kept_as
     draft.remove(kept_as)
 
 

@@ -169,6 +169,9 @@ def _relink(
 
     for field in ('lanes', 'one_way'):
         fields[field] = tuple(filter(None, map(lane, fields.get(field, ()))))
+    if world.layout:
+        edges = (one | {'places': tuple(map(place, one['places']))} for one in fields['layout'])
+        fields['layout'] = tuple(one for one in edges if None not in one['places'])
     gone = []
     for field in ('parcels', 'doors', 'people', 'speed_limits', 'zones', 'lifts', 'restrictions'):
         entries = fields.get(field, ())

@@ -181,3 +181,17 @@ class OccupancyMap(Strict):
     png: str = Field(repr=False)
     """The image in base64: white is free, black is occupied, grey is unknown. It is embedded so
     that the world file is all that a robot needs."""
+
+
+class LayoutEdge(Strict):
+    """A directed edge of the track layout that vehicles know, with the ids that it has there."""
+
+    id: str = Field(min_length=1)
+    places: tuple[str, ...] = Field(min_length=2)
+    """Its start, the waypoints along its curve, and its end."""
+    nodes: tuple[str, str]
+    """The ids of its start and its end."""
+    map: str = ''
+    """The map id of its start."""
+    end_map: str = ''
+    """That of its end, if it is another."""

@@ -45,10 +45,11 @@ def _unknown_places(world: Any) -> Iterator[str]:
     for index, door in enumerate(world.doors):
         if door.lane and frozenset(door.lane) not in lanes:
             yield f'doors[{index}].lane: there is no lane between {" and ".join(door.lane)}'
-    for index, person in enumerate(world.people):
-        for name in person.places:
-            if name not in world.places:
-                yield f'people[{index}] names {name!r}, which is not in places'
+    for field in ('people', 'layout'):
+        for index, entry in enumerate(getattr(world, field)):
+            for name in entry.places:
+                if name not in world.places:
+                    yield f'{field}[{index}] names {name!r}, which is not in places'
 
 
 def _unknown_levels(world: Any) -> Iterator[str]:

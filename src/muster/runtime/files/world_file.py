@@ -26,6 +26,7 @@ from muster.core.types import ConfigurationError, Pose2D
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.site_entries import (
     Area,
+    LayoutEdge,
     Level,
     Lift,
     OccupancyMap,
@@ -263,6 +264,8 @@ class World(Strict):
     passing_m: float = Field(default=1.6, ge=0, le=10)
     """Free width in which two robots can pass each other. Narrower lanes are aisles; 0: none. It
     matters only while a robot of release 0.2 is a member."""
+    layout: tuple[LayoutEdge, ...] = ()
+    """If there are any, vehicles drive only on these edges, and know them by their ids."""
 
     @model_validator(mode='before')
     @classmethod
@@ -368,6 +371,11 @@ class World(Strict):
         width = door.width if door.posts is None else math.dist(*door.posts)
         size = (DOOR_THICKNESS_M, width, DOOR_HEIGHT_M)
         return Box(name=door.name, center=(at.x, at.y), size=size, yaw=at.yaw, level=at.level)
+
+    def bends(self) -> frozenset[str]:
+        """The waypoints along the layout's curves, which vehicles do not know as nodes."""
+        ends = {name for edge in self.layout for name in (edge.places[0], edge.places[-1])}
+        return frozenset(name for edge in self.layout for name in edge.places) - ends
 
     def docks(self) -> tuple[str, ...]:
         """Places where robots can charge, by name."""

@@ -38,7 +38,9 @@ HONOURED: Mapping[str, str] = {
     'Allocation': 'weight_sum weight_max weight_latency duration_quantile stability_s '
     'trade_budget_s',
     'World': 'name bounds walls boxes doors places lanes zones access_m room_m levels lifts '
-    'one_way speed_limits maps planning_speed passing_m parcels people areas restrictions',
+    'one_way speed_limits maps planning_speed passing_m parcels people areas restrictions '
+    'layout',
+    'LayoutEdge': 'places',
     'Wall': 'start end thickness level',
     'Box': 'name center size yaw level',
     'Door': 'name lane width is_open posts level automatic',
@@ -96,6 +98,7 @@ IGNORED: Mapping[str, Mapping[str, str]] = {
     },
     'SkillEntry': {'ros': _NO_SERVERS, 'policy': f'no policy runs: {_STOPS_ONLY}'},
     'World': {'stairs': 'they are walked like level floor'},
+    'LayoutEdge': dict.fromkeys(('id', 'nodes', 'map', 'end_map'), _NO_MQTT),
     'Parcel': {'mass_kg': _NO_PHYSICS},
     'Wall': {'height': 'every wall is in the way'},
     'Fault': {'direction': _NO_PHYSICS, 'joints': _NO_PHYSICS, 'sensor': 'bodies have no sensors'},

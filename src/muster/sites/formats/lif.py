@@ -4,17 +4,21 @@
 """Imports VDMA's Layout Interchange Format (LIF), the track layouts of VDA 5050 vehicles.
 
 Nodes keep their ids as names. Edges are directed; a curved one is followed through waypoints, and
-edges between levels become lifts.
+edges between levels become lifts. The world's `layout` keeps the ids that vehicles know.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from itertools import groupby, pairwise
 from pathlib import Path
 
 import numpy as np
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.floor import Array
+from muster.runtime.files.site_entries import LayoutEdge
 from muster.runtime.files.world_file import DOCK, WAYPOINT, Place
 from muster.sites.assembly import assemble
 from muster.sites.document import Element
@@ -46,8 +50,7 @@ def read_lif(document: Element, path: Path, options: ImportOptions) -> Site:
     add_levels(draft, filter(None, levels))
     for (_, node), level in zip(nodes, levels, strict=True):
         _add_node(draft, node, level, wanted)
-    for edge in edges:
-        _add_edge(draft, edge, wanted, restricted.get(_ends(edge), ''))
+    paths = [_add_edge(draft, edge, wanted, restricted.get(_ends(edge), '')) for edge in edges]
     for layout in layouts:
         for station in layout['stations'].entries():
             _add_station(draft, station)
@@ -64,7 +67,27 @@ def read_lif(document: Element, path: Path, options: ImportOptions) -> Site:
         ('vehicle orientations on edges', ('vehicleOrientation',)),
     ):
         draft.skip(sum(any(one[field] for field in fields) for one in of_edges), what)
-    return assemble(draft, FORMAT)
+    site = assemble(draft, FORMAT)
+    maps = {node['nodeId'].text(): node['mapId'].text('') for _, node in nodes}
+    known = _layout(draft, zip(edges, paths, strict=True), maps)
+    return replace(site, world=site.world.model_copy(update={'layout': tuple(known)}))
+
+
+def _layout(
+    draft: Draft, edges: Iterable[tuple[Element, tuple[str, ...]]], maps: dict[str, str]
+) -> Iterator[LayoutEdge]:
+    """The edges that have become lanes. Of nodes at one position, one stands for all."""
+    for edge, path in edges:
+        places = tuple(name for name, _ in groupby(draft.merged.get(one, one) for one in path))
+        if len(places) > 1 and all(arc in draft.arcs for arc in pairwise(places)):
+            a, b = places[0], places[-1]
+            yield LayoutEdge(
+                id=edge['edgeId'].text(f'{a}-{b}'),
+                places=places,
+                nodes=(a, b),
+                map=maps[a],
+                end_map=maps[b] if maps[b] != maps[a] else '',
+            )
 
 
 def _report_types(draft: Draft, edges: list[Element], wanted: str) -> None:
@@ -142,14 +165,15 @@ def _node_named(draft: Draft, reference: Element) -> str:
     return reference.text()
 
 
-def _add_edge(draft: Draft, edge: Element, wanted: str, restriction: str) -> None:
+def _add_edge(draft: Draft, edge: Element, wanted: str, restriction: str) -> tuple[str, ...]:
+    """Returns the places along the edge; none if it is left out."""
     a, b = (_node_named(draft, edge[end]) for end in ('startNodeId', 'endNodeId'))
     properties = _properties(edge[EDGE_TYPES], wanted)
     if a not in draft.places or b not in draft.places:
-        return
+        return ()
     if wanted and not properties:
         draft.left_out.append(f'edge {edge["edgeId"].text(f"{a} - {b}")}: it is not for {wanted}')
-        return
+        return ()
     speed = min((one['maxSpeed'].positive() for one in properties if one['maxSpeed']), default=0.0)
     curve = next((one['trajectory'] for one in properties if one['trajectory']), None)
     bends = []
@@ -159,7 +183,7 @@ def _add_edge(draft: Draft, edge: Element, wanted: str, restriction: str) -> Non
         )
     if restriction and draft.places[a].level != draft.places[b].level:
         draft.left_out.append(f'the vehicle types from {a} to {b}; restrict that lift by hand')
-    draft.add_path(a, b, bends, speed, restriction)
+    return draft.add_path(a, b, bends, speed, restriction)
 
 
 def _add_station(draft: Draft, station: Element) -> None:

@@ -39,7 +39,7 @@ ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""
 SITE_FIELDS = (
     *('roadmap', 'docks', 'zones', 'home', 'obstacle_at'),
-    *('aisles', 'spots', 'floor', 'evacuation_places', 'walking_only'),
+    *('aisles', 'spots', 'floor', 'evacuation_places', 'walking_only', 'bends'),
 )
 """The fields of a configuration that follow from the world file."""
 DRIVE = 'muster.drive'
@@ -143,6 +143,8 @@ class CoordinatorConfig:
     """The wheeled vehicles that the team watches or commands. They need `floor`."""
     walking_only: frozenset[tuple[str, str]] = frozenset()
     """The lanes that vehicles cannot use, such as those with doors or stairs."""
+    bends: frozenset[str] = frozenset()
+    """The places along curves, which vehicles do not know as nodes."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

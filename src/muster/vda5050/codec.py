@@ -1,0 +1,168 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Translates between MQTT messages and what the coordinator hears and says. It does no I/O."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Mapping
+from datetime import datetime, timezone
+from typing import NamedTuple
+
+import msgspec
+
+from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.base.events import VehicleHeard
+from muster.core.types import RobotId
+from muster.core.vehicles.messages import (
+    Connection,
+    OrderNode,
+    VehicleCommand,
+    VehicleNews,
+    VehicleOrder,
+)
+from muster.runtime.files.world_file import World
+from muster.runtime.vehicle_entries import Vda5050Entry
+from muster.vda5050.layout import DEFAULT_MAP, Layout
+from muster.vda5050.messages import ConnectionState, Message, Order, Sheet, State, Visualization
+from muster.vda5050.reading import MOST_CHARACTERS, factsheet_of
+from muster.vda5050.tracker import Tracker
+from muster.vda5050.writing import instant_fields, order_fields
+
+MOST_BYTES = 512 * 1024
+"""Of a message that is read."""
+DROPPED = 'vehicle_message_dropped'
+REPEAT_S, QUIET_S = 10.0, 60.0
+"""[s] between alerts about dropped messages, and after the last one until the alert ends."""
+_OF_ALL: dict[str, type[Message]] = {
+    'state': State,
+    'connection': ConnectionState,
+    'factsheet': Sheet,
+}
+_OF_WATCHED = _OF_ALL | {'visualization': Visualization, 'order': Order}
+
+
+class Publication(NamedTuple):
+    """An MQTT message. Ours go out with QoS 0, and are not retained."""
+
+    topic: str
+    payload: bytes
+    is_retained: bool = False
+    """The broker had stored it before the subscription began."""
+
+
+class Codec:
+    """One member's translator for all vehicles of a team."""
+
+    def __init__(self, section: Vda5050Entry, world: World) -> None:
+        self._section = section
+        self._layout = Layout(world)
+        self._trackers = {one.name: Tracker(one) for one in section.vehicles}
+        self._topics = {
+            f'{section.topic_of(one)}/{name}': (self._trackers[one.name], kind)
+            for one in section.vehicles
+            for name, kind in (_OF_ALL if one.is_commanded else _OF_WATCHED).items()
+        }
+        self._headers: Counter[str] = Counter()
+        self._dropped = 0
+        self._dropped_at = self._warned_at = -math.inf
+
+    @property
+    def topics(self) -> tuple[str, ...]:
+        """The topics to subscribe to."""
+        return tuple(self._topics)
+
+    def use_site(self, world: World, former_names: Mapping[str, str]) -> None:
+        """Take ids from another version of the site."""
+        self._layout = Layout(world, former_names)
+
+    def encode(
+        self, vehicle: RobotId, command: VehicleCommand, unix_s: float
+    ) -> Publication | None:
+        """Write a command. None for a watched vehicle, and for an order whose map id only the
+        vehicle's first state can tell."""
+        tracker = self._trackers.get(vehicle)
+        if tracker is None or not tracker.vehicle.is_commanded:
+            return None
+        entry = tracker.vehicle
+
+        def named_map(node: OrderNode) -> str:
+            return self._layout.map_id(node.place, node.pose, entry.maps)
+
+        if not isinstance(command, VehicleOrder):
+            name, fields = 'instantActions', instant_fields(command, entry.version)
+        elif tracker.map_id is None and not all(map(named_map, command.nodes)):
+            return None
+        else:
+            other = tracker.map_id or DEFAULT_MAP
+            name = 'order'
+            fields = order_fields(
+                command, entry.version, self._layout, lambda node: named_map(node) or other
+            )
+        topic = f'{self._section.topic_of(entry)}/{name}'
+        self._headers[topic] += 1
+        at = datetime.fromtimestamp(unix_s, timezone.utc).isoformat(timespec='milliseconds')
+        header = {
+            'headerId': self._headers[topic] % 2**32,
+            'timestamp': at.replace('+00:00', 'Z'),
+            'version': f'{entry.version}.0',
+            'manufacturer': entry.manufacturer,
+            'serialNumber': entry.serial_number,
+        }
+        return Publication(topic, msgspec.json.encode(header | fields))
+
+    def decode(self, message: Publication, now: float) -> VehicleHeard | Warn | None:
+        """Read a message; `now` is a steady time. Whatever it holds, this does not raise."""
+        if message.topic not in self._topics:
+            return None
+        tracker, kind = self._topics[message.topic]
+        try:
+            news = self._read(tracker, kind, message, now)
+        except (ValueError, msgspec.MsgspecError, RecursionError) as error:
+            return self._drop(tracker.vehicle.name, message.topic, str(error), now)
+        return VehicleHeard(tracker.vehicle.name, news) if news is not None else None
+
+    def tick(self, now: float) -> Warn | None:
+        """End the alert about dropped messages once they have stopped."""
+        if not self._dropped or now - self._dropped_at < QUIET_S:
+            return None
+        self._dropped = 0
+        return Warn(DROPPED, False, f'no message has been dropped for {QUIET_S:g} s')
+
+    def _read(
+        self, tracker: Tracker, kind: type[Message], given: Publication, now: float
+    ) -> VehicleNews | None:
+        if len(given.payload) > MOST_BYTES:
+            raise ValueError(f'it is larger than {MOST_BYTES // 1024} KiB')
+        if not given.payload and kind in (ConnectionState, Sheet):
+            return None  # That is how a retained message is deleted.
+        if given.is_retained and kind not in (ConnectionState, Sheet):
+            raise ValueError('it is retained, so its age is unknown; publish it without retain')
+        message, vehicle = msgspec.json.decode(given.payload, type=kind), tracker.vehicle
+        if message.serial_number not in (None, vehicle.serial_number):
+            raise ValueError('its header has the serial number of another vehicle')
+        if isinstance(message, State):
+            return tracker.take_state(message, self._layout, now)
+        if isinstance(message, Visualization):
+            return tracker.take_position(message, self._layout, now)
+        if isinstance(message, Order):
+            return tracker.take_order(message, self._layout, now)
+        if isinstance(message, Sheet):
+            return factsheet_of(message)
+        # A last will is written at the start, so the header of this topic says nothing of its age.
+        is_online = isinstance(message, ConnectionState) and message.connection_state == 'ONLINE'
+        if is_online and not given.is_retained:
+            tracker.reconnected()
+        return Connection(is_online)
+
+    def _drop(self, vehicle: RobotId, topic: str, reason: str, now: float) -> Warn | None:
+        self._dropped += 1
+        self._dropped_at = now
+        if now - self._warned_at < REPEAT_S:
+            return None
+        self._warned_at = now
+        printable = ''.join(one if one.isprintable() else ' ' for one in reason[:MOST_CHARACTERS])
+        text = f'{vehicle}: a message on {topic} was dropped ({self._dropped} so far): {printable}'
+        return Warn(DROPPED, True, text)
