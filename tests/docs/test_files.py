@@ -11,7 +11,6 @@ import pytest
 from pydantic import BaseModel
 
 from muster.models.serving import ladder_file
-from muster.runtime import vehicle_entries
 from muster.runtime.configure import coordinator_config
 from muster.runtime.files import (
     gait_file,
@@ -24,6 +23,7 @@ from muster.runtime.files import (
 )
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
+from muster.runtime.files.vehicles import section
 from muster.scenarios.campaigns import campaign_file
 
 from .pages import DOCS, REFERENCE, table, unquoted
@@ -44,9 +44,9 @@ MODELS: dict[str, type[BaseModel]] = {
     'allocation': team_file.Allocation,
     'retention': team_file.Retention,
     'help': team_file.Help,
-    'vda5050': vehicle_entries.Vda5050Entry,
-    'broker': vehicle_entries.BrokerEntry,
-    'vehicles': vehicle_entries.VehicleEntry,
+    'vda5050': section.Vda5050Entry,
+    'broker': section.BrokerEntry,
+    'vehicles': section.VehicleEntry,
     'World files': world_file.World,
     'levels': site_entries.Level,
     'lifts': site_entries.Lift,

@@ -10,6 +10,7 @@ from typing import Any
 
 import yaml
 
+LIF = Path(__file__).parents[1] / 'sites' / 'samples' / 'plant.lif.json'
 WORLD = {
     'name': 'shop',
     'bounds': [-3, -3, 15, 9],

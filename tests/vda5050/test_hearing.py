@@ -28,7 +28,7 @@ from muster.sites import load_site
 from muster.sites.writing import world_text
 from muster.vda5050.codec import MOST_BYTES, QUIET_S
 
-from ..sites.sample_files import LIF
+from .files import LIF
 from .peer import codec_for, header, hear, node, position, state, state_of_3
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / 'tools'))
@@ -226,7 +226,7 @@ def test_whatever_arrives_gives_news_that_can_be_passed_on_or_an_alert(
     codec, rng = codec_for(tmp_path, control='watch'), random.Random(1)
     kinds = set()
     for number in range(breadth(500, soak=20_000)):
-        payload = json.dumps(mangled(fields, rng), default=str).encode()
+        payload = json.dumps(mangled(rng, fields), default=str).encode()
         if number % 5 == 0:
             at = rng.randrange(len(payload))
             payload = payload[:at] + rng.randbytes(1) + payload[at + 1 :]

@@ -29,8 +29,7 @@ from muster.runtime.site_traffic import walking_only_of
 from muster.sites import load_site
 from muster.sites.writing import world_text
 
-from ..sites.sample_files import LIF
-from .files import WORLD
+from .files import LIF, WORLD
 from .peer import ORDER, codec_for, hear, position, sent, state, state_of_3
 
 VERSIONS = ('2.0', '2.1', '3.0')

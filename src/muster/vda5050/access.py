@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from muster.core.types import ConfigurationError
-from muster.runtime.vehicle_entries import PASSWORD_VARIABLE, USERNAME_VARIABLE, BrokerEntry
+from muster.runtime.files.vehicles.broker import PASSWORD_VARIABLE, USERNAME_VARIABLE, BrokerEntry
 
 MOST_BYTES = 65535
 """That MQTT allows for a user name or a password."""

@@ -23,8 +23,8 @@ from muster.core.vehicles.messages import (
     VehicleNews,
     VehicleOrder,
 )
+from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
-from muster.runtime.vehicle_entries import Vda5050Entry
 from muster.vda5050.layout import DEFAULT_MAP, Layout
 from muster.vda5050.messages import ConnectionState, Message, Order, Sheet, State, Visualization
 from muster.vda5050.reading import MOST_CHARACTERS, factsheet_of

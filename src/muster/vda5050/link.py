@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from muster.core.types import ConfigurationError
-from muster.runtime.vehicle_entries import BrokerEntry
+from muster.runtime.files.vehicles.broker import BrokerEntry
 from muster.vda5050.access import read_access
 from muster.vda5050.codec import MOST_BYTES, Publication
 

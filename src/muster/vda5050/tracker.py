@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from muster.core.types import Pose2D
 from muster.core.vehicles.messages import VehicleState
-from muster.runtime.vehicle_entries import VehicleEntry
+from muster.runtime.files.vehicles.section import VehicleEntry
 from muster.vda5050.layout import Layout
 from muster.vda5050.messages import (
     MOST_NODES,

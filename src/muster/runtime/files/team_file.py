@@ -30,10 +30,10 @@ from muster.runtime.files.obstructions import blocked_lanes, blocked_places
 from muster.runtime.files.policy_entry import PolicyEntry
 from muster.runtime.files.share import find_config
 from muster.runtime.files.text_file import warn
+from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml, with_lines
 from muster.runtime.files.yaml_values import Angle
-from muster.runtime.vehicle_entries import Vda5050Entry, VehicleEntry
 
 Amounts = dict[str, Annotated[float, Field(gt=0, allow_inf_nan=False)]]
 """How much of what, such as payload_kg: 8."""
