@@ -82,6 +82,7 @@ from muster.core.ledger.commands import (
     SetSchedule,
     SetSite,
     SetTime,
+    SetVehicle,
     SplitUnit,
     StartRollout,
     SteerLearning,
@@ -118,6 +119,7 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
+from muster.core.vehicles.records import VehicleRecord
 
 ROBOTS = ('a', 'b', 'c', 'z')
 TASKS = ('task_0001', 'task_0002', 'task_0003', 'task_0099')
@@ -181,7 +183,12 @@ class Dice:
             StepTime: lambda: StepTime(
                 TimeStep(number(1, 3), at, at + number(-9, 9), Cause.CLOCKS)
             ),
-            ClearFloor: lambda: ClearFloor(request, robot, at),
+            ClearFloor: lambda: ClearFloor(request, one((robot, robot, 'cart')), at),
+            SetVehicle: lambda: SetVehicle(
+                one((robot, 'cart')),
+                VehicleRecord(revision=number(1, 2), epoch=1, radius_m=0.4, speed=1.0),
+                at,
+            ),
             PauseRobot: lambda: PauseRobot(request, robot, one((True, False)), at),
             SetEvacuation: lambda: SetEvacuation(request, one((True, False)), at),
             AcknowledgeAlert: lambda: AcknowledgeAlert(request, robot, why, at),

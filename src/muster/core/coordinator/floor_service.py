@@ -16,12 +16,14 @@ from dataclasses import dataclass
 
 from msgspec.structs import replace
 
+from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, GrantFloor, Warn
 from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
+from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.config import LAPSE_S
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.graph import FloorGraph
@@ -29,7 +31,8 @@ from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport, F
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
 from muster.core.site.rules import RouteConditions
-from muster.core.types import Pose2D, ProtocolError, RobotId
+from muster.core.types import Instant, Pose2D, ProtocolError, RobotId
+from muster.core.vehicles.relay import LinkReport, SpeakFor
 
 KINDS = 'floor.'
 """What the kinds of all its messages begin with."""
@@ -75,6 +78,7 @@ class FloorService:
     top : the robot's replica of the team's ledger, if it has one.
     seats : the robots that may lead the team.
     current : the floor of the site that `top` names; None while the robot lacks that version.
+    vehicles : makes the service for the team's vehicles from the outbox, if it has any.
     """
 
     def __init__(
@@ -86,10 +90,13 @@ class FloorService:
         top: Callable[[], Replica | None],
         seats: Callable[[], Collection[RobotId]],
         current: Callable[[], FloorGraph | None] | None = None,
+        vehicles: Callable[[Outbox], VehicleService] | None = None,
     ) -> None:
         self.controller: TrafficController | None = None
         """While this robot leads the team."""
         self.outbox = Outbox(me)
+        self.vehicles = vehicles(self.outbox) if vehicles is not None else None
+        self._vehicle_names = self.vehicles.names if self.vehicles is not None else frozenset()
         self.due = math.inf
         """Steady time at which `tick` is next needed."""
         self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
@@ -129,8 +136,15 @@ class FloorService:
             order = (event.incarnation, event.sequence)
             self._deliver(event.sender, order, message, coordinator, now)
 
-    def tick(self, coordinator: Coordinator, now: float) -> tuple[Effect, ...]:
-        """Report, decide and answer as far as that is due. The ledger may then have a proposal."""
+    def tick(
+        self, coordinator: Coordinator, now: float, config: CoordinatorConfig | None = None
+    ) -> tuple[Effect, ...]:
+        """Report, decide and answer as far as that is due. The ledger may then have a proposal.
+
+        Parameters
+        ----------
+        config : of the machine that keeps the team's ledger, if that is not the coordinator.
+        """
         self.due = now + STANDING_S
         self._report(coordinator, now)
         for _ in range(2):  # the leader's own report and its answer
@@ -139,8 +153,28 @@ class FloorService:
             self._control(now)
             if not self.outbox.own:
                 break
+        if self.vehicles is not None:
+            self._serve_vehicles(self.vehicles, coordinator, config or coordinator.config, now)
         self.due = -math.inf if self.outbox.own else self.due
         return self.outbox.drain(now)
+
+    def _serve_vehicles(
+        self,
+        vehicles: VehicleService,
+        coordinator: Coordinator,
+        config: CoordinatorConfig,
+        now: float,
+    ) -> None:
+        at = Instant(now, coordinator.time.now.node)
+        due = vehicles.tick(config, self._top(), self.controller, coordinator.watch, at)
+        for alert in vehicles.alerts(now):
+            self._warn(alert)
+        walkers = self.controller.walkers if self.controller is not None else {}
+        asking = (walkers[x] for x in vehicles.names & walkers.keys())
+        if any(one.request.needs_floor and not one.waits_for for one in asking):
+            self._round_at = min(self._round_at, self._decided_at + ROUND_S)
+            due = min(due, max(self._round_at, now + 0.02))
+        self.due = min(self.due, due)
 
     def _deliver(
         self,
@@ -159,6 +193,12 @@ class FloorService:
             case FloorRedirect(controller=controller):
                 if sender == self._contact and controller not in ('', sender):
                     self._contact = controller
+            case LinkReport() if self.vehicles is not None:
+                self.vehicles.link.reported(sender, order, message, now)
+                self.due = -math.inf if message.news or message.stops else self.due
+            case SpeakFor() if self.vehicles is not None:
+                self.vehicles.link.asked(sender, order, message, self._top(), now)
+                self.due = -math.inf
             case _:
                 raise ProtocolError(f'{type(message).__name__} is not about the floor')
 
@@ -243,7 +283,12 @@ class FloorService:
             return None
         if self.controller is None or is_new or graph is not self._graph:
             self._term, self._clients, self._graph = top.raft.term, {}, graph
-            self.controller = TrafficController(self._graph, top.ledger.floor, now)
+            self.controller = TrafficController(
+                self._graph,
+                top.ledger.floor,
+                now,
+                self._vehicle_names | top.ledger.vehicles.keys(),
+            )
             if not top.ledger.floor:
                 self.controller.expect(self._starts, now)
         return top
@@ -271,7 +316,8 @@ class FloorService:
         self._unanswered.add(sender)
 
     def _belongs(self, robot: RobotId, top: Replica) -> bool:
-        return top.ledger.is_of_units or robot in top.ledger.members
+        is_vehicle = robot in self._vehicle_names or robot in top.ledger.vehicles
+        return top.ledger.is_of_units or robot in top.ledger.members or is_vehicle
 
     def _control(self, now: float) -> None:
         top, controller = self._follow_term(now), self.controller

@@ -124,6 +124,7 @@ from muster.core.types import (
     StrangerError,
     TaskId,
 )
+from muster.core.vehicles.relay import LinkReport, SpeakFor
 
 WORK_S = 0.15
 """[s] after which a tick or a report of the body has the robot's work looked through, though
@@ -677,7 +678,7 @@ class Coordinator:
                 | Prices()
             ):
                 raise ProtocolError(f'{type(message).__name__} is not for a squad')
-            case FloorReport() | FloorGrant() | FloorRedirect():
+            case FloorReport() | FloorGrant() | FloorRedirect() | LinkReport() | SpeakFor():
                 raise ProtocolError(f'{type(message).__name__} is not for a coordinator')
             case Farewell():
                 # A member with a wiped or restored log goes on: see `Replica.accepts`.

@@ -17,7 +17,7 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from muster.core.floor import geometry
 from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
@@ -55,11 +55,18 @@ class TrafficController:
     Parameters
     ----------
     holds : what the ledger records, once it has all entries of earlier terms.
+    vehicles : the names of wheeled vehicles.
     """
 
-    def __init__(self, graph: FloorGraph, holds: Mapping[RobotId, Hold], now: float) -> None:
+    def __init__(
+        self,
+        graph: FloorGraph,
+        holds: Mapping[RobotId, Hold],
+        now: float,
+        vehicles: Collection[RobotId] = (),
+    ) -> None:
         self.walkers: dict[RobotId, Walker] = {}
-        self._graph = graph
+        self._graph, self._vehicles = graph, vehicles
         self._table = Timetable(graph)
         self.dispatcher = Dispatcher(graph, self._table, self.walkers)
         self._settles_at = -math.inf
@@ -81,7 +88,9 @@ class TrafficController:
 
     def _admit(self, robot: RobotId, hold: Hold, now: float) -> None:
         request = FloorRequest(hold.strips[0], -1, is_working=True)
-        self.walkers[robot] = Walker(robot, request, now, number=hold.number, granted=hold.strips)
+        self.walkers[robot] = Walker(
+            robot, request, now, robot in self._vehicles, number=hold.number, granted=hold.strips
+        )
         self._note_floor(self.walkers[robot])
 
     def heard(self, robot: RobotId, report: FloorReport, now: float) -> None:
@@ -89,7 +98,7 @@ class TrafficController:
         graph, request = self._graph, report.request
         walker = self.walkers.get(robot)
         if walker is None:
-            walker = self.walkers[robot] = Walker(robot, request, now)
+            walker = self.walkers[robot] = Walker(robot, request, now, robot in self._vehicles)
         before, walker.request = walker.request, request
         was_silent, walker.is_silent = walker.is_silent, False
         walker.heard_at, walker.can_make_room = now, report.can_make_room
@@ -161,7 +170,8 @@ class TrafficController:
             walker.was_recorded = walker.name in recorded
             strip = None
             if walker.is_acknowledged and not walker.is_silent:
-                strip = self._extend(walker) if walker.is_led else self._follow_path(walker, now)
+                follow = self._follow_nodes if walker.is_vehicle else self._follow_path
+                strip = self._extend(walker) if walker.is_led else follow(walker, now)
             if strip is not None:
                 walker.number, walker.granted = walker.number + 1, (strip,)
                 self._note_floor(walker)
@@ -206,7 +216,8 @@ class TrafficController:
         shapes = list(walker.shapes)
         walker.shapes += [([at], TRACK_M) for x, _ in shapes for at in graph.other_cabins(x)]
         heard = (one for one in self.walkers.values() if not one.is_silent)
-        if walker.is_silent and all(one.request.senses_others for one in heard):
+        stands = walker.is_silent and not walker.is_vehicle
+        if stands and all(one.request.senses_others for one in heard):
             shapes = [(shapes[0][0][:1], TRACK_M)]
         if len(shapes) > 1 or not self._advance(walker, *shapes[0]):
             steps = (
@@ -267,7 +278,11 @@ class TrafficController:
         stands = len(held.centimetres) == 2 and not (walker.goals or walker.makes_room)
         if stands or held.level != recorded.strips[-1].level:
             return recorded.strips != self._strips(walker)
-        return all(geometry.to_line(held.line[0], x.line) > x.room_m for x in recorded.strips)
+        # Another system may release floor to a vehicle without any grant of ours.
+        return any(
+            all(geometry.to_line(at, x.line) > x.room_m for x in recorded.strips)
+            for at in (held.line if walker.is_vehicle else held.line[:1])
+        )
 
     def _outdated(
         self, recorded: Mapping[RobotId, Hold], changed: Mapping[RobotId, Hold]
@@ -341,7 +356,7 @@ class TrafficController:
             is_coupled = mine.is_coupled or other.request.is_coupled
             if other is walker or (is_coupled and mine.crew == other.request.crew):
                 continue
-            if not (other.is_silent and mine.senses_others):
+            if other.is_vehicle or not (other.is_silent and mine.senses_others):
                 yield other
 
     # Grants
@@ -438,6 +453,21 @@ class TrafficController:
                 break
             end = at
         return end
+
+    def _follow_nodes(self, walker: Walker, now: float) -> Strip | None:
+        """The floor of a vehicle, with as many whole edges of its path as nobody else holds."""
+        held, walker.waits_for = walker.request.held, ''
+        line = self._graph.line(held)
+        count = len(line)
+        for a, b in itertools.pairwise(walker.path) if walker.request.needs_floor else ():
+            walker.waits_for = self._in_the_way(walker, (a, b), held.room_m, True)
+            if walker.waits_for:
+                break
+            line.append(b)
+        if walker.waits_for and now >= walker.plans_at:
+            walker.plans_at = now + 3 * OWN_GRANT_S
+            self.dispatcher.clear_way(walker, walker.path)
+        return self._graph.strip(held.level, line, held.room_m) if len(line) > count else None
 
     def _follow_path(self, walker: Walker, now: float) -> Strip | None:
         """As much floor along a skill's own path as nobody else holds."""

@@ -133,6 +133,8 @@ class Dispatcher:
     def clear_way(self, walker: Walker, line: Sequence[complex]) -> None:
         """Have those who stand on a line make room, for a robot whose skill steers."""
         reach_m = self._graph.config.spacing_m + 2 * TRACK_M
+        if walker.is_vehicle:
+            reach_m = self._graph.config.apart_m + TRACK_M + walker.request.held.room_m + 0.05
         way = segments(line)
         self._retime()
         self._make_room(

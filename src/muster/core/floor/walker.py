@@ -23,6 +23,8 @@ class Walker:
     name: RobotId
     request: FloorRequest
     heard_at: float
+    is_vehicle: bool = False
+    """It drives only from node to node, and does not stop when it falls silent."""
     is_silent: bool = False
     can_make_room: bool = False
     goals: list[complex] = field(default_factory=list)

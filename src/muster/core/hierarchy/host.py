@@ -25,6 +25,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Effect, Persist
 from muster.core.coordinator.base.events import (
     BodySensed,
+    BrokerLinked,
     EnvelopeReceived,
     Event,
     FloorRequested,
@@ -33,6 +34,8 @@ from muster.core.coordinator.base.events import (
     RequestReceived,
     SearchEnded,
     StorageFailed,
+    VehicleHeard,
+    VehicleStopAsked,
 )
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica, begin_as_admitted
@@ -56,6 +59,7 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.occurrences import schedule_statuses
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
+from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.graph import FloorGraph
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, origin_of, squads_in
 from muster.core.hierarchy.base.unit import Unit
@@ -85,9 +89,11 @@ from muster.core.types import (
     StrangerError,
     TaskId,
 )
+from muster.core.vehicles.messages import VehicleView
 
 FROM_UNITS = (UnitReport, Prices, HomeAsked, ClockReport, HelpReport)
 """What leaders of units say, and their robots: any of them, also one that joined later."""
+_OF_VEHICLES = (BrokerLinked, VehicleHeard, VehicleStopAsked)
 POLL_S = 0.05
 """After so long, any event lets the leader of a group above look at its timers."""
 
@@ -141,14 +147,18 @@ class Host:
         self.traffic: FloorService | None = None
         """None for a body that takes up no room."""
         if config.floor is not None:
+            homes = {
+                name: config.roadmap.places.get(x.home) for name, x in config.vehicles.items()
+            }
             self.traffic = FloorService(
                 config.me,
                 config.floor,
-                config.starts,
+                {**config.starts, **{name: at for name, at in homes.items() if at is not None}},
                 rng,
                 self.top_replica,
                 self._top_seats,
                 self._top_floor,
+                partial(VehicleService, config, rng=rng) if config.vehicles else None,
             )
         own = tuple(records.get('', ()))
         if not above:
@@ -208,6 +218,11 @@ class Host:
         if isinstance(event, FloorRequested):
             traffic.sensed(event.floor)
             return self._with_traffic((), now)
+        if isinstance(event, _OF_VEHICLES):
+            if traffic.vehicles is not None:
+                traffic.vehicles.take(event, self.top_replica(), now.steady)
+                traffic.due = -math.inf
+            return self._with_traffic((), now)
         if isinstance(event, EnvelopeReceived) and event.kind.startswith(KINDS):
             if not (self._floors or event.sender in self.coordinator.peers):
                 raise StrangerError(f'{event.sender!r} is no other robot of this team')
@@ -233,7 +248,11 @@ class Host:
         """Add what is due about the floor, and what follows from its entry in the ledger."""
         if self.traffic is None or now.steady < self.traffic.due:
             return effects
-        effects += self.traffic.tick(self.coordinator, now.steady)
+        config = None
+        if self.traffic.vehicles is not None:
+            self.time.read(now)
+            config = self._top_machine.config
+        effects += self.traffic.tick(self.coordinator, now.steady, config)
         if (top := self.top_replica()) is not None and top.has_proposals:
             self._floors_due = -math.inf
             effects += self._tick(now)
@@ -407,13 +426,18 @@ class Host:
         view = self.coordinator.team_view(now)
         if view is not None and self.coordinator.replica.is_settled:
             name = self.squad if self._floors else ''
-            boards.append(_board(name, view, self.coordinator.replica, self.config))
+            boards.append(self._board(name, view, self.coordinator.replica))
         for name, station in self.stations.items():
             view = station.team_view(now)
             if view is not None and station.replica.is_settled:
                 is_top = name == self._floors[-1].group.name
-                boards.append(_board('' if is_top else name, view, station.replica, self.config))
+                boards.append(self._board('' if is_top else name, view, station.replica))
         return tuple(boards)
+
+    def _board(self, group: GroupId, view: TeamView, replica: Replica) -> Board:
+        service = self.traffic.vehicles if self.traffic is not None and not group else None
+        vehicles = service.views(replica) if service is not None else ()
+        return _board(group, view, replica, self.config, vehicles)
 
     def resource_views(self) -> tuple[ResourceView, ...] | None:
         """Who has which dock, zone and tool; None unless this robot leads the team."""
@@ -654,7 +678,13 @@ class Host:
             floor.agent = Agent(unit, floor.group, floor.outbox, self.time)
 
 
-def _board(group: GroupId, view: TeamView, replica: Replica, config: CoordinatorConfig) -> Board:
+def _board(
+    group: GroupId,
+    view: TeamView,
+    replica: Replica,
+    config: CoordinatorConfig,
+    vehicles: tuple[VehicleView, ...],
+) -> Board:
     tasks = tuple(replica.ledger.tasks.values())
     return Board(
         group=group,
@@ -670,5 +700,6 @@ def _board(group: GroupId, view: TeamView, replica: Replica, config: Coordinator
             acknowledgements=replica.ledger.acknowledgements,
             deliveries=replica.ledger.deliveries,
             sites=replica.ledger.duty.sites,
+            vehicles=vehicles,
         ),
     )

@@ -37,6 +37,7 @@ from muster.core.types import (
     TaskResult,
     TaskSpec,
 )
+from muster.core.vehicles.records import VehicleRecord
 
 # Requests of operators
 
@@ -291,6 +292,14 @@ class SetFloor(msgspec.Struct, frozen=True, tag='floor'):
     """Some robots may be on this floor, and on no other."""
 
     holds: dict[RobotId, Hold]
+
+
+class SetVehicle(msgspec.Struct, frozen=True, tag='vehicle'):
+    """The next revision of a vehicle's record."""
+
+    vehicle: RobotId
+    record: VehicleRecord
+    at: float
 
 
 class ClearFloor(msgspec.Struct, frozen=True, tag='clear_floor'):
@@ -745,6 +754,7 @@ Command: TypeAlias = (
     | SetSite
     | SetBlockers
     | SetFloor
+    | SetVehicle
     | ClearFloor
     | SetTime
     | StepTime

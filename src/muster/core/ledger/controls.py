@@ -42,7 +42,7 @@ def pause_robot(state: LedgerState, command: PauseRobot) -> Applied:
         return Applied(response=known)
     robot, paused = command.robot, {*state.duty.paused}
     if command.is_paused:
-        if not state.is_of_units and robot not in state.members:
+        if not (state.is_of_units or robot in state.members or state.commands_vehicle(robot)):
             return reject(state, command.request_id, no_such_robot(robot))
         paused.add(robot)
     elif robot not in paused:

@@ -46,6 +46,8 @@ class Feature(enum.IntFlag):
     """`Rollout.can_go_further`: the running version is rolled back after a rejected one."""
     CONTROLS = enum.auto()
     """The commands of `muster.core.ledger.controls`, and `Schedule.skips_if_open`."""
+    VEHICLES = enum.auto()
+    """The command `SetVehicle`, and hand-overs."""
 
 
 _ALL = sum(Feature)

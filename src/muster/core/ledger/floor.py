@@ -1,13 +1,16 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Applies the record of who holds which floor."""
+"""Applies the record of who holds which floor, and of what is released to vehicles."""
 
 from __future__ import annotations
 
-from muster.core.ledger.commands import ClearFloor, SetFloor
+from msgspec.structs import replace
+
+from muster.core.ledger.commands import ClearFloor, SetFloor, SetVehicle
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState
+from muster.core.ledger.work import release_all
 
 MOST_LISTED = 32
 """Robots that a refusal names. The ledger keeps its text."""
@@ -16,19 +19,47 @@ MOST_LISTED = 32
 def set_floor(state: LedgerState, command: SetFloor) -> Applied:
     """Replace the records of some robots. A robot that has left the team gets none."""
     for robot, hold in command.holds.items():
-        if hold.strips and (state.is_of_units or robot in state.members):
+        if hold.strips and (
+            state.is_of_units or robot in state.members or robot in state.vehicles
+        ):
             state.floor[robot] = hold
     return Applied()
 
 
+def set_vehicle(state: LedgerState, command: SetVehicle) -> Applied:
+    """Replace a vehicle's record. Nothing is released for an attempt that is to stop."""
+    name, record = command.vehicle, command.record
+    known = state.vehicles.get(name)
+    if name in state.members or record.revision != (known.revision if known else 0) + 1:
+        return Applied()
+    order, before, work = record.order, known.order if known else None, record.work
+    is_release = order is not None and (before is None or before.message != order.message)
+    if order is not None and is_release and order.is_for_work:
+        is_held = work is not None and state.holds(name, work.task_id, work.attempt)
+        if work is None or not is_held or state.tasks[work.task_id].trouble:
+            return Applied()
+    state.vehicles[name] = record
+    if known is None or known.is_stopped == record.is_stopped:
+        return Applied()
+    kind = 'vehicle_stopped' if record.is_stopped else 'vehicle_released'
+    return Applied((Change(kind, robot=name),))
+
+
 def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
-    """Remove the record of one robot."""
+    """Remove the record of one robot. A vehicle also loses its order and its tasks."""
     known = state.answer_to(command.request_id)
     if known is not None:
         return Applied(response=known)
     if state.floor.pop(command.robot, None) is None:
         return reject(state, command.request_id, _holds_no_floor(state, command.robot))
-    return accept(state, command.request_id, '', Change('floor_cleared', robot=command.robot))
+    cleared, released = Change('floor_cleared', robot=command.robot), []
+    if (record := state.vehicles.get(command.robot)) is not None:
+        revision = record.revision + 1
+        state.vehicles[command.robot] = replace(record, revision=revision, order=None, work=None)
+        reason = f'an operator has taken {command.robot} off the floor'
+        released = list(release_all(state, command.robot, reason, command.at))
+    accepted = accept(state, command.request_id, '', cleared)
+    return replace(accepted, changes=(*accepted.changes, *released))
 
 
 def _holds_no_floor(state: LedgerState, robot: str) -> str:

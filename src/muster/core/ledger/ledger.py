@@ -56,6 +56,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.SetSite: sites.set_site,
     commands.SetBlockers: blockers.set_blockers,
     commands.SetFloor: floor.set_floor,
+    commands.SetVehicle: floor.set_vehicle,
     commands.ClearFloor: floor.clear_floor,
     commands.SetTime: time_steps.set_time,
     commands.StepTime: time_steps.step_time,

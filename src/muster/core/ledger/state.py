@@ -45,6 +45,7 @@ from muster.core.types import (
     TaskSpec,
     TaskState,
 )
+from muster.core.vehicles.records import VehicleRecord
 
 AFTERLIFE = 2
 """Incarnation of a squad that is dissolved: it has one life, whoever leads it."""
@@ -232,6 +233,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     last_stamp: float | msgspec.UnsetType = msgspec.UNSET
     acknowledgements: tuple[Acknowledgement, ...] | msgspec.UnsetType = msgspec.UNSET
     deliveries: tuple[Delivery, ...] | msgspec.UnsetType = msgspec.UNSET
+    vehicles: dict[RobotId, VehicleRecord] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -290,6 +292,8 @@ class LedgerState:
         """[robots/m] in the aisles."""
         self.floor: dict[RobotId, Hold] = {}
         """Where each robot may be. Only the ledger of the whole team records this."""
+        self.vehicles: dict[RobotId, VehicleRecord] = {}
+        """Likewise. Vehicles are no members: they have no process, no vote and no lease."""
         self.time_steps: tuple[TimeStep, ...] = ()
         """The newest corrections of team time, oldest first."""
         self.last_stamp = 0.0
@@ -356,6 +360,7 @@ class LedgerState:
             last_stamp=self.last_stamp or msgspec.UNSET,
             acknowledgements=self.acknowledgements or msgspec.UNSET,
             deliveries=self.deliveries or msgspec.UNSET,
+            vehicles=dict(self.vehicles) or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -375,6 +380,7 @@ class LedgerState:
         self.closed_lanes = frozenset(contents.closed_lanes)
         self.blockers = contents.blockers or ()
         self.floor = dict(contents.floor or {})
+        self.vehicles = dict(contents.vehicles or {})
         self.time_steps = contents.time_steps or ()
         self.last_stamp = contents.last_stamp or 0.0
         self.crowding = contents.crowding or 0.0
@@ -501,7 +507,11 @@ class LedgerState:
 
     def is_present(self, robot: RobotId) -> bool:
         entry = self.roster.get(robot)
-        return entry is not None and entry.is_present
+        return self.commands_vehicle(robot) if entry is None else entry.is_present
+
+    def commands_vehicle(self, name: RobotId) -> bool:
+        """Whether a name is that of a vehicle to which the team gives tasks."""
+        return name in self.vehicles and self.vehicles[name].profile is not None
 
     def is_dissolved(self, unit: RobotId) -> bool:
         """Whether a squad, in the ledger above it, is no more."""

@@ -97,6 +97,13 @@ class Rule:
         """The same for the line of a route."""
         return self.keep_m(body_m) + (0.0 if self.speed else SLACK_M)
 
+    def meets(self, level: str, line: Sequence[complex], body_m: float) -> bool:
+        """Whether it applies to any part of a walk."""
+        if level not in self.regions:
+            return False
+        a, b = np.array(line[:-1]), np.array(line[1:])
+        return bool(self.regions[level].walks(a, b, self.margin_m(body_m))[0].any())
+
     def extra_m(self, level: str, a: Points, b: Points, body_m: float, speed: float) -> Floats:
         """[m] that it adds to straight walks at some speed [m/s]; inf where it forbids them."""
         if level not in self.regions:

@@ -202,6 +202,13 @@ class Roadmap:
         pairs = itertools.pairwise((*between, goal))
         return (*(a for a, b in pairs if self._graph.gap(a, b) >= SAME_M), goal)
 
+    def lane_costs(self) -> list[tuple[str, str, float]]:
+        """Each direction of a lane that may be used, with its cost [m]."""
+        names, arcs = self._graph.names, self._paths.arcs.tocoo()
+        found = zip(arcs.row.tolist(), arcs.col.tolist(), arcs.data.tolist(), strict=True)
+        named = ((names[a], names[b], metres) for a, b, metres in found)
+        return [one for one in named if lane(one[0], one[1]) in self.lanes]
+
     def forbids(self, goal: Pose2D) -> bool:
         """Whether an area or a restriction forbids a robot to go to a pose."""
         return self._access.forbids(goal)

@@ -15,6 +15,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.ledger.features import OF_WITNESSES, common
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId, RobotProfile
+from muster.core.vehicles.profile import described
 
 
 class Roster(Mapping[RobotId, RobotProfile]):
@@ -24,6 +25,7 @@ class Roster(Mapping[RobotId, RobotProfile]):
     """
 
     def __init__(self, config: CoordinatorConfig, ledger: Ledger) -> None:
+        self._config = config
         self._founders = config.founders
         self._ledger = ledger
 
@@ -45,8 +47,9 @@ class Roster(Mapping[RobotId, RobotProfile]):
         return {robot: has for robot, has in self._present().items() if robot not in leaving}
 
     def workers(self) -> dict[RobotId, RobotProfile]:
-        """Those that do not leave, and have a body."""
-        return {robot: has for robot, has in self.staying().items() if not has.is_witness}
+        """Those that do not leave and have a body, and the vehicles that the team commands."""
+        robots = {robot: has for robot, has in self.staying().items() if not has.is_witness}
+        return robots | vehicle_profiles(self._config, self._ledger)
 
     def common_features(self) -> int:
         """The ledger features that all members have, present or not. A witness that has never
@@ -59,3 +62,41 @@ class Roster(Mapping[RobotId, RobotProfile]):
 
     def _present(self) -> Mapping[RobotId, RobotProfile]:
         return self._ledger.members or self._founders
+
+
+class Workforce(Mapping[RobotId, RobotProfile]):
+    """All who can be given tasks: the roster, then the vehicles that the team commands."""
+
+    def __init__(self, config: CoordinatorConfig, ledger: Ledger) -> None:
+        self._config, self._ledger, self._roster = config, ledger, Roster(config, ledger)
+
+    def __getitem__(self, name: RobotId) -> RobotProfile:
+        if name in self._config.vehicles:
+            return vehicle_profiles(self._config, self._ledger)[name]
+        return self._roster[name]
+
+    def __iter__(self) -> Iterator[RobotId]:
+        return iter((*self._roster, *vehicle_profiles(self._config, self._ledger)))
+
+    def __len__(self) -> int:
+        return len(self._roster) + len(vehicle_profiles(self._config, self._ledger))
+
+
+def workforce(config: CoordinatorConfig, ledger: Ledger) -> Mapping[RobotId, RobotProfile]:
+    """A `Workforce`, or the quicker roster of a team without vehicles."""
+    return (Workforce if config.vehicles else Roster)(config, ledger)
+
+
+def vehicle_needs(config: CoordinatorConfig) -> dict[str, tuple[str, ...]]:
+    """The capabilities that each of the team's skills requires."""
+    return {kind: tuple(skill.requires) for kind, skill in config.skills.items()}
+
+
+def vehicle_profiles(config: CoordinatorConfig, ledger: Ledger) -> dict[RobotId, RobotProfile]:
+    """Of the commanded vehicles: as the ledger has them, or else as the team file does."""
+    profiles = {}
+    for name, vehicle in config.vehicles.items():
+        record = ledger.vehicles.get(name) or described(None, vehicle, None, vehicle_needs(config))
+        if record.profile is not None:
+            profiles[name] = record.profile
+    return profiles

@@ -53,6 +53,7 @@ from muster.core.raft.messages import (
     VoteReply,
 )
 from muster.core.types import UNREADABLE, ProtocolError, Request
+from muster.core.vehicles.relay import LinkReport, SpeakFor
 
 
 class ClaimMade(msgspec.Struct, frozen=True):
@@ -106,6 +107,8 @@ PeerMessage: TypeAlias = (
     | FloorReport
     | FloorGrant
     | FloorRedirect
+    | LinkReport
+    | SpeakFor
     | ClockReport
     | TimeTold
 )
@@ -163,6 +166,8 @@ KINDS: dict[str, type[PeerMessage]] = {
     'floor.report': FloorReport,
     'floor.grant': FloorGrant,
     'floor.redirect': FloorRedirect,
+    'floor.vehicle_link': LinkReport,
+    'floor.vehicle_speak': SpeakFor,
 }
 COMPRESSED_FROM = 400
 """[B] shorter payloads gain nothing by it."""

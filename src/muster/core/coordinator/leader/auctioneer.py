@@ -32,10 +32,11 @@ from muster.core.allocation.search import Plan, construct
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.base.roster import workforce
 from muster.core.coordinator.leader.backups import Backups
 from muster.core.coordinator.leader.lots import Lots
 from muster.core.coordinator.leader.recall import displacements, recalls, recalls_for_room
+from muster.core.coordinator.leader.vehicle_bids import VehicleBids
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
 from muster.core.coordinator.requests.reception import REQUEST_KEY
@@ -67,7 +68,8 @@ class Auctioneer:
         self._config = config
         self._replica = replica
         self._ledger = replica.ledger
-        self._roster = Roster(config, replica.ledger)
+        self._roster = workforce(config, replica.ledger)
+        self._vehicle_bids = VehicleBids(config, replica.ledger, planner)
         self._watch = watch
         self._outbox = outbox
         self._planner = planner
@@ -180,7 +182,10 @@ class Auctioneer:
         )
         self._replica.raft.announce_commit(now.steady)
         for robot in sorted(invited):
-            self._outbox.send(robot, call)
+            if robot not in self._config.vehicles:
+                self._outbox.send(robot, call)
+            elif (seen := self._watch.sighting(robot)) is not None:
+                self._auction.answer(robot, self._vehicle_bids.answer(robot, seen, call))
 
     def _yields_to(self, robot: RobotId, priority: int) -> bool:
         """Whether a robot holds a task that one of this priority may displace."""

@@ -32,7 +32,7 @@ from muster.core.allocation.place_queues import (
 )
 from muster.core.allocation.priority import interrupted, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.base.roster import workforce
 from muster.core.coordinator.base.running import Running
 from muster.core.coordinator.planning.own_costs import OwnCosts
 from muster.core.coordinator.planning.site_rules import body_of
@@ -87,7 +87,7 @@ class Planner:
             motion=config.motion,
             skills=config.skills,
             auction=config.auction,
-            robots=Roster(config, self._ledger),
+            robots=workforce(config, self._ledger),
             docks=config.docks if CHARGE in config.skills else (),
             can_wait_at=config.can_wait_at,
             learned=self._learned if config.learning else lambda: STATED,

@@ -14,6 +14,7 @@ import msgspec
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import unknown_in
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.roster import workforce
 from muster.core.coordinator.planning.needed_tools import tools_for
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
@@ -60,6 +61,6 @@ def missing_capability(spec: TaskSpec, config: CoordinatorConfig, ledger: Ledger
     skill = skill_of(spec, config.skills)
     needed = {*spec.capabilities, *(skill.requires if skill is not None else ())}
     needed.update(*(role.capabilities for role in spec.roles))
-    for member in (ledger.members or config.founders).values():
+    for member in workforce(config, ledger).values():
         needed.difference_update(member.capabilities)
     return f'capability {min(needed)!r}' if needed else ''

@@ -33,7 +33,7 @@ class Spelling:
     def __init__(self, config: CoordinatorConfig) -> None:
         self._kinds = Names({*config.skills, MISSION, CONFIRM})
         self._places = Names(config.roadmap.places)
-        robots = config.founders.values()
+        robots = (*config.founders.values(), *config.vehicles.values())
         self._capabilities = Names({name for robot in robots for name in robot.capabilities})
 
     def corrected(self, request: Request) -> Request:

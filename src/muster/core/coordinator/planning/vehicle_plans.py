@@ -1,0 +1,69 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What a vehicle is to the planner: its profile, its lanes, and the tasks that it refuses."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.planning.needed_tools import tools_for
+from muster.core.coordinator.planning.site_rules import body_of
+from muster.core.ledger.ledger import Ledger
+from muster.core.site.local_rules import InForce
+from muster.core.site.rules import lane
+from muster.core.types import Pose2D, TaskSpec
+from muster.core.vehicles.config import VEHICLE, VehicleConfig
+from muster.core.vehicles.lanes import VehicleLanes
+from muster.core.vehicles.work import CannotDoError, Leg, legs_of
+
+
+class VehiclePlans:
+    """For one vehicle, whose record the ledger must have."""
+
+    def __init__(self, config: CoordinatorConfig, ledger: Ledger, vehicle: VehicleConfig) -> None:
+        self._config, self._ledger, self._vehicle = config, ledger, vehicle
+        self._lanes: tuple[object, VehicleLanes] | None = None
+
+    def lanes(self) -> VehicleLanes:
+        """The lanes that it may use now; the same object until those change."""
+        config, vehicle = self._config, self._vehicle
+        roadmap, radius_m = config.roadmap, self._ledger.vehicles[vehicle.name].radius_m
+        basis = (roadmap.version, config.site_version, radius_m)
+        if self._lanes is None or self._lanes[0] != basis:
+            assert config.floor is not None
+            has = (VEHICLE, *vehicle.capabilities)
+            names = roadmap.rules.local.refusing(has, vehicle.quantities, radius_m)
+            rules = InForce(
+                roadmap.conditions.rules.names | names, radius_m + body_of(config).pose_error_m
+            )
+            zones = config.zones
+            barred = {lane(*ends) for ends in config.walking_only}
+            barred.update(lane(*ends) for zone in zones.names for ends in zones.lanes_of(zone))
+            inside = {name for name, at in roadmap.places.items() if zones and zones.at(at)}
+            barred.update(ends for ends in roadmap.lanes if not inside.isdisjoint(ends))
+            own = roadmap.copy().under(replace(roadmap.conditions, rules=rules))
+            self._lanes = basis, VehicleLanes(own, config.floor, barred)
+        return self._lanes[1]
+
+    def legs(self, spec: TaskSpec) -> tuple[Leg, ...]:
+        """The legs of a task; CannotDoError if it has none for this vehicle."""
+        if self._config.tools and tools_for(spec, self._config.skills):
+            raise CannotDoError('is a vehicle, and uses no tools')
+        actions = self._ledger.vehicles[self._vehicle.name].actions
+        return legs_of(spec, actions, self._vehicle.charger, self.lanes().place_of)
+
+    def refusal(self, spec: TaskSpec, start: Pose2D) -> str:
+        """Why it cannot do a task from a pose; empty if it can."""
+        try:
+            legs = self.legs(spec)
+        except CannotDoError as error:
+            return str(error)
+        lanes = self.lanes()
+        starts = lanes.entries(start)
+        for place in (leg.place for leg in legs if leg.place):
+            if not lanes.connects(starts, place):
+                return f'is a vehicle, and no lane that it may use leads to {place}'
+            starts = [place]
+        return ''

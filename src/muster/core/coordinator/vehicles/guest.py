@@ -1,0 +1,326 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""One vehicle, as the team's leader keeps it.
+
+Each round makes at most one change to the vehicle's record in the ledger, and the next round waits
+until that is committed. All that a later leader needs is in that record.
+"""
+
+from __future__ import annotations
+
+import math
+from typing import Any
+
+from msgspec.structs import replace
+
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.roster import vehicle_needs
+from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
+from muster.core.coordinator.vehicles.driver import Aim, Driver
+from muster.core.coordinator.vehicles.link import Link
+from muster.core.coordinator.vehicles.sender import Sender
+from muster.core.coordinator.vehicles.tasks import VehicleTasks
+from muster.core.ledger.commands import SetVehicle
+from muster.core.ledger.task import Task
+from muster.core.types import Instant, Outcome, Pause, Pose2D
+from muster.core.vehicles import orders
+from muster.core.vehicles.config import VehicleConfig
+from muster.core.vehicles.messages import START_CHARGING, ActionStatus, VehicleState
+from muster.core.vehicles.orders import Standing
+from muster.core.vehicles.profile import described
+from muster.core.vehicles.records import Halt, Release, VehicleRecord, Work
+from muster.core.vehicles.work import CHARGE, FILL, WAITING_KINDS
+
+SILENT = 'is not heard'
+GIVES_BACK_S = 10.0
+"""[s] of silence after which the tasks that a vehicle has not begun go to others."""
+REST_S = 10.0
+"""[s] before a vehicle gets another order of the team's own, if the last one was in vain."""
+
+
+class Guest:
+    """For one term and one traffic controller.
+
+    Parameters
+    ----------
+    epoch : for the record, if the ledger has none yet.
+    """
+
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        vehicle: VehicleConfig,
+        top: Replica,
+        link: Link,
+        driver: Driver,
+        epoch: int,
+        now: float,
+    ) -> None:
+        self.vehicle, self.driver = vehicle, driver
+        self.plans = VehiclePlans(config, top.ledger, vehicle)
+        self.tasks = VehicleTasks(vehicle.name, top, self.plans)
+        self.state: VehicleState | None = None
+        """The newest that is not outdated."""
+        self.heard_at = now
+        """When it last was not silent."""
+        self.trouble = SILENT
+        """Why it takes no work."""
+        self.activity = ''
+        self._config, self._top, self._ledger, self._link = config, top, top.ledger, link
+        self._name, self._key, self._epoch = vehicle.name, f'vehicle {vehicle.name}', epoch
+        self._sender = Sender(vehicle.name, link, top)
+        self._began_at, self._state_at, self._rests_until = now, -math.inf, -math.inf
+        self._shown = ''
+        """The newest of the ledger's orders that a state has had."""
+
+    @property
+    def is_waiting(self) -> bool:
+        """A change of its record is under way."""
+        return self._top.is_under_way(self._key)
+
+    @property
+    def is_low(self) -> bool:
+        """It has to charge before it takes other work."""
+        state, vehicle = self.state, self.vehicle
+        if state is None:
+            return False
+        return state.battery < (vehicle.charge_to if state.is_charging else vehicle.charge_below)
+
+    def round(self, may_publish: bool, now: Instant) -> None:
+        """Follow the vehicle's state, and decide what it does next."""
+        if self.is_waiting:
+            return
+        name, record = self._name, self._ledger.vehicles.get(self._name)
+        heard, needs = self._link.news_of(name), vehicle_needs(self._config)
+        wanted = described(record, self.vehicle, heard.factsheet, needs, self._epoch)
+        if record is None or wanted != record:
+            self._commit(replace(wanted, revision=record.revision if record else 0), now)
+            return
+        state = self._fresh_state(record, now.steady)
+        pose = state.pose if state is not None else None
+        if state is not None and pose is not None:
+            self.driver.locate(record, state, pose, self.plans.lanes())
+        self.trouble, self.activity = self._trouble(record, state), ''
+        change: dict[str, Any] = {}
+        if self.vehicle.is_commanded:
+            change = self._decide(record, state, now)
+        else:
+            self.driver.stand()
+        if change:
+            self._commit(replace(record, **change), now)
+        elif may_publish and self.vehicle.is_commanded:
+            must_unplug = bool(state and state.is_charging and self.driver.wants_to_leave)
+            self._sender.send(record, heard, state, must_unplug, now.steady)
+        if pose is not None:
+            self.driver.report(self._ledger.floor.get(name), now.steady)
+
+    def _commit(self, record: VehicleRecord, now: Instant) -> None:
+        record = replace(record, revision=record.revision + 1)
+        self._top.propose(self._key, SetVehicle(self._name, record, now.node))
+
+    def _fresh_state(self, record: VehicleRecord, now: float) -> VehicleState | None:
+        """None while the vehicle is silent. A state from before this term may be outdated in ways
+        that the record does not show, so a commanded vehicle is asked for a new one."""
+        heard = self._link.news_of(self._name)
+        is_current = heard.state_at >= self._began_at or not self.vehicle.is_commanded
+        is_heard = now - heard.state_at < self.vehicle.silent_s and not heard.is_offline
+        if heard.state is None or not (self._link.speaker and is_current and is_heard):
+            return None
+        if not orders.is_outdated(heard.state, record):
+            self.state, self._state_at = heard.state, heard.state_at
+        if self.state is not None and orders.is_outdated(self.state, record):
+            return None
+        self.heard_at = now
+        return self.state
+
+    def _trouble(self, record: VehicleRecord, state: VehicleState | None) -> str:
+        if state is None:
+            return SILENT
+        if not self.vehicle.is_commanded:
+            return '' if state.pose is not None else 'is not localised'
+        if broken := self._breakdown(state):
+            return broken
+        if state.is_estopped or record.is_stopped:
+            return 'is stopped by an emergency stop'
+        if state.nodes_left and (record.order is None or record.order.is_over):
+            return f"carries out the order {state.order_id[:64]!r}, which is not the team's"
+        return 'is paused at the vehicle' if state.is_paused and not record.halt else ''
+
+    def _breakdown(self, state: VehicleState) -> str:
+        """Why a vehicle needs a person."""
+        for error in state.errors:
+            if error.is_fatal:
+                return f'has a fatal error: {(error.description or error.kind)[:200]}'
+        if not state.is_automatic:
+            return 'is not in automatic mode'
+        if state.pose is None:
+            return 'is not localised'
+        return '' if self.driver.is_on_lanes else 'is on no lane that it may use'
+
+    # Decisions. Each returns the fields of the record that are to change.
+
+    def _decide(
+        self, record: VehicleRecord, state: VehicleState | None, now: Instant
+    ) -> dict[str, Any]:
+        work, task = record.work, self.tasks.task_of(record.work)
+        is_lost = now.steady - self.heard_at >= GIVES_BACK_S
+        unable = f'{self._name} {self.trouble}' if is_lost or (state and self.trouble) else ''
+        self.tasks.give_back(work, unable, self.is_low, now.node)
+        if change := self._halt(record, state):
+            return change
+        if state is None:
+            self.driver.stand()
+            if task is not None and is_lost and not task.spec.exclusive:
+                self.tasks.end(task, Outcome.STOPPED, unable, now.node)
+            return {}
+        order = record.order if record.order and not record.order.is_over else None
+        standing, stops = Standing.UNDER_WAY, self._must_stop(record, state, task)
+        if order is not None:
+            waited_s = self._sender.waited_s(order, self._state_at)
+            standing = orders.standing_of(order, state, self._shown == order.id, waited_s)
+            self._shown = order.id if state.order_id == order.id else self._shown
+            if change := self._settle(record, order, state, standing, stops, now.steady):
+                return change
+        elif work is not None and (task is None or stops or work.failure):
+            self._end(task, work, state, now.node)
+            return {} if task is not None else {'work': None}
+        if self.trouble or record.halt or stops or (order is not None and order.is_cancelled):
+            self.driver.stand()
+            self.activity = 'paused' if record.halt else 'stopping' if order else ''
+            return {}
+        aim, is_busy, change = self._aim(record, state, task, order is None, now)
+        if change:
+            return change
+        may_extend = standing is Standing.UNDER_WAY and (
+            order is not None or now.steady >= self._rests_until or bool(aim and aim.is_for_work)
+        )
+        hold = self._ledger.floor.get(self._name)
+        release = self.driver.drive(record, state, aim, hold, may_extend, is_busy, now.steady)
+        if self.driver.waits_for and not state.is_driving:
+            self.activity = f'waiting for floor from {self.driver.waits_for}'
+        return {'order': release, 'orders': record.orders + (order is None)} if release else {}
+
+    def _halt(self, record: VehicleRecord, state: VehicleState | None) -> dict[str, Any]:
+        """Map pauses and emergency stops to the vehicle's pause."""
+        duty, asked = self._ledger.duty, self._link.stops.pop(self._name, None)
+        is_stopped = record.is_stopped if asked is None else asked
+        is_holding = duty.pause is Pause.HOLDING and not duty.is_evacuating
+        halt = record.halt
+        if is_stopped or is_holding or self._name in duty.paused:
+            halt = Halt.WANTED
+        elif halt is Halt.WANTED or (asked is False and state and state.is_paused):
+            halt = Halt.ENDING
+        elif state is not None and not state.is_paused and self._sender.is_settled(self._state_at):
+            halt = Halt.NONE
+        is_same = (is_stopped, halt) == (record.is_stopped, record.halt)
+        return {} if is_same else {'is_stopped': is_stopped, 'halt': halt}
+
+    def _must_stop(self, record: VehicleRecord, state: VehicleState, task: Task | None) -> bool:
+        """Whether its attempt is to end. One that has a load waits for the vehicle's repair."""
+        work, order = record.work, record.order
+        if work is None or task is None:
+            return work is not None
+        if task.trouble or self.tasks.legs(task) is None:
+            return True
+        has_action = order is not None and not order.is_over and order.released_action is not None
+        return bool(self._breakdown(state)) and not (has_action or self.tasks.has_load(task, work))
+
+    def _settle(
+        self,
+        record: VehicleRecord,
+        order: Release,
+        state: VehicleState,
+        standing: Standing,
+        stops: bool,
+        now: float,
+    ) -> dict[str, Any]:
+        """Record the end of an order with what it has done for the task, or cancel it."""
+        work, status = record.work, orders.status_of(order, state)
+        mine, action = work if order.is_for_work else None, order.released_action
+        if standing in (Standing.UNSEEN, Standing.UNDER_WAY):
+            is_due = stops and not order.is_cancelled
+            return {'order': replace(order, is_cancelled=True)} if is_due else {}
+        if standing is Standing.REFUSED:
+            if order.is_cancelled:
+                return {}
+            self._rests_until = now + REST_S
+            failure = f'{self._name} has refused its order: {orders.refusal_of(order, state)}'
+            work = replace(mine, failure=failure) if mine else work
+            return {'order': replace(order, is_cancelled=True), 'work': work}
+        if mine is None:
+            self._rests_until = now + REST_S if action and not state.is_charging else -math.inf
+        elif status is ActionStatus.FINISHED or (standing is Standing.ARRIVED and not action):
+            work = replace(mine, leg=mine.leg + 1)
+        elif action is not None and not order.is_cancelled:
+            words = next((x.description or x.kind for x in state.errors), 'it did not say why')
+            failure = f'{action.type} failed on {self._name}: {words}'
+            if status is None:
+                failure = f'{self._name} has lost its order, and may have done its {action.type}'
+            work = replace(mine, failure=failure, may_repeat=status is not None)
+        return {'order': replace(order, is_over=True), 'work': work}
+
+    def _end(self, task: Task | None, work: Work, state: VehicleState, now: float) -> None:
+        self.driver.stand()
+        if task is None:
+            return
+        legs = self.tasks.legs(task)
+        if legs is not None and work.leg >= len(legs):
+            self.tasks.end(task, Outcome.SUCCEEDED, '', now)
+        elif work.failure:
+            self.tasks.fail(task, work, now)
+        elif task.trouble:
+            self.tasks.end(task, Outcome.STOPPED, task.trouble, now)
+        else:
+            reason = self._breakdown(state) or 'cannot do it on this site'
+            self.tasks.end(task, Outcome.ROBOT_FAILED, f'{self._name} {reason}', now)
+
+    def _aim(
+        self,
+        record: VehicleRecord,
+        state: VehicleState,
+        task: Task | None,
+        is_idle: bool,
+        now: Instant,
+    ) -> tuple[Aim | None, bool, dict[str, Any]]:
+        """Where the vehicle is to go, whether it is at work where it stands, and a change."""
+        work, is_filling = record.work, state.is_charging and self.is_low
+        assert state.pose is not None
+        if self._ledger.duty.is_evacuating:
+            self.activity, aim = 'evacuating', Aim(self._refuges(state.pose))
+            stays = state.is_charging or not aim.places or self.driver.is_at(aim)
+            return None if stays else aim, stays, {}
+        if work is None or task is None:
+            if work := self.tasks.next_work(state.pose, self.is_low, now.node):
+                return None, False, {'work': work}
+            if state.is_charging or not (self.is_low and self.vehicle.charger):
+                self.activity = 'charging' if state.is_charging else ''
+                return None, is_filling, {}
+            self.activity, action = 'going to charge', record.actions.get(CHARGE, START_CHARGING)
+            return Aim((self.vehicle.charger,), (action, '')), False, {}
+        legs = self.tasks.legs(task) or ()
+        if work.leg >= len(legs):
+            self.tasks.end(task, Outcome.SUCCEEDED, '', now.node)
+            return None, True, {}
+        leg = legs[work.leg]
+        self.activity = f'{leg.kind} {leg.place}'.strip()
+        if not self.tasks.is_cleared(task, leg, now.node):
+            return None, True, {}
+        done = {'work': replace(work, leg=work.leg + 1)} if is_idle else {}
+        if leg.kind == FILL or leg.kind in WAITING_KINDS:
+            return None, True, {} if leg.kind == FILL and is_filling else done
+        places = (leg.place,) if leg.place else tuple(self.plans.lanes().entries(state.pose))
+        aim = Aim(places, (leg.action, leg.parameters) if leg.action else None, True)
+        is_done = aim.action is None or (leg.kind == CHARGE and state.is_charging)
+        return aim, False, done if is_done and self.driver.is_at(aim) else {}
+
+    def _refuges(self, here: Pose2D) -> tuple[str, ...]:
+        """The first group of evacuation places that the vehicle can reach, or else its home."""
+        lanes = self.plans.lanes()
+        groups = [tuple(map(lanes.place_at, poses)) for poses in self._config.evacuation_places]
+        starts = lanes.entries(here)
+        for places in (*groups, (self.vehicle.home,)):
+            if found := tuple(one for one in places if one and lanes.connects(starts, one)):
+                return found
+        return ()

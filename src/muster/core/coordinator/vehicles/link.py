@@ -1,0 +1,226 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""One member's way to the vehicles: through its own connection to the broker, or another's."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from muster.core.coordinator.base.effects import TellVehicle
+from muster.core.coordinator.base.outbox import Outbox
+from muster.core.coordinator.base.replica import Replica
+from muster.core.types import RobotId
+from muster.core.vehicles.config import VehicleConfig
+from muster.core.vehicles.messages import (
+    START_PAUSE,
+    Connection,
+    Factsheet,
+    InstantAction,
+    VehicleCommand,
+    VehicleNews,
+    VehicleOrder,
+    VehicleState,
+)
+from muster.core.vehicles.records import VehicleRecord
+from muster.core.vehicles.relay import LinkReport, SpeakFor
+
+REPORT_S = 0.5
+"""[s] between a member's reports to the leader, and between a leader's requests to speak."""
+LASTS_S = 2.0
+"""[s] for which such a message counts."""
+
+
+@dataclass
+class Heard:
+    """The newest news of one vehicle."""
+
+    state: VehicleState | None = None
+    state_at: float = -math.inf
+    factsheet: Factsheet | None = None
+    is_offline: bool = False
+
+    def take(self, news: VehicleNews, now: float) -> None:
+        if isinstance(news, VehicleState):
+            self.state, self.state_at = news, now
+        elif isinstance(news, Factsheet):
+            self.factsheet = news
+        else:
+            self.is_offline = not news.is_online
+
+
+class Link:
+    """For the life of a process. Only the team's leader decides what is published, except that
+    any member passes on an emergency stop at once.
+
+    Parameters
+    ----------
+    life : drawn at the start of the process.
+    """
+
+    def __init__(
+        self, me: RobotId, vehicles: Mapping[RobotId, VehicleConfig], outbox: Outbox, life: int
+    ) -> None:
+        self.speaker: RobotId = ''
+        """On the leader: the member whose connection it uses."""
+        self.stops: dict[RobotId, bool] = {}
+        """On the leader: emergency stops and releases that are to be recorded."""
+        self._me, self._vehicles, self._outbox = me, vehicles, outbox
+        self._ids = (f'{life:x}-{number}' for number in itertools.count(1))
+        self._is_up = False
+        self._own = {name: Heard() for name in vehicles}
+        self._relayed = {name: Heard() for name in vehicles}
+        self._own_stops: dict[RobotId, tuple[bool, float]] = {}
+        """With the time at which each was asked for."""
+        self._linked: dict[RobotId, float] = {}
+        self._newest: dict[tuple[RobotId, type], tuple[int, int]] = {}
+        """The order of the newest envelope of each kind from each peer."""
+        self._speaks_to: tuple[RobotId, int, float] = ('', 0, -math.inf)
+        """A leader, its term, and until when its request counts."""
+        self._report_at = self._ask_at = -math.inf
+        self._leader: RobotId = ''
+
+    def instant(self, kind: str) -> InstantAction:
+        """An instant action with a new id."""
+        return InstantAction(next(self._ids), kind)
+
+    # What the driver tells
+
+    def linked(self, is_up: bool) -> None:
+        self._is_up, self._report_at = is_up, -math.inf
+        if not is_up:
+            self._own = {name: Heard(factsheet=x.factsheet) for name, x in self._own.items()}
+
+    def heard(self, vehicle: RobotId, news: VehicleNews, now: float) -> None:
+        if vehicle not in self._own:
+            return
+        self._own[vehicle].take(news, now)
+        leader, _, until = self._speaks_to
+        if now < until:
+            self._outbox.send(leader, LinkReport(True, news=((vehicle, news),)))
+
+    def stop_asked(
+        self, vehicle: RobotId, is_stopped: bool, top: Replica | None, now: float
+    ) -> None:
+        """A release is passed on only if there was a stop, so it ends nobody else's pause."""
+        if vehicle not in self._vehicles or not self._vehicles[vehicle].is_commanded:
+            return
+        record = top.ledger.vehicles.get(vehicle) if top is not None else None
+        if is_stopped or vehicle in self._own_stops or (record and record.is_stopped):
+            self._own_stops[vehicle], self._report_at = (is_stopped, now), -math.inf
+
+    # What peers tell
+
+    def reported(
+        self, sender: RobotId, order: tuple[int, int], report: LinkReport, now: float
+    ) -> None:
+        if not self._is_newest(sender, LinkReport, order):
+            return
+        self._linked[sender] = now if report.is_linked else -math.inf
+        self.stops.update((x, stop) for x, stop in report.stops.items() if x in self._vehicles)
+        for vehicle, news in report.news if sender == self.speaker else ():
+            if vehicle in self._relayed:
+                self._relayed[vehicle].take(news, now)
+
+    def asked(
+        self,
+        sender: RobotId,
+        order: tuple[int, int],
+        request: SpeakFor,
+        top: Replica | None,
+        now: float,
+    ) -> None:
+        """Speak for the present leader. A message that another has overtaken is dropped."""
+        if top is None or (sender, request.term) != (top.leader, top.raft.term):
+            return
+        if not (self._is_up and self._is_newest(sender, SpeakFor, order)):
+            return
+        is_new = self._speaks_to[:2] != (sender, request.term) or now >= self._speaks_to[2]
+        self._speaks_to = (sender, request.term, now + LASTS_S)
+        if is_new:
+            self._outbox.send(sender, LinkReport(True, news=tuple(self._known(now, True))))
+        for vehicle, command in request.commands:
+            self._publish(vehicle, command, top.ledger.vehicles.get(vehicle))
+
+    def _is_newest(self, sender: RobotId, kind: type, order: tuple[int, int]) -> bool:
+        is_newest = order >= self._newest.get((sender, kind), order)
+        self._newest[sender, kind] = max(order, self._newest.get((sender, kind), order))
+        return is_newest
+
+    def _known(self, now: float, with_states: bool) -> Iterator[tuple[RobotId, VehicleNews]]:
+        """What does not come again by itself. A commanded vehicle can be asked for its state."""
+        for name, heard in self._own.items():
+            vehicle = self._vehicles[name]
+            yield name, Connection(not heard.is_offline)
+            if with_states and heard.factsheet is not None:
+                yield name, heard.factsheet
+            is_fresh = now - heard.state_at < vehicle.silent_s
+            if with_states and heard.state and is_fresh and not vehicle.is_commanded:
+                yield name, heard.state
+
+    # Every member
+
+    def tick(self, top: Replica | None, now: float) -> float:
+        """Report to the leader and repeat emergency stops. Returns when that is next due."""
+        leader = top.leader if top is not None else ''
+        if leader == self._leader and now < self._report_at:
+            return self._report_at
+        self._leader, self._report_at = leader, now + REPORT_S
+        for name, (is_stopped, since) in list(self._own_stops.items()):
+            state, record = self._own[name].state, top.ledger.vehicles.get(name) if top else None
+            if is_stopped and not (state and state.is_paused):
+                self._publish(name, self.instant(START_PAUSE), record)
+            is_shown = record is not None and record.is_stopped == is_stopped and now > since
+            # A release that waited for long could end a later stop.
+            if is_shown or (not is_stopped and now > since + LASTS_S):
+                del self._own_stops[name]
+        stops = {name: is_stopped for name, (is_stopped, _) in self._own_stops.items()}
+        if leader == self._me:
+            self.stops.update(stops)
+        elif leader and (self._is_up or stops):
+            news = tuple(self._known(now, False)) if now < self._speaks_to[2] else ()
+            self._outbox.send(leader, LinkReport(self._is_up, stops, news))
+        if leader != self._me:
+            self.speaker, self.stops = '', {}
+        return self._report_at
+
+    # The leader
+
+    def choose_speaker(self, term: int, now: float) -> None:
+        """Use the own connection if it is up, and otherwise keep to one member that has one."""
+        linked = sorted(name for name, at in self._linked.items() if now - at < LASTS_S)
+        kept = self.speaker if self.speaker in linked else next(iter(linked), '')
+        speaker = self._me if self._is_up else kept
+        if speaker != self.speaker:
+            self.speaker, self._ask_at = speaker, -math.inf
+            self._relayed = {x: Heard(factsheet=one.factsheet) for x, one in self._relayed.items()}
+        if speaker not in ('', self._me) and now >= self._ask_at:
+            self._ask_at = now + REPORT_S
+            self._outbox.send(speaker, SpeakFor(term))
+
+    def news_of(self, vehicle: RobotId) -> Heard:
+        """What the present speaker has heard."""
+        return (self._own if self.speaker == self._me else self._relayed)[vehicle]
+
+    def tell(self, vehicle: RobotId, command: VehicleCommand, top: Replica) -> None:
+        """Have the speaker publish a command."""
+        if self.speaker == self._me:
+            self._publish(vehicle, command, top.ledger.vehicles.get(vehicle))
+        elif self.speaker:
+            self._outbox.send(self.speaker, SpeakFor(top.raft.term, ((vehicle, command),)))
+
+    def _publish(
+        self, vehicle: RobotId, command: VehicleCommand, record: VehicleRecord | None
+    ) -> None:
+        """An order that was delayed on its way here is dropped if the vehicle is beyond it."""
+        if not self._is_up or vehicle not in self._own or not self._vehicles[vehicle].is_commanded:
+            return
+        state = self._own[vehicle].state
+        if isinstance(command, VehicleOrder) and state is not None and record is not None:
+            shown = (record.number_of(state.order_id), state.update)
+            if shown >= (record.number_of(command.id), command.update):
+                return
+        self._outbox.tell_vehicle(TellVehicle(vehicle, command))

@@ -1,0 +1,144 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Takes a commanded vehicle through the tasks that the ledger gives it.
+
+A vehicle has no lease. An attempt that it has begun ends only after it has reported that its order
+is over, unless the task is not exclusive or an operator clears its floor.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from msgspec.structs import replace
+
+from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.together import next_together
+from muster.core.coordinator.planning.hopeless import is_overdue
+from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
+from muster.core.ledger.commands import BeginTask, EndTask, NoteStep, ReadyForTask
+from muster.core.ledger.task import Task
+from muster.core.missions import DROP, PICK, is_same_step
+from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
+from muster.core.vehicles.records import Work
+from muster.core.vehicles.work import CHARGE, WAITING_KINDS, CannotDoError, Leg, is_loaded
+
+MOST_DETAIL = 500
+"""Characters of a vehicle's words that the ledger keeps."""
+
+
+class VehicleTasks:
+    """For one vehicle and one term. Times are team time."""
+
+    def __init__(self, name: RobotId, top: Replica, plans: VehiclePlans) -> None:
+        self._name, self._top, self._ledger, self._plans = name, top, top.ledger, plans
+        self._waits: tuple[Progress, float] | None = None
+        """The step that is not cleared, and since when this leader has seen it so."""
+
+    def task_of(self, work: Work | None) -> Task | None:
+        """The task of an attempt, if the vehicle still holds that."""
+        is_held = work is not None and self._ledger.holds(self._name, work.task_id, work.attempt)
+        return self._ledger.tasks[work.task_id] if work is not None and is_held else None
+
+    def legs(self, task: Task) -> tuple[Leg, ...] | None:
+        """None if the vehicle cannot do the task any more, as after a change of the site."""
+        try:
+            return self._plans.legs(task.spec)
+        except CannotDoError:
+            return None
+
+    def has_load(self, task: Task, work: Work) -> bool:
+        """The attempt has picked something up and not dropped it, so nobody else can go on."""
+        return is_loaded((self.legs(task) or ())[: work.leg])
+
+    def give_back(self, work: Work | None, unable: str, is_low: bool, now: float) -> None:
+        """End the attempts that the vehicle has not begun and will not do.
+
+        Parameters
+        ----------
+        unable : why it does no work at all.
+        is_low : it has to charge first.
+        """
+        for task in self._ledger.held_by(self._name):
+            if work is not None and (task.id, task.attempt) == (work.task_id, work.attempt):
+                continue
+            before = (self._ledger.tasks[one] for one in task.spec.predecessors)
+            lost = [x for x in before if x.state.is_final and x.state is not TaskState.DONE]
+            reason = task.trouble or unable
+            if lost:
+                reason = f'its predecessor {lost[0].id} is {lost[0].state.name}'
+            elif is_overdue(task.spec, now) and not task.has_set_out:
+                reason = 'its deadline passed before it could be begun'
+            elif is_low and not task.spec.robot and task.spec.kind != CHARGE:
+                reason = reason or f'{self._name} has to charge'
+            if reason:
+                self.end(task, Outcome.STOPPED, reason, now)
+
+    def next_work(self, here: Pose2D, is_low: bool, now: float) -> Work | None:
+        """The attempt to begin now, if there is one."""
+        ledger = self._ledger
+        able = [
+            task
+            for task in ledger.held_by(self._name)
+            if not task.trouble
+            and task.spec.earliest_start_s <= now
+            and (
+                task.has_set_out
+                or not (ledger.duty.team_pause or is_low and task.spec.kind != CHARGE)
+            )
+            and all(ledger.tasks[one].state is TaskState.DONE for one in task.spec.predecessors)
+        ]
+        together = next_together(ledger, able)
+        is_promised = together is not None and self._name in together.ready
+        ready = (x for x in able if x is together or not (x.awaits_others or is_promised))
+        task = next((one for one in able if one.has_set_out), None) or next(ready, None)
+        if task is None:
+            return None
+        if refusal := self._plans.refusal(task.spec, here):
+            self.end(task, Outcome.ROBOT_FAILED, f'{self._name} {refusal}', now)
+        elif not task.awaits_others:
+            return Work(task.id, task.attempt)
+        elif not is_promised:
+            self._claim(ReadyForTask(task.id, task.attempt, self._name, now))
+        return None
+
+    def is_cleared(self, task: Task, leg: Leg, now: float) -> bool:
+        """Record that the vehicle has reached a leg, and return whether it may go ahead."""
+        if not task.spec.steps:
+            if task.state is TaskState.AWARDED:
+                self._claim(BeginTask(task.id, task.attempt, self._name, now))
+            return task.state is TaskState.EXECUTING
+        progress = Progress(step=leg.step, attempt=task.attempt, robot=self._name)
+        if task.progress is None or not is_same_step(progress, task.progress):
+            self._claim(NoteStep(task.id, task.attempt, self._name, progress, now))
+            return False
+        if not task.progress.is_cleared and leg.kind in WAITING_KINDS:
+            if self._waits is None or self._waits[0] != progress:
+                self._waits = (progress, now)
+            timeout_s = task.spec.steps[leg.step].timeout_s
+            if timeout_s and now - self._waits[1] > timeout_s:
+                detail = f'step {leg.step + 1}: not confirmed within {timeout_s:g} s'
+                self.end(task, Outcome.TASK_FAILED, detail, now, may_repeat=False)
+        return task.progress.is_cleared
+
+    def fail(self, task: Task, work: Work, now: float) -> None:
+        """An attempt that has moved a load is not repeated, because its pick would be."""
+        has_moved = _moves_a_load((self.legs(task) or ())[: work.leg])
+        detail = work.failure + (f'; the load is on {self._name}' * self.has_load(task, work))
+        self.end(task, Outcome.TASK_FAILED, detail, now, work.may_repeat and not has_moved)
+
+    def end(
+        self, task: Task, outcome: Outcome, detail: str, now: float, may_repeat: bool = True
+    ) -> None:
+        """Say that the vehicle does nothing more for an attempt."""
+        end = EndTask(task.id, task.attempt, self._name, outcome, detail[:MOST_DETAIL], now)
+        self._claim(replace(end, is_impossible=not may_repeat))
+
+    def _claim(self, claim: BeginTask | EndTask | NoteStep | ReadyForTask) -> None:
+        key = f'{type(claim).__name__} {claim.task_id} {claim.attempt} {self._name}'
+        self._top.propose(key, claim)
+
+
+def _moves_a_load(legs: Collection[Leg]) -> bool:
+    return any(leg.kind in (PICK, DROP) for leg in legs)

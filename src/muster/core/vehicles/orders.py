@@ -1,0 +1,139 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Makes the updates of an order, and reads from a vehicle's state what has become of it."""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Sequence
+
+from msgspec.structs import replace
+
+from muster.core.types import Pose2D
+from muster.core.vehicles.lanes import VehicleLanes
+from muster.core.vehicles.messages import Action, ActionStatus, OrderNode, VehicleState
+from muster.core.vehicles.records import Release, VehicleRecord
+
+MOST_HORIZON = 64
+"""Nodes of a route beyond the base that a vehicle is told."""
+ANSWER_S = 3.0
+"""[s] for which a vehicle may fail to show what it was sent, before that means anything."""
+
+
+class Standing(enum.Enum):
+    """How an order that is not over stands."""
+
+    UNSEEN = enum.auto()
+    """The vehicle does not show its newest update."""
+    UNDER_WAY = enum.auto()
+    REFUSED = enum.auto()
+    ARRIVED = enum.auto()
+    """The vehicle is at its last node, and its action has ended."""
+    DROPPED = enum.auto()
+    """The vehicle has given it up: it was cancelled, or the vehicle restarted or changed mode."""
+
+
+def is_outdated(state: VehicleState, record: VehicleRecord) -> bool:
+    """Whether a state is older than one on which the ledger's record rests."""
+    order = record.order
+    if order is None:
+        return False
+    if state.order_id == order.id:
+        return state.update < order.update - 1
+    is_earlier = 0 < record.number_of(state.order_id) < record.orders
+    return is_earlier and (state.order_id != order.previous_id or order.update > 0)
+
+
+def standing_of(order: Release, state: VehicleState, was_shown: bool, waited_s: float) -> Standing:
+    """What a state that is not outdated says of an order.
+
+    Parameters
+    ----------
+    was_shown : an earlier state had the order's id.
+    waited_s : from the first publication of the newest update, or of its cancellation, to the
+        arrival of the state.
+    """
+    if state.order_id != order.id:
+        is_late = waited_s >= ANSWER_S
+        is_gone = state.order_id != order.previous_id or was_shown or (order.update and is_late)
+        is_cancelled = order.is_cancelled and (is_late or cancel_id(order.id) in state.actions)
+        if is_gone or is_cancelled:
+            return Standing.DROPPED
+    else:
+        status, is_shown = status_of(order, state), state.update == order.update
+        has_ended = not (state.nodes_left or state.is_driving or status is ActionStatus.RUNNING)
+        is_there = order.is_complete and state.last_sequence == order.nodes[-1].sequence
+        if has_ended and is_shown and is_there:
+            if order.action is None or status in (ActionStatus.FINISHED, ActionStatus.FAILED):
+                return Standing.ARRIVED
+        is_cancelled = order.is_cancelled and (
+            waited_s >= ANSWER_S or cancel_id(order.id) in state.actions
+        )
+        if has_ended and (is_cancelled or (is_shown and not is_there)):
+            return Standing.DROPPED
+        if is_shown:
+            return Standing.UNDER_WAY
+    is_refused = waited_s >= ANSWER_S and refusal_of(order, state)
+    return Standing.REFUSED if is_refused else Standing.UNSEEN
+
+
+def status_of(order: Release, state: VehicleState) -> ActionStatus | None:
+    """Of the order's action; None if that is not released, or the vehicle does not show it."""
+    action = order.released_action
+    return state.actions.get(action.id) if action and state.order_id == order.id else None
+
+
+def refusal_of(order: Release, state: VehicleState) -> str:
+    """The vehicle's words for refusing an order; empty if it has none."""
+    errors = (one for one in state.errors if one.is_refusal and one.order_id in ('', order.id))
+    return next((one.description or one.kind for one in errors), '')
+
+
+def cancel_id(order_id: str) -> str:
+    """The id of the instant action that cancels an order."""
+    return f'{order_id}-cancel'
+
+
+def ahead_of(order: Release, state: VehicleState) -> tuple[OrderNode, ...]:
+    """The base from the last node that the vehicle is known to have reached."""
+    reached = state.last_sequence if state.order_id == order.id else 0
+    return tuple(one for one in order.base if one.sequence >= reached) or order.base[-1:]
+
+
+def first_release(record: VehicleRecord, state: VehicleState, place: str, at: Pose2D) -> Release:
+    """The next order, with nothing but the node on which the vehicle stands."""
+    nodes = (OrderNode(place, 0, at, True),)
+    return Release(id=record.order_id(record.orders + 1), nodes=nodes, previous_id=state.order_id)
+
+
+def next_update(order: Release, state: VehicleState) -> Release:
+    """The next update, with the base that is left and no horizon."""
+    nodes = ahead_of(order, state)
+    return replace(order, update=order.update + 1, nodes=nodes, stitch=nodes[-1].sequence)
+
+
+def extended(
+    order: Release,
+    lanes: VehicleLanes,
+    route: Sequence[str],
+    released: int,
+    action: tuple[str, str] | None,
+    is_for_work: bool,
+) -> Release:
+    """An order without a horizon, continued along a route of which some nodes are released.
+
+    Parameters
+    ----------
+    action : its type and parameters, at the end of the route.
+    """
+    nodes, told = list(order.nodes), route[: released + MOST_HORIZON]
+    for index, place in enumerate(told):
+        before, pose = nodes[-1], lanes.roadmap.on_level(lanes.roadmap.places[place])
+        speed = lanes.speed_limit(before.pose, pose)
+        nodes.append(OrderNode(place, before.sequence + 2, pose, index < released, speed))
+    is_whole = len(told) == len(route)
+    # A horizon may be replaced, so the id names the node: no action of another has the same.
+    name = f'{order.id}-{nodes[-1].sequence}-{action[0]}' if action else ''
+    last = Action(name, *action) if action and is_whole else None
+    return replace(order, nodes=tuple(nodes), action=last, is_for_work=is_for_work and is_whole)

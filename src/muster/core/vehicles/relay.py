@@ -1,0 +1,29 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What members tell each other so that any of them can speak for the vehicles."""
+
+from __future__ import annotations
+
+import msgspec
+
+from muster.core.types import RobotId
+from muster.core.vehicles.messages import VehicleCommand, VehicleNews
+
+
+class LinkReport(msgspec.Struct, frozen=True, array_like=True):
+    """From a member to the team's leader."""
+
+    is_linked: bool
+    """It reaches the broker."""
+    stops: dict[RobotId, bool] = {}
+    """Emergency stops and releases that it has heard and that the ledger does not show."""
+    news: tuple[tuple[RobotId, VehicleNews], ...] = ()
+    """Only from the member that the leader has asked to speak."""
+
+
+class SpeakFor(msgspec.Struct, frozen=True, array_like=True):
+    """From a leader that does not reach the broker: pass on all news, and publish these."""
+
+    term: int
+    commands: tuple[tuple[RobotId, VehicleCommand], ...] = ()
