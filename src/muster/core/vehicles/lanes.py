@@ -30,10 +30,13 @@ class VehicleLanes:
     ----------
     roadmap : with the conditions that apply to the vehicle.
     barred : the lanes that no vehicle uses.
+    bends : the places that only shape a curved edge, so that a vehicle cannot stop at them.
     """
 
-    def __init__(self, roadmap: Roadmap, floor: FloorGraph, barred: Collection[Lane]) -> None:
-        self.roadmap, self.floor = roadmap, floor
+    def __init__(
+        self, roadmap: Roadmap, floor: FloorGraph, barred: Collection[Lane], bends: Collection[str]
+    ) -> None:
+        self.roadmap, self.floor, self.bends = roadmap, floor, bends
         self.points = {name: floor.point(at) for name, at in roadmap.places.items()}
         self._arcs: dict[str, dict[str, float]] = {name: {} for name in self.points}
         for a, b, metres in roadmap.lane_costs():
@@ -45,17 +48,22 @@ class VehicleLanes:
         """The place on which a vehicle with this pose stands; empty if there is none."""
         if pose != self._nearest[0]:
             at = self.floor.point(pose)
-            metres, name = min((abs(point - at), name) for name, point in self.points.items())
+            nodes = (one for one in self.points.items() if one[0] not in self.bends)
+            metres, name = min((abs(point - at), name) for name, point in nodes)
             self._nearest = (pose, name if metres <= AT_NODE_M else '')
         return self._nearest[1]
 
     def is_at(self, point: complex, place: str) -> bool:
-        return abs(self.points[place] - point) <= AT_NODE_M
+        return abs(self.points[place] - point) <= AT_NODE_M and place not in self.bends
+
+    def to_last_node(self, route: Sequence[str]) -> Sequence[str]:
+        """A part of a route without the bends at its end."""
+        return route[: max((n for n, x in enumerate(route, 1) if x not in self.bends), default=0)]
 
     def place_of(self, stop: Stop) -> str:
         """The place that a task's stop means; empty if it is none."""
         if stop.place:
-            return stop.place if stop.place in self.points else ''
+            return stop.place if stop.place in self.points and stop.place not in self.bends else ''
         return self.place_at(stop.pose)
 
     def entries(self, pose: Pose2D) -> list[str]:
@@ -96,7 +104,8 @@ class VehicleLanes:
             if (here := route[-1]) in done:
                 continue
             done.add(here)
-            yield route
+            if here not in self.bends:
+                yield route
             for to, more_m in self._arcs[here].items():
                 if to not in done and is_free(self.points[here], self.points[to]):
                     heapq.heappush(queue, (metres + more_m, [*route, to]))

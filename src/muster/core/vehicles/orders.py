@@ -64,9 +64,9 @@ def standing_of(order: Release, state: VehicleState, was_shown: bool, waited_s: 
         status, is_shown = status_of(order, state), state.update == order.update
         has_ended = not (state.nodes_left or state.is_driving or status is ActionStatus.RUNNING)
         is_there = order.is_complete and state.last_sequence == order.nodes[-1].sequence
-        if has_ended and is_shown and is_there:
-            if order.action is None or status in (ActionStatus.FINISHED, ActionStatus.FAILED):
-                return Standing.ARRIVED
+        has_acted = order.action is None or status in (ActionStatus.FINISHED, ActionStatus.FAILED)
+        if has_ended and is_shown and is_there and has_acted:
+            return Standing.ARRIVED
         is_cancelled = order.is_cancelled and (
             waited_s >= ANSWER_S or cancel_id(order.id) in state.actions
         )
@@ -127,11 +127,13 @@ def extended(
     ----------
     action : its type and parameters, at the end of the route.
     """
-    nodes, told = list(order.nodes), route[: released + MOST_HORIZON]
+    nodes, told = list(order.nodes), lanes.to_last_node(route[: released + MOST_HORIZON])
     for index, place in enumerate(told):
         before, pose = nodes[-1], lanes.roadmap.on_level(lanes.roadmap.places[place])
-        speed = lanes.speed_limit(before.pose, pose)
-        nodes.append(OrderNode(place, before.sequence + 2, pose, index < released, speed))
+        limits = (lanes.speed_limit(before.pose, pose), before.speed * (before.sequence % 2))
+        edge, speed = before.sequence | 1, min(filter(None, limits), default=0.0)
+        sequence = edge if place in lanes.bends else edge + 1
+        nodes.append(OrderNode(place, sequence, pose, index < released, speed))
     is_whole = len(told) == len(route)
     # A horizon may be replaced, so the id names the node: no action of another has the same.
     name = f'{order.id}-{nodes[-1].sequence}-{action[0]}' if action else ''

@@ -21,7 +21,8 @@ class Release(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     id: str
     update: int = 0
     nodes: tuple[OrderNode, ...]
-    """From the last node that the vehicle had reached to the end of the horizon."""
+    """From the last node that the vehicle had reached to the end of the horizon. The bends of a
+    curved edge have that edge's odd sequence number, and are not published."""
     stitch: int = 0
     """The sequence number of the node with which the update begins."""
     action: Action | None = None
@@ -36,7 +37,9 @@ class Release(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     @property
     def message(self) -> VehicleOrder:
         """What is published. Every leader derives the same."""
-        nodes = tuple(one for one in self.nodes if one.sequence >= self.stitch)
+        nodes = tuple(
+            one for one in self.nodes if one.sequence >= self.stitch and one.sequence % 2 == 0
+        )
         return VehicleOrder(self.id, self.update, nodes, self.action)
 
     @property
@@ -66,7 +69,7 @@ class Work(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class Halt(enum.IntEnum):
-    """Whether the team has paused a vehicle. A pause that others began is not the team's to end."""
+    """Whether the team has paused a vehicle. It ends no pause that others began."""
 
     NONE = 0
     WANTED = 1

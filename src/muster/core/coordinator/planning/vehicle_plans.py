@@ -44,7 +44,7 @@ class VehiclePlans:
             inside = {name for name, at in roadmap.places.items() if zones and zones.at(at)}
             barred.update(ends for ends in roadmap.lanes if not inside.isdisjoint(ends))
             own = roadmap.copy().under(replace(roadmap.conditions, rules=rules))
-            self._lanes = basis, VehicleLanes(own, config.floor, barred)
+            self._lanes = basis, VehicleLanes(own, config.floor, barred, config.bends)
         return self._lanes[1]
 
     def legs(self, spec: TaskSpec) -> tuple[Leg, ...]:

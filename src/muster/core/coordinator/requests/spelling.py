@@ -23,6 +23,7 @@ from muster.core.types import (
     Submit,
     TaskSpec,
 )
+from muster.core.vehicles.config import VEHICLE
 
 _Work = TypeVar('_Work', TaskSpec, Step)
 
@@ -33,8 +34,10 @@ class Spelling:
     def __init__(self, config: CoordinatorConfig) -> None:
         self._kinds = Names({*config.skills, MISSION, CONFIRM})
         self._places = Names(config.roadmap.places)
-        robots = (*config.founders.values(), *config.vehicles.values())
-        self._capabilities = Names({name for robot in robots for name in robot.capabilities})
+        robots = config.founders.values()
+        capabilities = {name for robot in robots for name in robot.capabilities}
+        capabilities.update(*((VEHICLE, *one.capabilities) for one in config.vehicles.values()))
+        self._capabilities = Names(capabilities)
 
     def corrected(self, request: Request) -> Request:
         """The request in the team's own spelling."""

@@ -26,8 +26,8 @@ from muster.core.vehicles.routes import Mover, RoutePlanner, Shape, touches
 
 LEAST_AHEAD_M, AHEAD_S = 2.0, 3.0
 """A vehicle is released more when its base is shorter than this, or lasts for less time."""
-MOST_NODES = 12
-"""Released by one update."""
+MOST_POINTS = 22
+"""Released by one update. A strip of floor has room for two such and the vehicle's position."""
 STILL_M = 0.05
 """[m] by which a reported position may differ without counting as another."""
 PLAN_S = 1.0
@@ -55,6 +55,8 @@ class Driver:
         self, name: RobotId, home: str, controller: TrafficController, planner: RoutePlanner
     ) -> None:
         self.waits_for: RobotId = ''
+        self.must_unplug = False
+        """It is charging, and is to get an order."""
         self._name, self._home, self._controller, self._planner = name, home, controller, planner
         self._mover: Mover | None = None
         self._level, self._room_m, self._speed = '', TRACK_M, 1.0
@@ -73,10 +75,6 @@ class Driver:
     @property
     def is_on_lanes(self) -> bool:
         return self._mover is not None and bool(self._mover.entries)
-
-    @property
-    def wants_to_leave(self) -> bool:
-        return self._mover is not None and bool(self._mover.route)
 
     def locate(
         self, record: VehicleRecord, state: VehicleState, pose: Pose2D, lanes: VehicleLanes
@@ -113,7 +111,7 @@ class Driver:
 
     def stand(self) -> None:
         """The vehicle follows no route, and is in the way of others wherever it may be."""
-        self._path, self._needs_floor, self.waits_for = [], False, ''
+        self._path, self._needs_floor, self.waits_for, self.must_unplug = [], False, '', False
         if self._mover is not None:
             self._planner.drop_route(self._mover)
             self._mover.can_drive = False
@@ -162,17 +160,18 @@ class Driver:
         is_free = not (mover.route or is_there or self._yields) and now >= self._plans_at
         if aim is not None and is_free:
             self._plan(aim, now)
-        if not may_extend:
+        has_action = aim is not None and is_there and aim.action is not None
+        self.must_unplug = state.is_charging and order is None and bool(mover.route or has_action)
+        if self.must_unplug or not may_extend:
             return None
         if mover.route:
-            is_plugged = state.is_charging and order is None
-            return None if is_plugged else self._extend(record, order, state, aim, hold, ahead_m)
+            return self._extend(record, order, state, aim, hold, ahead_m)
         if order is not None and (aim is None or is_there):
             # An update cannot add an action to a node that is released, so the order ends there.
             is_done = aim is not None and aim.is_for_work and aim.action is None
             update = orders.next_update(order, state)
             return orders.extended(update, mover.lanes, (), 0, None, is_done)
-        if order is None and aim is not None and is_there and aim.action is not None:
+        if order is None and aim is not None and has_action:
             first = self._first_release(record, state)
             return orders.extended(first, mover.lanes, (), 0, aim.action, aim.is_for_work)
         return None
@@ -289,19 +288,22 @@ class Driver:
         on_node = [x for x in mover.entries[:1] if lanes.is_at(mover.held[-1], x)]
         path = mover.line(on_node)
         first = len(path)
-        for place in mover.route[:MOST_NODES]:
-            is_enough = len(path) > first and ahead_m + geometry.length(path) > least_m + 1.0
-            if is_enough or not self._planner.may_drive(mover, path[-1], lanes.points[place]):
+        for place in mover.route[:MOST_POINTS]:
+            if not self._planner.may_drive(mover, path[-1], lanes.points[place]):
                 break
             path.append(lanes.points[place])
+            if place not in lanes.bends and ahead_m + geometry.length(path) > least_m + 1.0:
+                break
+        del path[first + len(lanes.to_last_node(mover.route[: len(path) - first])) :]
         if len(path) == first:
             return None
-        self._path, self._needs_floor = path, ahead_m < least_m
+        self._path, self._needs_floor = path, ahead_m < least_m and len(mover.held) <= MOST_POINTS
         if walker is None or hold is None or walker.is_acknowledged or hold.number < walker.number:
             return None
         granted = {at for strip in walker.granted for at in lanes.floor.line(strip)}
         count = next((n for n, at in enumerate(path) if at not in granted), len(path)) - first
-        if count <= 0:
+        count = len(lanes.to_last_node(mover.route[: max(count, 0)]))
+        if not count:
             return None
         update = orders.next_update(order, state) if order else self._first_release(record, state)
         aim = aim if self._is_for_aim else None

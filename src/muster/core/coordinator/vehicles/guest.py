@@ -111,7 +111,7 @@ class Guest:
         if change:
             self._commit(replace(record, **change), now)
         elif may_publish and self.vehicle.is_commanded:
-            must_unplug = bool(state and state.is_charging and self.driver.wants_to_leave)
+            must_unplug = bool(state and state.is_charging and self.driver.must_unplug)
             self._sender.send(record, heard, state, must_unplug, now.steady)
         if pose is not None:
             self.driver.report(self._ledger.floor.get(name), now.steady)
@@ -180,6 +180,10 @@ class Guest:
         if order is not None:
             waited_s = self._sender.waited_s(order, self._state_at)
             standing = orders.standing_of(order, state, self._shown == order.id, waited_s)
+            if standing is Standing.UNSEEN:
+                self._sender.note_unseen(order, now.steady)
+            if now.steady < self._sender.late_copies_until:
+                standing = Standing.UNSEEN
             self._shown = order.id if state.order_id == order.id else self._shown
             if change := self._settle(record, order, state, standing, stops, now.steady):
                 return change

@@ -23,6 +23,8 @@ REPEAT_S = 1.0
 ASK_S, ASK_SILENT_S = 2.0, 5.0
 """[s] without a state after which a vehicle with an order is asked for one; or one that is not
 heard at all."""
+IN_FLIGHT_S = 8.0
+"""[s] after which the broker has closed a connection that had stalled, by its keep-alive."""
 FACTSHEET_REQUESTS = 3
 """By one leader. Some vehicles have no factsheet."""
 
@@ -38,6 +40,18 @@ class Sender:
         self._asked: tuple[RobotId, int] = ('', 0)
         """The last speaker that has asked for a state, and how often it has in vain."""
         self._factsheet_requests = 0
+        self.late_copies_until = -math.inf
+        """Until then a former speaker's copy of the newest update may yet reach the vehicle. It
+        ignores that copy only as long as it has had no later order."""
+        record = top.ledger.vehicles.get(name)
+        self._published_by = (record.order.message if record and record.order else None, '')
+
+    def note_unseen(self, order: Release, now: float) -> None:
+        """The vehicle does not show an update, so a copy of it may be on its way."""
+        message, speaker = self._published_by
+        if message == order.message and speaker != self._link.speaker:
+            self.late_copies_until = now + IN_FLIGHT_S
+        self._published_by = (order.message, self._link.speaker)
 
     def waited_s(self, order: Release, state_at: float) -> float:
         """[s] from the first publication of an update or its cancellation to a state."""

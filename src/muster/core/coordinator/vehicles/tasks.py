@@ -83,10 +83,8 @@ class VehicleTasks:
             for task in ledger.held_by(self._name)
             if not task.trouble
             and task.spec.earliest_start_s <= now
-            and (
-                task.has_set_out
-                or not (ledger.duty.team_pause or is_low and task.spec.kind != CHARGE)
-            )
+            and (task.has_set_out or not ledger.duty.team_pause)
+            and (task.has_set_out or not is_low or task.spec.kind == CHARGE)
             and all(ledger.tasks[one].state is TaskState.DONE for one in task.spec.predecessors)
         ]
         together = next_together(ledger, able)
