@@ -60,6 +60,7 @@ nav:
       - security.md
       - health.md
       - missions.md
+      - vehicles.md
       - integrations.md
       - operations.md
       - dashboard.md
