@@ -55,6 +55,7 @@ class Driver:
         self, name: RobotId, home: str, controller: TrafficController, planner: RoutePlanner
     ) -> None:
         self.waits_for: RobotId = ''
+        self.lacks_route = False
         self.must_unplug = False
         """It is charging, and is to get an order."""
         self._name, self._home, self._controller, self._planner = name, home, controller, planner
@@ -116,6 +117,12 @@ class Driver:
             self._planner.drop_route(self._mover)
             self._mover.can_drive = False
 
+    def forget(self) -> None:
+        """The vehicle is on the floor no more."""
+        self.stand()
+        self._mover = None
+        self._planner.movers.pop(self._name, None)
+
     def is_at(self, aim: Aim) -> bool:
         """Whether its base ends at one of an aim's places."""
         mover = self._mover
@@ -153,6 +160,7 @@ class Driver:
         walker = self._controller.walkers.get(self._name)
         self.waits_for = walker.waits_for if walker is not None and mover.route else ''
         if order is not None and order.is_complete:
+            self.lacks_route = False
             return None
         if walker is not None and not mover.is_busy:
             self._give_way(walker, now)
@@ -160,6 +168,7 @@ class Driver:
         is_free = not (mover.route or is_there or self._yields) and now >= self._plans_at
         if aim is not None and is_free:
             self._plan(aim, now)
+        self.lacks_route = aim is not None and not (is_there or mover.route)
         has_action = aim is not None and is_there and aim.action is not None
         self.must_unplug = state.is_charging and order is None and bool(mover.route or has_action)
         if self.must_unplug or not may_extend:

@@ -71,7 +71,11 @@ class Guest:
         self._config, self._top, self._ledger, self._link = config, top, top.ledger, link
         self._name, self._key, self._epoch = vehicle.name, f'vehicle {vehicle.name}', epoch
         self._sender = Sender(vehicle.name, link, top)
-        self._began_at, self._state_at, self._rests_until = now, -math.inf, -math.inf
+        self._state_at = self._rests_until = -math.inf
+        self._counts_from = now if vehicle.is_commanded else -math.inf
+        """An earlier state does not count. One from before this term may be outdated in ways that
+        the record does not show, and a commanded vehicle can be asked for a new one."""
+        self._has_floor = False
         self._shown = ''
         """The newest of the ledger's orders that a state has had."""
 
@@ -121,10 +125,13 @@ class Guest:
         self._top.propose(self._key, SetVehicle(self._name, record, now.node))
 
     def _fresh_state(self, record: VehicleRecord, now: float) -> VehicleState | None:
-        """None while the vehicle is silent. A state from before this term may be outdated in ways
-        that the record does not show, so a commanded vehicle is asked for a new one."""
+        """None while the vehicle is silent."""
+        had_floor, self._has_floor = self._has_floor, self._name in self._ledger.floor
+        if had_floor and not self._has_floor:  # an operator has taken it away
+            self._counts_from, self.state = now, None
+            self.driver.forget()
         heard = self._link.news_of(self._name)
-        is_current = heard.state_at >= self._began_at or not self.vehicle.is_commanded
+        is_current = heard.state_at >= self._counts_from
         is_heard = now - heard.state_at < self.vehicle.silent_s and not heard.is_offline
         if heard.state is None or not (self._link.speaker and is_current and is_heard):
             return None
@@ -204,6 +211,8 @@ class Guest:
         release = self.driver.drive(record, state, aim, hold, may_extend, is_busy, now.steady)
         if self.driver.waits_for and not state.is_driving:
             self.activity = f'waiting for floor from {self.driver.waits_for}'
+        elif self.driver.lacks_route:
+            self.activity += ': waiting for a free route'
         return {'order': release, 'orders': record.orders + (order is None)} if release else {}
 
     def _halt(self, record: VehicleRecord, state: VehicleState | None) -> dict[str, Any]:
