@@ -179,6 +179,7 @@ def _view(guest: Guest, record: VehicleRecord, speaker: RobotId, top: Replica) -
         speaker=speaker,
         is_heard=guest.trouble != SILENT,
         unfit_reason=guest.trouble,
+        is_stopped=record.is_stopped,
         pose=pose,
         radius_m=record.radius_m,
         battery=state.battery if state is not None else None,
