@@ -8,14 +8,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from muster.core.allocation.config import MotionProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.hierarchy.base.plan import UpperGroup
+from muster.core.ledger.commands import Command
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.timing import Timing
-from muster.core.types import WITNESS_REPORT, Pose2D, RobotId, RobotProfile
+from muster.core.types import WITNESS_REPORT, GroupId, Pose2D, RobotId, RobotProfile
 from muster.execution.skills import SkillFactory, SkillStep
 from muster.runtime.files.world_file import World
 from muster.simulation.bodies.base import SimulatedBody
@@ -34,8 +36,12 @@ from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.jobs import JobReferee
 from muster.simulation.run import TeamRun
 from muster.simulation.sites import world_of
-from muster.simulation.vehicles.faults import VehicleFault
+from muster.simulation.vehicles.faults import FleetFault, VehicleHalt
 from muster.simulation.vehicles.fleet import Fleet, VehicleSetup
+from muster.simulation.vehicles.referee import VehicleReferee
+
+RELEASE_S = 5.0
+"""[s] after which an operator looks whether a released vehicle goes on."""
 
 
 @dataclass(frozen=True)
@@ -119,9 +125,36 @@ class GivenTeamRun(TeamRun):
 
     def inflict(self, fault: Fault | BuildingFault) -> None:
         super().inflict(fault)
-        if isinstance(fault, VehicleFault):
+        if isinstance(fault, FleetFault):
             assert self.fleet is not None, 'the team has no vehicles'
             self._later(fault, self.fleet.inflict(fault))
+        elif isinstance(fault, VehicleHalt) and fault.is_emergency:
+            self.stop_vehicle(fault.vehicle)
+            self._later(fault, partial(self._release_vehicle, fault.vehicle))
+        elif isinstance(fault, VehicleHalt):
+            self._foreman.pause_vehicle(fault)
+
+    def stop_vehicle(self, vehicle: RobotId, is_stopped: bool = True) -> None:
+        """Press or release an operator's emergency stop, which every robot hears."""
+        for robot in self.robots.values():
+            robot.stop_vehicle(vehicle, is_stopped)
+
+    def _release_vehicle(self, vehicle: RobotId, is_repeat: bool = False) -> None:
+        """Release a stop, and again whenever the vehicle is found stopped with no stop pressed."""
+        now, record = self.agenda.now, self.ledger.vehicles.get(vehicle)
+        assert self.fleet is not None
+        is_pressed = any(
+            isinstance(one, VehicleHalt)
+            and one.vehicle == vehicle
+            and one.at <= now < one.at + one.lasts_s - 0.001
+            for one in self.faults
+        )
+        is_paused = self.fleet.vehicles[vehicle].is_paused and not (record and record.halt)
+        if not is_repeat:
+            self.bites['emergency stops of vehicles'] += bool(record and record.is_stopped)
+        if not is_pressed and (not is_repeat or is_paused or (record and record.is_stopped)):
+            self.stop_vehicle(vehicle, False)
+        self.agenda.after(RELEASE_S, partial(self._release_vehicle, vehicle, is_repeat=True))
 
     def _is_there(self, name: RobotId) -> bool:
         return name not in self.robots or super()._is_there(name)
@@ -175,10 +208,22 @@ class GivenTeamRun(TeamRun):
             clock = replace(draw_clock(rng, config.membership.clock_drift), skew_s=0.0)
             self._add(config, clock, body)
         if first.vehicles:
-            crowd = self.traffic.crowd or Crowd(self.agenda, first.aisles)
-            site = self.agenda, self.terrain, crowd
-            self.fleet = Fleet(first, team.vehicles, *site, self._stream, self.bites)
-            self.shared.broker = self.fleet.broker
+            self._add_vehicles(first)
+
+    def _add_vehicles(self, config: CoordinatorConfig) -> None:
+        site = self.agenda, self.terrain, self.traffic.crowd or Crowd(self.agenda, config.aisles)
+        self.fleet = Fleet(config, self._team.vehicles, *site, self._stream, self.bites)
+        self.fleet.held_floor = lambda: self.ledger.floor
+        self.shared.broker = self.fleet.broker
+        referee = VehicleReferee(self.agenda, config, self.fleet, self.bites)
+        check_traffic = self.referee.on_committed
+
+        def committed(group: GroupId, command: Command | None, ledger: Ledger) -> None:
+            check_traffic(group, command, ledger)
+            if group == self._top:
+                referee.committed(command, ledger)
+
+        self.referee.on_committed = committed
 
 
 def _thriftier(stated: MotionProfile, truth: MotionProfile) -> MotionProfile:

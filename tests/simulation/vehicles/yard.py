@@ -99,8 +99,3 @@ class Yard(GivenTeamRun):
         answer = self.operators.answers[name]
         assert answer.accepted, answer.reason
         return self.ledger.tasks[answer.task_id]
-
-    def stop_vehicle(self, vehicle: str, is_stopped: bool = True) -> None:
-        """Press or release an operator's emergency stop, which every robot hears."""
-        for robot in self.robots.values():
-            robot.stop_vehicle(vehicle, is_stopped)

@@ -43,6 +43,7 @@ DEFAULT_SEEDS = range(200)
 TEAM_ROBOTS, TEAM_SECONDS = 5, 60.0
 SQUADS, SQUAD_ROBOTS = 3, 3
 GROUP_SECONDS = 20.0
+SECONDS = {'consensus': GROUP_SECONDS, 'vehicles': 120.0}
 RANDOM_SEEDS = 10**9
 
 
@@ -61,11 +62,12 @@ class _Runs:
 @click.command()
 @click.option(
     '--group',
-    type=click.Choice(['team', 'squads', 'consensus', 'floors']),
+    type=click.Choice(['team', 'squads', 'consensus', 'floors', 'vehicles']),
     default='team',
     show_default=True,
     help='What to simulate: a team of one squad, a team of several squads, a bare Raft '
-    'group with its clients, or a team that walks a generated site.',
+    'group with its clients, a team that walks a generated site, or one that shares such a '
+    'site with VDA 5050 vehicles.',
 )
 @click.option(
     '--seeds',
@@ -83,7 +85,7 @@ class _Runs:
     type=click.IntRange(1, 50),
     default=None,
     help='Size of the team or group.  [default: 5; for squads 3 each; for consensus 1, 3, 5 and 7 '
-    'in turn; for floors 2 to 16]',
+    'in turn; for floors 2 to 16; for vehicles 2 to 6]',
 )
 @click.option(
     '--squads',
@@ -147,6 +149,10 @@ def simulate(
     On floors, each seed generates a site with crossings, dead ends, one-way loops and lifts.
     Robots walk it with the real skills. A run also fails if a task is not done.
 
+    With vehicles, one to three modelled vehicles drive on such a site too. Their broker dies,
+    loses and delays messages, and is cut off from robots and vehicles. Vehicles break down and
+    restart.
+
     A seed that fails is printed with a minimal list of faults that violate the same invariant, and
     with its trace. The same seed always repeats the same run.
     """
@@ -158,11 +164,11 @@ def simulate(
     if (neighbours or rules) and group != 'floors':
         raise click.UsageError(f'--{"rules" if rules else "neighbours"} is for --group floors')
     squads = (squads or SQUADS) if group == 'squads' else 1
-    if is_team and group != 'floors':
+    if group in ('team', 'squads'):
         robots = robots or (TEAM_ROBOTS if squads == 1 else SQUAD_ROBOTS * squads)
         if robots < squads:
             raise click.UsageError(f'{robots} robots do not make {squads} squads')
-    seconds = seconds or (TEAM_SECONDS if is_team else GROUP_SECONDS)
+    seconds = seconds or SECONDS.get(group, TEAM_SECONDS)
     if is_team and (trace or not scheduler):
         prepare_kernels()
     runs = _Runs(group, robots, squads, seconds, neighbours, rules)
@@ -197,12 +203,15 @@ def _trace(runs: _Runs, seed: int) -> ExitCode:
     from muster.simulation.campaign import run_of
     from muster.simulation.consensus.run import GroupRun
     from muster.simulation.floors.run import draw_case, run_case
+    from muster.simulation.vehicles import run as vehicles
 
     run: RunResult | GroupResult
     if runs.group == 'floors':
         run = run_case(
             draw_case(seed, runs.robots, runs.seconds, runs.has_neighbours, runs.has_rules)
         )
+    elif runs.group == 'vehicles':
+        run = vehicles.run_case(vehicles.draw_case(seed, runs.robots, runs.seconds))
     elif runs.group != 'consensus' and runs.robots is not None:
         run = run_of(seed, runs.robots, runs.seconds, squads=runs.squads).run()
     else:
@@ -217,6 +226,7 @@ def _search(
     from muster.simulation.campaign import run_campaign
     from muster.simulation.consensus.campaign import run_group_campaign
     from muster.simulation.floors.run import run_floors
+    from muster.simulation.vehicles.run import run_vehicles
 
     robots, seconds = runs.robots, runs.seconds
     jobs = jobs or len(os.sched_getaffinity(0))
@@ -231,6 +241,8 @@ def _search(
             scheduler,
             runs.has_rules,
         )
+    if runs.group == 'vehicles':
+        return run_vehicles(seeds, robots, seconds, jobs, shown.after, scheduler)
     if runs.group != 'consensus' and robots is not None:
         return run_campaign(seeds, robots, seconds, jobs, shown.after, runs.squads, scheduler)
     return run_group_campaign(seeds, robots, seconds, jobs, shown.after, scheduler)
@@ -247,8 +259,8 @@ def _summary(result: CampaignResult | GroupCampaignResult) -> str:
 def _failure(failure: RunResult | GroupResult, runs: _Runs) -> str:
     from muster.simulation.run import RunResult
 
-    if runs.group == 'floors':
-        which = '--group floors' + f' --robots {runs.robots}' * bool(runs.robots)
+    if runs.group in ('floors', 'vehicles'):
+        which = f'--group {runs.group}' + f' --robots {runs.robots}' * bool(runs.robots)
         which += ' --neighbours' * runs.has_neighbours + ' --rules' * runs.has_rules
     elif isinstance(failure, RunResult):
         which = f'--robots {failure.robots}'

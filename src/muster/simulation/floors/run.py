@@ -17,6 +17,7 @@ from typing import Any
 
 import msgspec
 
+from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, RobotId, Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team
@@ -68,6 +69,13 @@ def draw_case(
     site = draw_site(random.Random(f'{seed}/site'), count)
     if has_rules:
         site = with_rules(random.Random(f'{seed}/rules'), site, seconds)
+    case = draw_case_on(site, seed, seconds)
+    return replace(case, has_neighbours=has_neighbours, has_rules=has_rules)
+
+
+def draw_case_on(site: Site, seed: int, seconds: float) -> Case:
+    """Draw tasks and faults for a robot on each start of a site."""
+    count = len(site.starts)
     rng, tasks = random.Random(f'{seed}/tasks'), []
     for number in range(count + 2):
         stops = tuple(Stop(place=one) for one in rng.sample(site.stations, 2))
@@ -79,9 +87,7 @@ def draw_case(
         random.Random(f'{seed}/faults'), names, 0.6 * seconds, seconds, _squads(count)
     )
     drawn = tuple(one for one in schedule if type(one) in NEMESIS)
-    return Case(
-        seed, seconds, site, tuple(range(count)), tuple(tasks), drawn, has_neighbours, has_rules
-    )
+    return Case(seed, seconds, site, tuple(range(count)), tuple(tasks), drawn, False)
 
 
 def run_case(case: Case) -> RunResult:
@@ -92,16 +98,24 @@ def run_case(case: Case) -> RunResult:
     run.note(f'{len(case.robots)} robots and {len(case.tasks)} tasks on a site with {features}')
     for at, submit in case.tasks:
         run.agenda.at(at, partial(run.operators.ask, submit))
-
-    def is_over() -> bool:
-        ended = sum(n for state, n in run.ledger.count_tasks().items() if state.is_final)
-        return ended >= len(case.tasks) and bool(run.leader)
-
-    run.is_over = is_over
+    run.is_over = partial(have_ended, run, len(case.tasks))
     result = run.run()
     if referee is not None:
         run.note(f'bodies and rules: {dict(+referee.seen)}')
-    undone = [task for task in run.ledger.tasks.values() if task.state is not TaskState.DONE]
+    return judged(run, result, case, lambda task: task.state is TaskState.DONE)
+
+
+def have_ended(run: GivenTeamRun, tasks: int) -> bool:
+    """Whether so many tasks have ended, and the team has a leader."""
+    ended = sum(n for state, n in run.ledger.count_tasks().items() if state.is_final)
+    return ended >= tasks and bool(run.leader)
+
+
+def judged(
+    run: GivenTeamRun, result: RunResult, case: Case, is_as_asked: Callable[[Task], bool]
+) -> RunResult:
+    """The result of a case, which is a failure also if a task has not ended as it should."""
+    undone = [task for task in run.ledger.tasks.values() if not is_as_asked(task)]
     violation = result.violation
     if undone and not violation:
         task = undone[0]
@@ -122,7 +136,9 @@ def watch_rules(run: GivenTeamRun, world: World, team: Team) -> RuleReferee:
     return RuleReferee(run.agenda, world, team, poses, lambda: NODE_TIME_S + run.agenda.now)
 
 
-def shrink_case(case: Case, result: RunResult) -> RunResult:
+def shrink_case(
+    case: Case, result: RunResult, run: Callable[[Any], RunResult] | None = None
+) -> RunResult:
     """The same kind of failure with as few faults, tasks and robots as possible."""
     promise = promise_of(result)
 
@@ -132,7 +148,7 @@ def shrink_case(case: Case, result: RunResult) -> RunResult:
         smaller = replace(case, **changes)
         if not (smaller.robots and smaller.tasks):
             return False
-        again = run_case(smaller)
+        again = (run or run_case)(smaller)
         if promise_of(again) == promise:
             case, result = smaller, again
         return result is again
@@ -200,9 +216,9 @@ def team_file_of(case: Case) -> Team:
     )
 
 
-def given_team(case: Case) -> GivenTeam:
+def given_team(case: Case, team: Team | None = None) -> GivenTeam:
     """Return the robots of a case, ready to run."""
-    team, world = team_file_of(case), case.site.world
+    team, world = team or team_file_of(case), case.site.world
     starts = {_name(number): case.site.starts[number] for number in case.robots}
     return GivenTeam(
         {name: coordinator_config(team, world, name) for name in starts},

@@ -9,14 +9,30 @@ from collections import Counter
 from collections.abc import Callable
 from functools import partial
 
-from muster.core.types import Pause, Pin, Request, RequestId, Response, RobotId, SetHome, SetPause
+from muster.core.types import (
+    Pause,
+    PauseRobot,
+    Pin,
+    Request,
+    RequestId,
+    Response,
+    RobotId,
+    SetHome,
+    SetPause,
+)
 from muster.simulation.agenda import Agenda
 from muster.simulation.faults import HomeStay, Pinning, TeamPause
 from muster.simulation.robot import SimulatedRobot
+from muster.simulation.vehicles.faults import VehicleHalt
 
 REPEAT_S = 1.0
 """Between attempts."""
-BITES = {TeamPause: 'pauses', HomeStay: 'ways home', Pinning: 'pins'}
+BITES = {
+    TeamPause: 'pauses',
+    HomeStay: 'ways home',
+    Pinning: 'pins',
+    VehicleHalt: 'pauses of vehicles',
+}
 """What is counted when the team has granted it."""
 
 
@@ -42,6 +58,14 @@ class Foreman:
             lambda name: SetPause(name, kind), lambda name: SetPause(name, Pause.NONE), pause
         )
 
+    def pause_vehicle(self, halt: VehicleHalt) -> None:
+        """Have a vehicle pause, and go on."""
+        self._for_a_while(
+            lambda name: PauseRobot(name, halt.vehicle, is_paused=True),
+            lambda name: PauseRobot(name, halt.vehicle, is_paused=False),
+            halt,
+        )
+
     def send_home(self, stay: HomeStay) -> None:
         """Have a robot go home, and work again."""
         robot = stay.robot
@@ -64,7 +88,7 @@ class Foreman:
         self,
         begin: Callable[[RequestId], Request],
         end: Callable[[RequestId], Request],
-        fault: TeamPause | HomeStay | Pinning,
+        fault: TeamPause | HomeStay | Pinning | VehicleHalt,
     ) -> None:
         def then(accepted: bool) -> None:
             if accepted:

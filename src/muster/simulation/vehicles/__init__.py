@@ -2,4 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Wheeled vehicles in the deterministic simulation: a modelled vehicle and MQTT broker, their
-faults, their referee, and generated runs."""
+faults, their referee, and generated runs.
+
+May import the rest of `simulation`, and everything below it.
+"""

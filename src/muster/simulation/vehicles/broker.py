@@ -55,6 +55,8 @@ class Broker:
         """The share of messages of QoS 0 that is lost, and the mean of their extra delay [s]."""
         self.on_published: Callable[[RobotId, RobotId, VehicleCommand], None] = lambda *_: None
         """Called with the sender and the vehicle of every command, whether it arrives or not."""
+        self.states: dict[RobotId, tuple[float, VehicleState]] = {}
+        """The newest state that it has passed on for each vehicle, with the time. For checkers."""
         self._agenda = agenda
         self._rng = rng
         self._bites = bites
@@ -173,7 +175,9 @@ class Broker:
         self._agenda.after(RECONNECT_S, partial(self._connect, client))
 
     def _spread(self, vehicle: RobotId, news: VehicleNews) -> None:
-        if not isinstance(news, VehicleState):
+        if isinstance(news, VehicleState):
+            self.states[vehicle] = self._agenda.now, news
+        else:
             self._retained[vehicle, type(news)] = news
         for client in self._clients.values():
             if client.on_news is not None:

@@ -48,5 +48,17 @@ class VehicleTrouble(msgspec.Struct, frozen=True, tag='vehicle_trouble'):
     """One of `TROUBLES`."""
 
 
+class VehicleHalt(msgspec.Struct, frozen=True, tag='vehicle_halt'):
+    """An operator pauses a vehicle, or stops it in an emergency, and later lets it go on."""
+
+    at: float
+    lasts_s: float
+    vehicle: RobotId
+    is_emergency: bool = False
+
+
 FATAL_ERROR, OWN_ESTOP, MANUAL_MODE, RESTART = TROUBLES = ('error', 'estop', 'manual', 'restart')
-VehicleFault: TypeAlias = BrokerOutage | BrokerCut | BrokerWeather | VehicleTrouble
+FORGETTING = (MANUAL_MODE, RESTART)
+"""The troubles in which a vehicle loses its order."""
+FleetFault: TypeAlias = BrokerOutage | BrokerCut | BrokerWeather | VehicleTrouble
+VehicleFault: TypeAlias = FleetFault | VehicleHalt

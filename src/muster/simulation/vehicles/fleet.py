@@ -12,10 +12,17 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.floor.geometry import to_line
+from muster.core.floor.geometry import between, segments
+from muster.core.floor.messages import Hold
 from muster.core.types import ConfigurationError, Pose2D, RobotId, separation
 from muster.core.vehicles.config import VehicleConfig
-from muster.core.vehicles.messages import VehicleCommand, VehicleError, VehicleNews
+from muster.core.vehicles.messages import (
+    Action,
+    VehicleCommand,
+    VehicleError,
+    VehicleNews,
+    VehicleOrder,
+)
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.referees.crowd import Crowd
@@ -25,8 +32,8 @@ from muster.simulation.vehicles.other_control import OtherControl
 from muster.simulation.vehicles.vehicle import ModelledVehicle, VehicleTraits
 
 TICK_S = 0.1
-CLEAR_M = 3.0
-"""[m] from all other bodies at which another fleet control releases a route."""
+CLEAR_M = 1.1
+"""[m] from all other bodies and their floor at which another fleet control releases a route."""
 FREE_M = 1.5
 """[m] from all other bodies at which a vehicle without a home starts."""
 BREAKDOWN = VehicleError('driveFault', 'A drive has failed.', is_fatal=True)
@@ -73,8 +80,11 @@ class Fleet:
     ) -> None:
         self.broker = Broker(agenda, stream('broker'), bites)
         self.vehicles: dict[RobotId, ModelledVehicle] = {}
-        self.on_command: Callable[[RobotId, VehicleCommand], None] = lambda *_: None
-        """Called before a vehicle takes a command of the team."""
+        self.on_order: Callable[[RobotId, VehicleOrder, str], None] = lambda *_: None
+        """Called with each order of the team that has arrived, and why it was refused, if so."""
+        self.on_action: Callable[[RobotId, Action], None] = lambda *_: None
+        """Called with each action that a vehicle has finished."""
+        self.held_floor: Callable[[], Mapping[RobotId, Hold]] = dict
         self._agenda = agenda
         self._terrain = terrain
         self._crowd = crowd
@@ -95,7 +105,7 @@ class Fleet:
                 self._controls[name] = OtherControl(config.roadmap, lanes, rng, is_clear)
         agenda.after(TICK_S, self._tick)
 
-    def inflict(self, fault: faults.VehicleFault) -> Callable[[], None]:
+    def inflict(self, fault: faults.FleetFault) -> Callable[[], None]:
         """Have a fault begin, and return what ends it."""
         broker = self.broker
         match fault:
@@ -135,8 +145,12 @@ class Fleet:
                 self._publish(name, self.vehicles[name].connect())
 
         def take(command: VehicleCommand) -> None:
-            self.on_command(name, command)
-            self._publish(name, self.vehicles[name].take(command))
+            vehicle = self.vehicles[name]
+            before = len(vehicle.refused)
+            self._publish(name, vehicle.take(command))
+            if isinstance(command, VehicleOrder):
+                refusal = ''.join(error.description for _, error in vehicle.refused[before:])
+                self.on_order(name, command, refusal)
 
         self.broker.attach(Client(name, linked, on_command=take))
 
@@ -148,7 +162,10 @@ class Fleet:
         now = self._agenda.now
         self._agenda.after(TICK_S, self._tick)
         for name, vehicle in self.vehicles.items():
+            before = len(vehicle.done)
             self._publish(name, vehicle.advance(now))
+            for action in vehicle.done[before:]:
+                self.on_action(name, action)
             body, control = self._terrain.bodies[name], self._controls.get(name)
             if body.pose != vehicle.pose:
                 body.pose = vehicle.pose
@@ -162,16 +179,20 @@ class Fleet:
 
     def _is_clear(self, name: RobotId, route: Sequence[Pose2D]) -> bool:
         """The team can keep off a route only if it hears of it, and is not on it already."""
-        line = [complex(at.x, at.y) for at in route]
-        others = (
-            at
-            for other, body in self._terrain.bodies.items()
-            if other != name
-            for at in (body.pose, *(self.vehicles[other].base if other in self.vehicles else ()))
-            if at.level == route[0].level
+        if not (self.broker.is_calm and self.broker.is_linked(name)):
+            return False
+        level, bodies = route[0].level, self._terrain.bodies
+        strips = (
+            x for other, hold in self.held_floor().items() if other != name for x in hold.strips
         )
-        is_heard = self.broker.is_calm and self.broker.is_linked(name)
-        return is_heard and all(to_line(complex(at.x, at.y), line) > CLEAR_M for at in others)
+        poses = (body.pose for other, body in bodies.items() if other != name)
+        taken = [
+            *(strip.line for strip in strips if strip.level == level),
+            *([complex(at.x, at.y)] for at in poses if at.level == level),
+        ]
+        edges = segments([complex(at.x, at.y) for at in route])
+        pieces = (piece for line in taken for piece in segments(line))
+        return all(between(*piece, *edge) > CLEAR_M for piece in pieces for edge in edges)
 
     def _start_of(
         self, entry: VehicleConfig, config: CoordinatorConfig, lanes: Sequence[tuple[str, str]]

@@ -84,6 +84,8 @@ class ModelledVehicle:
         self.done: list[Action] = []
         """Every action that it has finished at a node. One that was done twice is here twice."""
         self.refused: list[tuple[VehicleOrder, VehicleError]] = []
+        self.lost_orders: list[str] = []
+        """Those that it has forgotten in a restart or a change of mode."""
         self.running: Action | None = None
         self.fault: VehicleError | None = None
         """An error that it reports until it is taken away. A fatal one stops it."""
@@ -193,11 +195,13 @@ class ModelledVehicle:
         """Switch between automatic and manual mode, which clears the order (section 6.10.6)."""
         if is_automatic != self.is_automatic:
             self.is_automatic = is_automatic
+            self.lost_orders.append(self._order_id)
             self._forget_order()
 
     def restart(self) -> None:
         """Switch it off and on. It keeps only its position and its charge."""
         self.is_paused = self.is_charging = False
+        self.lost_orders.append(self._order_id)
         self._forget_order()
 
     def _forget_order(self) -> None:
