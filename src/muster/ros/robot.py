@@ -32,6 +32,7 @@ from muster.ros.base.fuse import Fuse
 from muster.ros.base.spinning import autostart, executor_for
 from muster.ros.coordinator.coordinator_node import CoordinatorNode
 from muster.ros.coordinator.site_publisher import SitePublisher
+from muster.ros.coordinator.vehicle_link import VehicleFiles
 from muster.ros.coordinator.witness_estop import answer_estops
 from muster.ros.policy.host import PolicyHost, policy_skills
 from muster.ros.rollout.model_service import ModelService
@@ -105,6 +106,8 @@ class Robot:
         if team_model.operators:
             operators = team_file.parent / Path(team_model.operators).expanduser()
             verifier = Verifier(operators, team_model.team)
+        section = team_model.vda5050
+        vehicles = VehicleFiles(section, world, team_file.parent) if section else None
         folder = data / robot
         try:
             folder.mkdir(parents=True, exist_ok=True)
@@ -148,6 +151,7 @@ class Robot:
             contacts,
             key_file,
             verifier=verifier,
+            vehicles=vehicles,
         )
         names.require_own_namespace(self._coordinator, robot)
         sites = SitePublisher(self._coordinator, team_model, world, robot, own_site, authority)

@@ -28,6 +28,7 @@ from muster.runtime.files.yaml_file import read_yaml
 from muster.sites.document import Element, read_document
 from muster.sites.loading import load_site
 from muster.sites.team_checks import check_tasks, check_team
+from muster.sites.vehicle_checks import check_vehicles
 from muster.sites.world_checks import BAD_NUMBER, PREVENT_RUN, Finding, Severity, check_world
 
 KINDS = {
@@ -144,6 +145,7 @@ def _check_team(path: Path, findings: list[Finding]) -> None:
     if any(finding.rule == BAD_NUMBER for finding in findings):
         return
     findings += _in(path, check_team(team, world))
+    findings += _in(path, check_vehicles(team, world, path.parent))
     for name in dict.fromkeys(robot.gait for robot in team.robots if robot.gait):
         gait_file = find_config(name, 'gaits', beside=path.parent)
         try:

@@ -71,6 +71,7 @@ class BrokerLink:
         require_paho()
         self.trouble = ''
         """Why the last attempt or connection has ended; empty while there is a connection."""
+        self.address = ':'.join(map(str, broker.address))
         self._broker, self._folder = broker, folder
         self._id = f'muster-{name}-{secrets.token_hex(4)}'
         self._inbox: dict[str, deque[tuple[int, Publication]]] = {

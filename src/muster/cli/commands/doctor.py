@@ -40,6 +40,12 @@ if TYPE_CHECKING:
     'timing.',
 )
 @click.option(
+    '--broker',
+    is_flag=True,
+    help="Instead, connect to the team's MQTT broker and listen to its vehicles. Nothing is sent "
+    'to them.',
+)
+@click.option(
     '--print-profile',
     type=click.Choice(['fastdds', 'cyclone']),
     help="Instead, print the DDS profile that gives other nodes on this computer the team file's "
@@ -48,7 +54,8 @@ if TYPE_CHECKING:
 @click.option(
     '--team',
     metavar='FILE',
-    help='The team file, for its addresses, timing and lease_grace_s. The default is MUSTER_TEAM.',
+    help='The team file, for its addresses, timing, broker and lease_grace_s. The default is '
+    'MUSTER_TEAM.',
 )
 @click.option('--map-frame', default='map', help='With --robot: its parameter map_frame.')
 @click.option('--global-tf', is_flag=True, help='With --robot: its tf is remapped to /tf.')
@@ -56,7 +63,8 @@ if TYPE_CHECKING:
     '--listen',
     type=float,
     metavar='SECONDS',
-    help='How long to measure. The default is 4 with --robot, and 10 with --network.',
+    help='How long to measure. The default is 4 with --robot, 10 with --network, and at most 35 '
+    'with --broker.',
 )
 @timeout_option('How long to look for drivers or members.')
 @json_option
@@ -67,6 +75,7 @@ def doctor(
     robot: str | None = None,
     network: bool = False,
     print_profile: str | None = None,
+    broker: bool = False,
     **options: Any,
 ) -> None:
     """Check this installation: interfaces, shared memory, discovery, disk, models, simulator.
@@ -82,6 +91,7 @@ def doctor(
       muster doctor --robot g1_1
       muster doctor --robot g1_1 --stop-test
       muster doctor --network --team my_team.yaml
+      muster doctor --broker --team my_team.yaml
       muster doctor --print-profile cyclone --team my_team.yaml > cyclone.xml
     """
     from muster.doctor.findings import findings_table
@@ -90,12 +100,16 @@ def doctor(
 
     if fix and as_json and not yes:
         raise click.UsageError('--fix asks, and --json leaves no room for that; give --yes too')
-    _check_options(options, fix=fix, robot=robot, network=network, print_profile=print_profile)
+    _check_options(
+        options, fix=fix, robot=robot, network=network, broker=broker, print_profile=print_profile
+    )
     if print_profile:
         click.echo(_profile(print_profile, options['team']), nl=False)
         return
     if network:
         findings = _examine_network(options['team'], options['listen'], options['timeout'])
+    elif broker:
+        findings = _examine_broker(options['team'], options['listen'], options['timeout'])
     elif robot is not None:
         findings = _examine_robot(robot, **options)
     else:
@@ -120,6 +134,7 @@ def _check_options(options: dict[str, Any], **modes: object) -> None:
     usable = {
         'robot': options,
         'network': ('team', 'listen', 'timeout'),
+        'broker': ('team', 'listen', 'timeout'),
         'print_profile': ('team',),
     }
     source = click.get_current_context().get_parameter_source
@@ -173,6 +188,16 @@ def _examine_network(team: str | None, listen: float | None, timeout: float) -> 
         echo('measuring the links between the members ...', err=True)
         results = survey(session, members, timeout, listen or 10.0)
     return judge(results, members, described.coordination if described is not None else None)
+
+
+def _examine_broker(team: str | None, listen: float | None, timeout: float) -> list[Finding]:
+    from muster.doctor.broker import LISTEN_S, examine_broker
+    from muster.runtime.files.share import find_config
+
+    if not (name := team or os.environ.get('MUSTER_TEAM')):
+        raise click.UsageError('--broker needs --team FILE')
+    echo('listening to the vehicles ...', err=True)
+    return examine_broker(find_config(name, 'teams'), timeout, listen or LISTEN_S)
 
 
 def _examine_robot(

@@ -38,6 +38,7 @@ from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
 from muster.ros.coordinator.driver import Driver
+from muster.ros.coordinator.vehicle_link import VehicleFiles
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 
@@ -61,6 +62,7 @@ class CoordinatorNode(BaseLifecycleNode):
     contacts : robots of a team that this one is to join, if it belongs to none.
     key_file : of the team, if it has keys.
     verifier : of operators' signatures, if the team requires them.
+    vehicles : what the files say about vehicles, if the team has any.
     """
 
     def __init__(
@@ -74,15 +76,18 @@ class CoordinatorNode(BaseLifecycleNode):
         contacts: Sequence[RobotId] = (),
         key_file: KeyFile | None = None,
         verifier: Verifier | None = None,
+        vehicles: VehicleFiles | None = None,
     ) -> None:
         self.fuse = fuse
         self._contacts = contacts
         self._key_file = key_file
         self._verifier = verifier
+        self._vehicles = vehicles
         self.archive: Callable[[Archive], None] = lambda records: None
         """Queues records for the archive, once the node is configured. Any thread."""
         self.roster: frozenset[RobotId] = frozenset()
-        """The known members that have a body; empty while it cannot tell. Any thread."""
+        """The known members that have a body, and the commanded vehicles; empty while it cannot
+        tell. Any thread."""
         self.model_state: tuple[Rollouts, tuple[ModelOrder, ...], float] = (Rollouts(), (), 0.0)
         """The roll-outs, the robot's orders, and the steady end of its lease. Any thread."""
         self.learning: Learning | None = None
@@ -161,6 +166,8 @@ class CoordinatorNode(BaseLifecycleNode):
             self._contacts,
             self._key_file,
             verifier=self._verifier,
+            vehicles=self._vehicles,
+            roster=lambda: self.roster,
         )
         self.archive = self._driver.archive
 
@@ -212,7 +219,9 @@ class CoordinatorNode(BaseLifecycleNode):
             is_linked = not self._groups or lease_s > 0
             members = machine.peers | {self._config.me} if is_linked else frozenset()
             known = Roster(own.config, own.ledger)
-            self.roster = members - {one for one in known if known[one].is_witness}
+            bodies = members - {one for one in known if known[one].is_witness}
+            vehicles = {name for name, one in own.config.vehicles.items() if one.is_commanded}
+            self.roster = bodies | vehicles if members else frozenset()
         if self._contacts and machine.coordinator.is_outdated:
             self._driver.destroy()
             self._driver.end_alerts()

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import math
 import random
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -37,6 +37,7 @@ from muster.core.ledger.history import Archive
 from muster.core.types import GroupId, Instant, RobotId, Severity
 from muster.execution.authority import Authority
 from muster.ros.base.diagnostics import disk_view
+from muster.ros.base.estops import record_estop
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
@@ -50,6 +51,8 @@ from muster.ros.coordinator.mail import Mail
 from muster.ros.coordinator.request_desk import RequestDesk
 from muster.ros.coordinator.skill_client import SkillClient
 from muster.ros.coordinator.surveyor import Surveyor
+from muster.ros.coordinator.vehicle_estop import VehicleEstop
+from muster.ros.coordinator.vehicle_link import ALERTS, VehicleFiles, VehicleLink
 from muster.ros.faults.simulated_computer import SimulatedComputer
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
@@ -66,7 +69,7 @@ WARM_AFTER_S = (5.0, 12.0)
 A leader needs it for its auctions, and loads it as soon as its team has gathered."""
 OF_THE_FLOOR = frozenset({'floor_blocked', 'floor_unprotected'})
 """Alerts of the one machine that outlasts a change of squad."""
-OF_THE_DRIVER = frozenset({'archive_failed', 'keys_unreadable', 'too_many_requests'})
+OF_THE_DRIVER = frozenset({'archive_failed', 'keys_unreadable', 'too_many_requests'}) | ALERTS
 """Alerts that the driver's own parts raise."""
 
 
@@ -84,6 +87,8 @@ class Driver:
     contacts : robots of a team that this one is to join, if it belongs to none.
     key_file : of the team, if it has keys.
     verifier : of operators' signatures, if the team requires them.
+    vehicles : what the files say about vehicles, if the team has any.
+    roster : those that answer an emergency stop.
 
     Raises
     ------
@@ -104,6 +109,8 @@ class Driver:
         contacts: Sequence[RobotId] = (),
         key_file: KeyFile | None = None,
         verifier: Verifier | None = None,
+        vehicles: VehicleFiles | None = None,
+        roster: Callable[[], Collection[RobotId]] = frozenset,
     ) -> None:
         self.machine: Host | None = None
         """None until it belongs to a team."""
@@ -187,6 +194,27 @@ class Driver:
             effects.Warn: self._warn,
             effects.Note: lambda note: node.get_logger().info(note.text),
         }
+        self._vehicles: VehicleLink | None = None
+        if vehicles is not None:
+            link = self._vehicles = VehicleLink(vehicles, config.me, self.step, event_log.warn)
+            self._hands[effects.TellVehicle] = link.tell
+            self._hands[effects.SwitchSite] = lambda effect: (
+                authority.switch_site(effect),
+                link.switch_site(effect),
+            )
+            self._vehicle_estop = VehicleEstop(
+                node,
+                fuse,
+                config.vehicles,
+                link.states,
+                self.step,
+                lambda: (
+                    self.machine.coordinator.ledger if self.machine and self._is_leader() else None
+                ),
+                roster,
+                verifier,
+                partial(record_estop, event_log, self.archive),
+            )
 
     def destroy(self) -> None:
         """Write what is queued and close everything."""
@@ -205,6 +233,9 @@ class Driver:
             part.destroy()
         if self._keys is not None:
             self._keys.destroy()
+        if self._vehicles is not None:
+            self._vehicles.destroy()
+            self._vehicle_estop.destroy()
 
     def archive(self, records: Archive) -> None:
         """Queue records for the archive. Any thread."""
@@ -311,6 +342,8 @@ class Driver:
         self._computer.tick()
         self._surveyor.tick(machine.coordinator, now.steady)
         self._bulletin.publish(machine, self._mail, now)
+        if self._vehicles is not None:  # last, since its steps see a later time than `now`
+            self._vehicles.tick(now.steady)
 
     def step(self, event: Event) -> None:
         """Something has happened in the robot itself."""

@@ -20,22 +20,14 @@ from rclpy.node import Node
 from rclpy.serialization import deserialize_message
 from std_srvs.srv import SetBool
 
-from muster.core.coordinator.base.effects import Report
-from muster.core.ledger.history import Action, Archive
-from muster.core.types import RequestId, RobotId, Severity, asked_by
+from muster.core.ledger.history import Archive
+from muster.core.types import RequestId, RobotId
 from muster.ros.base import names, qos
+from muster.ros.base.estops import BRAKING_S, ID_LENGTH, REMEMBERED, record_estop, release_refusal
 from muster.ros.base.event_log import EventLog
 from muster.ros.base.steady import steady_now
-from muster.runtime.access.signers import UNSIGNED, Role, Verifier
-from muster.runtime.access.signing_key import release_content
+from muster.runtime.access.signers import UNSIGNED, Verifier
 from muster.runtime.brake import Brake
-
-REMEMBERED = 256
-"""Requests whose repetitions are recognised."""
-ID_LENGTH = 256
-"""Characters of a request id that are remembered and recorded."""
-BRAKING_S = 1.6
-"""[s] that a body has to come to rest. Clients wait 2 s for an answer."""
 
 
 class EstopServer:
@@ -119,19 +111,11 @@ class EstopServer:
         elif self._verifier is not None and not request.signature:
             response.message, response.challenge = UNSIGNED, self._challenge
         else:
-            response.message = self._refusal(request) or self._release(request_id)
+            refusal = release_refusal(self._verifier, self._robot, self._challenge, request)
+            response.message = refusal or self._release(request_id)
             response.success = not response.message
         response.roster = sorted(self._roster())
         qos.try_publish(self._responses, response)
-
-    def _refusal(self, request: EstopRequest) -> str:
-        if self._verifier is None:
-            return ''
-        if request.challenge != self._challenge:
-            return 'it was stopped or restarted after this release was signed: release it again'
-        content = release_content(self._robot, self._challenge, request.request_id)
-        signature = bytes(request.signature)
-        return self._verifier.refusal(request.request_id, Role.OPERATOR, content, signature)
 
     def _stop(self, request_id: RequestId) -> str:
         """Stop, even for a known id. Returns a warning, or nothing."""
@@ -139,10 +123,7 @@ class EstopServer:
             self._brake.pull()
             self._on_change()
             self._challenge = secrets.token_hex(16)
-            data = self._note(request_id, is_release=False)
-            self._event_log.tell(
-                Report('robot_stopped', Severity.WARNING, subject=self._robot, data=data)
-            )
+            self._note(request_id, is_release=False)
         flaw = self._brake.write_down()
         forgets = f'it would forget that if it were restarted: {flaw}' if flaw else ''
         return '; '.join(filter(None, (self._rival(), forgets)))
@@ -152,24 +133,16 @@ class EstopServer:
         flaw = self._brake.release()
         if not flaw:
             self._on_change()
-            data = self._note(request_id, is_release=True)
-            self._event_log.tell(Report('robot_released', subject=self._robot, data=data))
+            self._note(request_id, is_release=True)
         return flaw
 
-    def _note(self, request_id: RequestId, *, is_release: bool) -> dict[str, object]:
-        """Remember and archive a request; returns the data of its event."""
+    def _note(self, request_id: RequestId, *, is_release: bool) -> None:
+        """Remember and record a request."""
         if request_id:
             self._done[request_id, is_release] = steady_now()
             if len(self._done) > REMEMBERED:
                 del self._done[next(iter(self._done))]
-        by, is_verified = asked_by(request_id), is_release and self._verifier is not None
-        action = Action(
-            request_id=f'{request_id}@{self._robot}',  # one request, but one record for each robot
-            at=self._event_log.team_now(),
-            by=by,
-            operation='release' if is_release else 'estop',
-            accepted=True,
-            arguments={'robot': self._robot, 'is_verified': is_verified},
+        is_verified = is_release and self._verifier is not None
+        record_estop(
+            self._event_log, self._archive, self._robot, request_id, is_release, is_verified
         )
-        self._archive(Archive(actions=(action,)))
-        return {'by': by, 'request_id': request_id, 'is_verified': is_verified}

@@ -1,0 +1,63 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What the emergency stops of robots and of vehicles have in common."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from muster_msgs.msg import EstopRequest
+
+from muster.core.coordinator.base.effects import Report
+from muster.core.ledger.history import Action, Archive
+from muster.core.types import RequestId, RobotId, Severity, asked_by
+from muster.ros.base.event_log import EventLog
+from muster.runtime.access.signers import Role, Verifier
+from muster.runtime.access.signing_key import release_content
+
+REMEMBERED = 256
+"""Requests whose repetitions are recognised."""
+ID_LENGTH = 256
+"""Characters of a request id that are remembered and recorded."""
+BRAKING_S = 1.6
+"""[s] that a body has to come to rest. Clients wait 2 s for an answer."""
+
+
+def release_refusal(
+    verifier: Verifier | None, robot: RobotId, challenge: str, request: EstopRequest
+) -> str:
+    """Why a signed release does not count, or nothing."""
+    if verifier is None:
+        return ''
+    if request.challenge != challenge:
+        return 'it was stopped or restarted after this release was signed: release it again'
+    content = release_content(robot, challenge, request.request_id)
+    return verifier.refusal(request.request_id, Role.OPERATOR, content, bytes(request.signature))
+
+
+def record_estop(
+    event_log: EventLog,
+    archive: Callable[[Archive], None],
+    robot: RobotId,
+    request_id: RequestId,
+    is_release: bool,
+    is_verified: bool,
+) -> None:
+    """Archive a stop or a release, and tell its event."""
+    by = asked_by(request_id)
+    action = Action(
+        request_id=f'{request_id}@{robot}',  # one request, but one record for each robot
+        at=event_log.team_now(),
+        by=by,
+        operation='release' if is_release else 'estop',
+        accepted=True,
+        arguments={'robot': robot, 'is_verified': is_verified},
+    )
+    archive(Archive(actions=(action,)))
+    data: dict[str, object] = {'by': by, 'request_id': request_id, 'is_verified': is_verified}
+    event_log.tell(
+        Report('robot_released', subject=robot, data=data)
+        if is_release
+        else Report('robot_stopped', Severity.WARNING, subject=robot, data=data)
+    )

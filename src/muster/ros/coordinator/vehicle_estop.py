@@ -1,0 +1,143 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Takes operators' emergency stops for vehicles, and answers in their name.
+
+Every member passes a stop on, so it needs no leader. Whoever first hears that the vehicle stands
+paused answers. A release is the leader's to answer, since the ledger holds the stop. In a team
+with `operators`, it must be signed with the leader's challenge. After `BRAKING_S`, any member
+answers with a failure, so that no operator waits in vain.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Collection, Mapping
+
+from muster_msgs.msg import EstopRequest, EstopResponse
+from rclpy.node import Node
+from rclpy.serialization import deserialize_message
+
+from muster.core.coordinator.base.events import Event, VehicleStopAsked
+from muster.core.ledger.state import LedgerContents
+from muster.core.types import RequestId, RobotId
+from muster.core.vehicles.config import VehicleConfig
+from muster.core.vehicles.messages import VehicleState
+from muster.ros.base import names, qos
+from muster.ros.base.estops import BRAKING_S, ID_LENGTH, REMEMBERED, release_refusal
+from muster.ros.base.fuse import Fuse
+from muster.ros.base.steady import steady_now
+from muster.runtime.access.signers import UNSIGNED, Verifier
+
+WATCHED = 'another system commands this vehicle: use that system, or its own emergency stop'
+UNCONFIRMED = (
+    'it has not reported that it stands, and may still move: use its own emergency stop. It is '
+    'paused as soon as it can be reached'
+)
+NO_LEADER = 'no leader has recorded the release: repeat it when the team has one'
+
+
+class VehicleEstop:
+    """Serves all vehicles of a team, on the driver's thread.
+
+    Parameters
+    ----------
+    states : the last state of each vehicle that this member is connected to.
+    led_ledger : the team's ledger while this member leads, and otherwise None.
+    record : tells the team's events and the archive of a stop or a release.
+    """
+
+    def __init__(
+        self,
+        node: Node,
+        fuse: Fuse,
+        vehicles: Mapping[RobotId, VehicleConfig],
+        states: Mapping[RobotId, VehicleState],
+        step: Callable[[Event], None],
+        led_ledger: Callable[[], LedgerContents | None],
+        roster: Callable[[], Collection[RobotId]],
+        verifier: Verifier | None,
+        record: Callable[[RobotId, RequestId, bool, bool], None],
+    ) -> None:
+        self._node, self._vehicles, self._states = node, vehicles, states
+        self._step, self._led_ledger, self._roster = step, led_ledger, roster
+        self._verifier, self._record = verifier, record
+        self._challenges = {name: secrets.token_hex(16) for name in vehicles}
+        self._stopped: set[RobotId] = set()
+        """Those whose last request here was a stop."""
+        self._heard_at: dict[tuple[RobotId, RequestId, bool], float] = {}
+        self._done: set[tuple[RobotId, RequestId, bool]] = set()
+        self._responses = node.create_publisher(
+            EstopResponse, names.of_team(node, names.TEAM_ESTOP_RESPONSES), qos.INBOX
+        )
+        self._requests = node.create_subscription(
+            EstopRequest,
+            names.of_team(node, names.TEAM_ESTOP),
+            fuse.guard(self._on_request),
+            qos.INBOX,
+            raw=True,
+        )
+
+    def destroy(self) -> None:
+        """Stop answering."""
+        self._node.destroy_subscription(self._requests)
+        self._node.destroy_publisher(self._responses)
+
+    def _on_request(self, serialized: bytes) -> None:
+        try:
+            request: EstopRequest = deserialize_message(serialized, EstopRequest)
+        except (RuntimeError, UnicodeDecodeError):
+            return
+        for name, vehicle in self._vehicles.items():
+            if name in request.robots or (vehicle.is_commanded and not request.robots):
+                trouble = self._take(name, request) if vehicle.is_commanded else WATCHED
+                if trouble is not None:  # Otherwise the request is repeated.
+                    response = EstopResponse(
+                        request_id=request.request_id,
+                        robot=name,
+                        success=not trouble,
+                        message=trouble,
+                        challenge=self._challenges[name] if trouble == UNSIGNED else '',
+                        roster=sorted(self._roster()),
+                    )
+                    qos.try_publish(self._responses, response)
+
+    def _take(self, name: RobotId, request: EstopRequest) -> str | None:
+        """Returns why it is not done, nothing if it is, or None while that is open."""
+        key = name, request.request_id[:ID_LENGTH], request.release
+        is_late = steady_now() - self._heard_at.setdefault(key, steady_now()) > BRAKING_S
+        if len(self._heard_at) > REMEMBERED * len(self._vehicles):
+            oldest = next(iter(self._heard_at))
+            del self._heard_at[oldest]
+            self._done.discard(oldest)
+        if not request.release:
+            if key not in self._done or name not in self._stopped:
+                self._pass_on(*key)
+            state = self._states.get(name)
+            is_still = state and (state.is_paused or state.is_estopped) and not state.is_driving
+            return '' if is_still else UNCONFIRMED if is_late else None
+        ledger = self._led_ledger()
+        # A release is passed on once, so that a late copy does not undo a newer stop.
+        if key not in self._done and (self._verifier is None or ledger is not None):
+            if refusal := self._refusal(name, request):
+                return refusal
+            self._pass_on(*key)
+        if key in self._done and name in self._stopped:
+            return 'it was stopped again since'
+        record = ledger.vehicles.get(name) if ledger is not None else None
+        if ledger is not None and not (record and record.is_stopped):
+            return ''
+        return NO_LEADER if is_late else None
+
+    def _refusal(self, name: RobotId, request: EstopRequest) -> str:
+        if self._verifier is not None and not request.signature:
+            return UNSIGNED
+        return release_refusal(self._verifier, name, self._challenges[name], request)
+
+    def _pass_on(self, name: RobotId, request_id: RequestId, is_release: bool) -> None:
+        self._done.add((name, request_id, is_release))
+        self._stopped = self._stopped - {name} if is_release else self._stopped | {name}
+        self._challenges[name] = secrets.token_hex(16)
+        self._step(VehicleStopAsked(name, not is_release))
+        if self._led_ledger() is not None:
+            self._record(name, request_id, is_release, is_release and self._verifier is not None)
