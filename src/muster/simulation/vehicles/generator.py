@@ -22,6 +22,11 @@ STARTS_PER_CORNER, CORNERS_PER_HALL = 3, 2
 LEVEL = 'ground'
 
 
+def home_of(vehicle: RobotId) -> str:
+    """The place where a vehicle starts and charges."""
+    return f'{vehicle}_home'
+
+
 def draw_mixed_site(rng: random.Random, robots: int, homes: Sequence[str]) -> Site:
     """A generated site with places of these names, each in a corner of a hall."""
     corners = -(-robots // STARTS_PER_CORNER) + len(homes)
@@ -74,7 +79,7 @@ def draw_work(rng: random.Random, site: Site, vehicles: Sequence[RobotId]) -> Ta
             TaskSpec(kind='carry_parcel', stops=stops, capabilities=(VEHICLE,)),
             TaskSpec(kind=MISSION, steps=steps, capabilities=(VEHICLE,)),
             TaskSpec(kind=MISSION, steps=steps, robot=robot),
-            TaskSpec(kind='charge', robot=robot),
+            TaskSpec(kind='charge', stops=(Stop(place=home_of(robot)),), robot=robot),
         )
     )
 

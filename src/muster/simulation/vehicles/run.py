@@ -51,7 +51,7 @@ def draw_case(seed: int, robots: int | None, seconds: float) -> MixedCase:
     vehicles = {f'cart_{n + 1}': generator.draw_setup(rng) for n in range(rng.randint(*VEHICLES))}
     watched = tuple(vehicles)[1:][-1:] if rng.random() < WATCHED else ()
     commanded = [name for name in vehicles if name not in watched]
-    site = generator.draw_mixed_site(rng, count, [_home_of(name) for name in vehicles])
+    site = generator.draw_mixed_site(rng, count, list(map(generator.home_of, vehicles)))
     case = floors.draw_case_on(site, seed, seconds)
     tasks, cancellations = list(case.tasks), {}
     for number in range(2 * len(commanded) + 1):
@@ -90,6 +90,12 @@ def run_case(case: MixedCase) -> RunResult:
     """Play a case until its tasks have ended."""
     run = prepare(case)
     result = run.run()
+    accepted = {task.request_id for task in run.ledger.tasks.values()}
+    for _, submit in () if result.violation else case.tasks:
+        if submit.request_id not in accepted:
+            answer = run.operators.answers.get(submit.request_id)
+            violation = f'not accepted at {run.agenda.now:.3f} s: {answer or submit.request_id}'
+            result = msgspec.structs.replace(result, violation=violation)
     # A vehicle that has lost its order may have done its action, so nobody repeats the task.
     forgetful = {
         one.vehicle
@@ -128,10 +134,6 @@ def _run_one(job: tuple[int, int | None, float]) -> RunResult:
     return run_case(draw_case(*job))
 
 
-def _home_of(vehicle: RobotId) -> str:
-    return f'{vehicle}_home'
-
-
 def _team_file_of(case: MixedCase) -> Team:
     document = floors.team_file_of(case).model_dump(exclude_unset=True)
     document['skills'] |= {'pick': {}, 'drop': {}, 'carry_parcel': {'stops': (2, 2)}}
@@ -143,8 +145,8 @@ def _team_file_of(case: MixedCase) -> Team:
             'manufacturer': 'simulated',
             'serial_number': name,
             'control': 'watch' if name in case.watched else 'command',
-            'home': _home_of(name),
-            'charger': _home_of(name),
+            'home': generator.home_of(name),
+            'charger': generator.home_of(name),
         }
         for name in case.vehicles
     ]

@@ -55,6 +55,7 @@ from muster.core.types import (
     TaskState,
     separation,
 )
+from muster.core.vehicles.config import VEHICLE
 
 MAX_REQUEST_BYTES = 16 * 1024
 MAX_NOTE_BYTES = 640
@@ -153,7 +154,8 @@ def _objections(
             yield 'steps: a mission needs at least one'
         yield f'kind: no robot has a skill {spec.kind!r}; known: {known}'
         return
-    if spec.kind == CHARGE and config.docks:
+    is_for_vehicle = spec.robot in config.vehicles or VEHICLE in spec.capabilities
+    if spec.kind == CHARGE and config.docks and not (config.vehicles and is_for_vehicle):
         yield f'kind: {CHARGE} is what robots do by themselves; they take turns at the docks'
     yield from _numbers(spec, now)
     if not skill.min_stops <= len(spec.stops) <= skill.max_stops:
