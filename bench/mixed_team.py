@@ -18,7 +18,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Mapping
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from itertools import combinations
 from pathlib import Path
 from typing import Any
@@ -32,7 +32,7 @@ from peers import processes
 from peers.mosquitto import HOST, Mosquitto
 from rclpy.node import Node
 
-from muster.client import Client
+from muster.client import Client, NoTeamError
 from muster.client.ros.ros_session import RosSession
 from muster.ros.base import names, qos
 from muster.runtime.processes.isolation import simulation_environment
@@ -40,11 +40,11 @@ from muster.runtime.processes.isolation import simulation_environment
 LIBRARY = os.environ.get('VDA5050_LIB', '')
 """The folder of the npm package; empty if it is not installed."""
 STEP_M, COLUMNS, ROWS = 2.0, 5, 3
-ROBOTS = {'g1_1': 'south1', 'g1_2': 'south2', 'g1_3': 'south3'}
+ROBOTS = {'g1_1': 'south1', 'g1_2': 'north2', 'g1_3': 'south3'}
 VEHICLES = {'cart_1': 'west0', 'cart_2': 'east1', 'cart_3': 'west2'}
 """With the places where they start."""
 RADII_M = dict.fromkeys(ROBOTS, 0.25) | dict.fromkeys(VEHICLES, 0.3)
-SPEED, TIME_LAPSE = 3.0, 4
+SPEED, TIME_LAPSE = 4.0, 8
 """[m/s] of the vehicles, and how many times faster than the library's their actions are."""
 LOAD = {'stationType': 'floor', 'loadType': 'EPAL', 'duration': 0.2}
 """Parameters of the library's `pick` and `drop`."""
@@ -65,7 +65,11 @@ def hall() -> dict[str, Any]:
         'name': 'hall',
         'bounds': [-2 * STEP_M, -2 * STEP_M, (COLUMNS + 1) * STEP_M, (ROWS + 1) * STEP_M],
         'places': {
-            name: {'x': x * STEP_M, 'y': y * STEP_M, 'kind': 'station' if name in cells else 'parking'}
+            name: {
+                'x': x * STEP_M,
+                'y': y * STEP_M,
+                'kind': 'station' if name in cells else 'parking',
+            }
             for name, (x, y) in at.items()
         },
         'lanes': [
@@ -172,15 +176,18 @@ class MixedTeam:
             environment={**os.environ, **self._local},
         )
 
-    def kill_speaker(self, is_due: Callable[[], object]) -> tuple[str, float]:
-        """SIGKILL the member that speaks for the vehicles, once `is_due`. Returns its name, and the
-        Unix time at which it was dead."""
-        speaker = self.until(lambda: is_due() and self.speaker(), 'a moment to kill the speaker')
+    def kill_speaker(self, is_due: Callable[[], Any]) -> tuple[str, float, Any]:
+        """SIGKILL the member that speaks for the vehicles, once `is_due`. Returns its name, the
+        Unix time at which it was dead, and the value of `is_due`."""
+        speaker, due = self.until(
+            lambda: (name := self.speaker()) and (value := is_due()) and (name, value),
+            'a moment to kill the speaker',
+        )
         process = self._robots.pop(speaker)
         processes.kill(process)
         if process.returncode != -signal.SIGKILL:
             raise TeamError(f'{speaker} had ended by itself; see {self._folder}')
-        return speaker, time.time()
+        return speaker, time.time(), due
 
     def speaker(self) -> str:
         """The running member that speaks for the vehicles, or nothing."""
@@ -199,11 +206,12 @@ class MixedTeam:
     def until(self, condition: Callable[[], Any], what: str) -> Any:
         """Return the first true value of a condition; TeamError if there is none in time."""
         deadline = time.monotonic() + PATIENCE_S
-        while not (value := condition()):
-            if time.monotonic() > deadline:
-                raise TeamError(f'not within {PATIENCE_S:g} s: {what}; see {self._folder}')
+        while time.monotonic() < deadline:
+            with suppress(NoTeamError):  # during an election
+                if value := condition():
+                    return value
             time.sleep(BODY_PERIOD_S)
-        return value
+        raise TeamError(f'not within {PATIENCE_S:g} s: {what}; see {self._folder}')
 
     def notes(self, kind: str, **fields: object) -> list[Note]:
         """The vehicles' notes of one kind that have these fields, oldest first."""
@@ -211,7 +219,9 @@ class MixedTeam:
 
     def pose(self, vehicle: str) -> Note:
         """A vehicle's newest note of its position and motion."""
-        return next(x for x in reversed(self._notes) if (x['kind'], x['vehicle']) == ('pose', vehicle))
+        return next(
+            x for x in reversed(self._notes) if (x['kind'], x['vehicle']) == ('pose', vehicle)
+        )
 
     def contacts(self) -> tuple[int, float]:
         """How often two bodies began to overlap, and the least gap [m] between any two."""

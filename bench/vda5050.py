@@ -30,6 +30,8 @@ from muster.core.types import TaskState
 OPEN_ORDERS = 6
 BROKER_DOWN_S = 3.0
 POLL_S = 0.2
+REST_S = 15.0
+"""[s] between the walks of a humanoid to one of the vehicles' stations and back."""
 
 
 @dataclass(frozen=True)
@@ -51,26 +53,28 @@ class Shift:
         self.orders: list[str] = []
         """Task ids. An order's index is the label of its actions."""
         self.ended: dict[str, TaskState] = {}
-        self.takeovers_s: list[float] = []
+        self.interrupted: list[tuple[str, float]] = []
+        """Each vehicle that was driving when its speaker was killed, with that Unix time."""
         self.kills: Counter[str] = Counter()
         self.walks: list[str] = []
         self._team, self._broker, self._effort = team, broker, effort
         self._rng = random.Random(seed)
         self._faults = ['speaker'] * effort.speaker_kills + ['broker'] * effort.broker_kills
         self._rng.shuffle(self._faults)
-        self._walking: dict[str, tuple[str, bool]] = {}
-        """Each humanoid's task, and whether that leads north."""
+        now = time.monotonic()
+        self._walking = {name: ('', now + n * REST_S / 2) for n, name in enumerate(ROBOTS)}
+        """Each humanoid's last task, and when its next is due."""
 
     def run(self) -> None:
         """Return when all orders have ended, or none has for a long time."""
         spacing = (self._effort.orders - OPEN_ORDERS) / (len(self._faults) + 1)
         count, count_at = 0, time.monotonic()
         while self._done < self._effort.orders and time.monotonic() - count_at < 2 * PATIENCE_S:
-            self._keep_busy()
+            self._team.until(self._keep_busy, 'a team that takes orders')
             if self._done > count:
                 count, count_at = self._done, time.monotonic()
             is_due = self._faults and self._done >= spacing * (self.kills.total() + 1)
-            if self._team.is_whole() and is_due:
+            if is_due and self._team.until(self._is_whole, 'a team that is whole again'):
                 fault = self._faults.pop()
                 self._kill_speaker() if fault == 'speaker' else self._kill_broker()
                 self.kills[fault] += 1
@@ -81,7 +85,10 @@ class Shift:
     def _done(self) -> int:
         return sum(one in self.ended for one in self.orders)
 
-    def _keep_busy(self) -> None:
+    def _is_whole(self) -> bool:
+        return self._keep_busy() and self._team.is_whole()
+
+    def _keep_busy(self) -> bool:
         client = self._team.client
         if unknown := [one for one in (*self.orders, *self.walks) if one not in self.ended]:
             found = client.tasks(ids=unknown, archived=False)
@@ -89,45 +96,43 @@ class Shift:
         stations = [f'p{x}{y}' for x in range(COLUMNS) for y in range(ROWS)]
         while len(self.orders) < min(self._effort.orders, self._done + OPEN_ORDERS):
             parameters = LOAD | {'label': len(self.orders)}
-            task = client.submit('carry_parcel', self._rng.sample(stations, 2), parameters=parameters)
+            task = client.submit(
+                'carry_parcel',
+                self._rng.sample(stations, 2),
+                parameters=parameters,
+                request_id=f'order-{len(self.orders)}',
+            )
             self.orders.append(task.id)
-        for robot, south in ROBOTS.items():
-            task_id, is_north = self._walking.get(robot, ('', False))
-            if not task_id or task_id in self.ended:
-                goal = south if is_north else south.replace('south', 'north')
-                self.walks.append(client.submit('go_to', [goal], robot=robot, retries=100).id)
-                self._walking[robot] = self.walks[-1], not is_north
+        for robot, home in ROBOTS.items():
+            task_id, due = self._walking[robot]
+            if task_id and task_id not in self.ended:
+                self._walking[robot] = task_id, time.monotonic() + REST_S
+            elif time.monotonic() >= due:
+                station = f'p{home[-1]}{0 if "south" in home else ROWS - 1}'
+                task = client.submit('go_to', [station, home], robot=robot, retries=100)
+                self.walks.append(task.id)
+                self._walking[robot] = task.id, due
+        return True
 
     def _in_mid_order(self) -> list[str]:
-        """The vehicles that drive, and need another release to reach their goal."""
-        poses = {name: self._team.pose(name) for name in self._team.vehicles}
-        return [name for name, one in poses.items() if one['is_driving'] and one['horizon']]
+        return [name for name in self._team.vehicles if self._team.pose(name)['is_driving']]
 
     def _kill_speaker(self) -> None:
-        team, waiting = self._team, []
-
-        def is_due() -> list[str]:
-            waiting[:] = self._in_mid_order()
-            if not waiting:
-                self._keep_busy()
-            return waiting
-
-        speaker, dead_at = team.kill_speaker(is_due)
+        team = self._team
+        speaker, dead_at, driving = team.kill_speaker(
+            lambda: self._keep_busy() and self._in_mid_order()
+        )
+        self.interrupted += [(vehicle, dead_at) for vehicle in driving]
+        team.until(team.speaker, 'another speaker')
         team.start(speaker)
-
-        def next_release() -> float | None:
-            releases = team.notes('order', vehicle=waiting[0])
-            return next((x['at'] for x in releases if x['released'] and x['sent_at'] > dead_at), None)
-
-        self.takeovers_s.append(team.until(next_release, f'a release for {waiting[0]}') - dead_at)
 
     def _kill_broker(self) -> None:
         team = self._team
-        team.until(lambda: self._in_mid_order() or self._keep_busy(), 'a vehicle in mid-order')
-        before, killed_at = len(team.notes('connection', state='offline')), time.monotonic()
+        team.until(lambda: self._keep_busy() and self._in_mid_order(), 'a vehicle in mid-order')
+        before, killed_at = len(team.notes('disconnected')), time.monotonic()
         self._broker.kill()
         team.until(
-            lambda: len(team.notes('connection', state='offline')) >= before + len(team.vehicles),
+            lambda: len(team.notes('disconnected')) >= before + len(team.vehicles),
             'vehicles that have lost the broker',
         )
         team.until(lambda: not team.speaker(), 'a team that has lost the broker')
@@ -136,7 +141,7 @@ class Shift:
 
 
 def figures_of(team: MixedTeam, shift: Shift, effort: Effort) -> dict[str, float]:
-    """An order is lost unless its task is done and a vehicle has finished its pick and its drop."""
+    """An order is lost unless its task is done, and its pick and its drop have finished."""
     finished = {(one['type'], one.get('label')) for one in team.notes('finished')}
     delivered = sum(
         shift.ended.get(task_id) is TaskState.DONE and {('pick', n), ('drop', n)} <= finished
@@ -155,10 +160,16 @@ def figures_of(team: MixedTeam, shift: Shift, effort: Effort) -> dict[str, float
         'broker_kills': shift.kills['broker'],
         'walks_done': sum(shift.ended.get(one) is TaskState.DONE for one in shift.walks),
     }
-    if shift.takeovers_s:
-        figures['takeover_s'] = statistics.median(shift.takeovers_s)
-        figures['takeover_s_max'] = max(shift.takeovers_s)
+    if takeovers_s := [next_release(team, name, at) - at for name, at in shift.interrupted]:
+        figures['takeover_s'] = statistics.median(takeovers_s)
+        figures['takeover_s_max'] = max(takeovers_s)
     return figures
+
+
+def next_release(team: MixedTeam, vehicle: str, dead_at: float) -> float:
+    """When a vehicle first accepted floor that was sent after a moment; now, if it never has."""
+    orders = team.notes('order', vehicle=vehicle)
+    return next((x['at'] for x in orders if x['released'] and x['sent_at'] > dead_at), time.time())
 
 
 def main() -> int:
@@ -189,7 +200,6 @@ def main() -> int:
         except TeamError as error:
             failures.append(str(error))
         report.figures = figures_of(team, shift, effort) | {'run_s': time.monotonic() - began}
-        report.more['takeovers_s'] = [round(one, 2) for one in shift.takeovers_s]
         report.notes += sorted({f'Refused: {one["words"]}' for one in team.notes('refusal')})
     if shift.kills != Counter(speaker=effort.speaker_kills, broker=effort.broker_kills):
         failures.append(f'only these kills were made: {dict(shift.kills)}')

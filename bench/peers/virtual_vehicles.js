@@ -25,13 +25,11 @@ class Adapter extends VirtualAgvAdapter {
   _onTick(...times) {
     super._onTick(...times);
     const { x, y } = this.vehicleState.position;
-    const ahead = this.controller.currentState.nodeStates;
     note(this.controller, 'pose', {
       x,
       y,
       is_driving: this.vehicleState.isDriving,
       is_paused: this.vehicleState.isPaused,
-      horizon: ahead.filter((one) => !one.released).length,
     });
   }
 }
@@ -41,6 +39,11 @@ class Controller extends AgvController {
     const released = order.nodes.filter((one) => one.released).length - 1;
     note(this, 'order', { released, sent_at: Date.parse(order.timestamp) / 1000 });
     super._acceptOrder(order, mode);
+  }
+
+  _emitConnectionStateChange(state) {
+    if (this._connectionState === 'online' && state !== 'online') note(this, 'disconnected', {});
+    super._emitConnectionStateChange(state);
   }
 
   _rejectOrder(error) {
@@ -74,6 +77,5 @@ for (const [serialNumber, [x, y]] of Object.entries(starts)) {
       tickRate: 20,
     },
   );
-  vehicle.registerConnectionStateChange((state) => note(vehicle, 'connection', { state }));
   vehicle.start();
 }

@@ -126,6 +126,19 @@ SHORT_RUNS = (
         ('sign_verify_us', 'auth_cpu_share'),
         REAL_TIME,
     ),
+    short_run(
+        'vda5050',
+        '--quick --domain {domain} --folder {folder}',
+        'bench.OPEN_ORDERS, bench.QUICK = 3, bench.Effort(6, 1, 1)',
+        ('orders_lost', 'actions_repeated', 'contacts', 'takeover_s'),
+        (
+            *REAL_TIME,
+            pytest.mark.skipif(
+                not (shutil.which('mosquitto') and os.environ.get('VDA5050_LIB')),
+                reason='Mosquitto or vda-5050-lib is not installed',
+            ),
+        ),
+    ),
 )
 
 

@@ -113,11 +113,11 @@ def test_ci_ends_with_the_closing_line_that_counts(
     shutil.copytree(repository / '.ci', tmp_path / '.ci')
     make = f'echo "{CLOSING}" | sed "s/ 4.56s/ 4.56s $1/"; echo "more"; test "$1" != "{failing}"'
     executable(tmp_path / 'bin/make', f'#!/bin/sh\n{make}\n')
-    for tool in ('ip', 'tc', 'nft', 'chromium', 'prometheus'):  # else they are installed
+    for tool in ('ip', 'tc', 'nft', 'chromium', 'prometheus', 'mosquitto'):  # else installed
         executable(tmp_path / 'bin' / tool, '#!/bin/sh\n')
     finished = subprocess.run(
         [tmp_path / '.ci/run'],
-        env={'PATH': f'{tmp_path}/bin:{os.environ["PATH"]}'},
+        env={'PATH': f'{tmp_path}/bin:{os.environ["PATH"]}', 'VDA5050_LIB': 'given'},
         capture_output=True,
         text=True,
     )

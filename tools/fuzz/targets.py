@@ -72,8 +72,10 @@ from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import share_folder
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.text_file import InputWarning
+from muster.runtime.files.vehicles.broker import BrokerEntry
+from muster.runtime.files.vehicles.section import Vda5050Entry, VehicleEntry
 from muster.runtime.files.weights_file import read_weights
-from muster.runtime.files.world_file import read_world
+from muster.runtime.files.world_file import World, read_world
 from muster.runtime.storage.wal_format import (
     SegmentHeader,
     encode_frame,
@@ -83,6 +85,7 @@ from muster.runtime.storage.wal_format import (
 from muster.simulation.consensus.key_values import KeyValues
 from muster.sites import load_site
 from muster.sites.checking import check_file
+from muster.vda5050.codec import Codec, Publication
 
 from .examples import examples
 from .mangling import JSON, MSGPACK, YAML, Form
@@ -184,6 +187,36 @@ def page_request(data: bytes) -> None:
             flaw_in_form(wanted)
         elif kind is Failure:
             list(offences(wanted))
+
+
+def vehicle_message(data: bytes) -> None:
+    vehicle = VehicleEntry(name='cart', manufacturer='a', serial_number='1', control='watch')
+    section = Vda5050Entry(broker=BrokerEntry(host='broker'), vehicles=(vehicle,))
+    codec = Codec(section, World(name='hall', bounds=(0, 0, 9, 9), places={}))
+    for topic in codec.topics:
+        codec.decode(Publication(topic, data), 0.0)
+
+
+def vehicle_messages() -> Iterable[bytes]:
+    at = {'x': 1, 'y': 2, 'theta': 0, 'mapId': 'm'}
+    nodes = [{'nodeId': 'a', 'sequenceId': 0, 'released': True, 'nodePosition': at}]
+    order = {
+        'headerId': 1,
+        'timestamp': '2030-01-01T00:00:00Z',
+        'orderId': 'o',
+        'orderUpdateId': 0,
+    }
+    state = {
+        **dict(order, lastNodeId='', lastNodeSequenceId=0, nodeStates=nodes, agvPosition=at),
+        'actionStates': [{'actionId': 'a', 'actionStatus': 'RUNNING'}],
+        'errors': [{'errorType': 'orderError', 'errorLevel': 'WARNING'}],
+        'batteryState': {'batteryCharge': 50, 'charging': False},
+        'driving': True,
+        'operatingMode': 'AUTOMATIC',
+        'safetyState': {'eStop': 'NONE'},
+    }
+    sheet = {'physicalParameters': {'speedMax': 1, 'width': 1}, 'connectionState': 'ONLINE'}
+    return [json.dumps(one).encode() for one in (state, order | {'nodes': nodes}, sheet)]
 
 
 def rmf_request(data: bytes) -> None:
@@ -314,6 +347,7 @@ TARGETS = (
     Target('log_segment', segment, (), segments),
     Target('page_request', page_request, (), written(Request, SignIn, Estop, Failure), JSON),
     Target('rmf_request', rmf_request, (RequestError,), rmf_requests, JSON),
+    Target('vehicle_message', vehicle_message, (), vehicle_messages, JSON),
     Target('diagnostics', heard, (), diagnostics, JSON),
     Target('session', decode_session_entry, (MusterError,), packed(SessionEntry), MSGPACK),
     Target('sessions', Sessions(KeyValues()).restore, (MusterError,), tables, MSGPACK),

@@ -26,6 +26,17 @@ class Access:
     password: str = field(repr=False)
 
 
+class _Socket(ssl.SSLSocket):
+    """paho-mqtt leaves a socket open if its handshake fails."""
+
+    def do_handshake(self, block: bool = False) -> None:
+        try:
+            super().do_handshake(block)
+        except OSError:
+            self.close()
+            raise
+
+
 def read_access(broker: BrokerEntry, folder: Path) -> Access:
     """Read the files that `broker` names, from `folder`. Raises ConfigurationError."""
     username = _secret(folder, 'username_file', broker.username_file, USERNAME_VARIABLE)
@@ -85,4 +96,5 @@ def _context(broker: BrokerEntry, folder: Path) -> ssl.SSLContext:
             f'vda5050.broker.certificate_file and its key cannot be used ({error.strerror}); they '
             'must belong together, be in PEM format, and have no passphrase'
         ) from None
+    context.sslsocket_class = _Socket
     return context

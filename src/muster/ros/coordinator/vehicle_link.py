@@ -19,8 +19,8 @@ from muster.runtime.files.world_file import World
 from muster.vda5050.codec import DROPPED, Codec
 from muster.vda5050.link import BrokerLink, require_paho
 
-UNREACHABLE = 'broker_unreachable'
-ALERTS = frozenset({UNREACHABLE, DROPPED})
+DISCONNECTED = 'broker_disconnected'
+ALERTS = frozenset({DISCONNECTED, DROPPED})
 ALERT_AFTER_S = 3.0
 """[s] without the broker before an alert is raised."""
 
@@ -105,4 +105,4 @@ class VehicleLink:
             self._is_alerted = is_due
             trouble = f'cannot be used: {self._link.trouble or "it does not answer"}'
             text = f'the broker {self._link.address} {trouble if is_due else "is connected"}'
-            self._warn(Warn(UNREACHABLE, is_due, text))
+            self._warn(Warn(DISCONNECTED, is_due, text))

@@ -1,0 +1,170 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The connection to a real broker, and what `muster check` and `muster doctor` say about it."""
+
+from __future__ import annotations
+
+import json
+import signal
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+
+import pytest
+from click.testing import CliRunner
+
+from muster.cli.commands.doctor import doctor
+from muster.core.types import ConfigurationError
+from muster.runtime.files.vehicles.broker import PASSWORD_VARIABLE, BrokerEntry
+from muster.sites.checking import check_file
+from muster.vda5050.access import read_access
+from muster.vda5050.codec import MOST_BYTES, Publication
+from muster.vda5050.link import DEPTH, BrokerLink, require_paho
+
+from .files import CART, WORLD, write_team
+from .peer import state
+
+pytestmark = pytest.mark.real_time
+
+
+def until(condition, what):
+    deadline = time.monotonic() + 60
+    while not (value := condition()):
+        assert time.monotonic() < deadline, what
+        time.sleep(0.01)
+    return value
+
+
+def fields_of(broker):
+    return {'host': '127.0.0.1', 'port': broker.port, 'ca_file': 'broker.pem'}
+
+
+@pytest.fixture
+def connect(broker, tmp_path):
+    with ExitStack() as stack:
+
+        def start(*topics: str, **changes: object) -> BrokerLink:
+            entry = BrokerEntry(**fields_of(broker) | changes)
+            link = BrokerLink(entry, tmp_path, 'test', topics or ('a', 'b'))
+            stack.callback(link.close)
+            return link
+
+        yield start
+
+
+def echoes(link: BrokerLink, payload: bytes) -> list[bytes]:
+    """Publish on a topic of the link, and return all that arrives until it comes back."""
+    heard = []
+    until(lambda: link.take().connection, 'a connection')
+    assert link.publish(Publication('a', payload))
+    until(
+        lambda: heard.extend(x.payload for x in link.take().messages) or payload in heard, 'echo'
+    )
+    return heard
+
+
+def test_it_reconnects_and_no_command_outlasts_its_connection(broker, connect):
+    link = connect()
+    assert echoes(link, b'first') == [b'first']
+    first = link.take().connection
+    broker.process.send_signal(signal.SIGSTOP)
+    accepted = [link.publish(Publication('a', bytes(50_000))) for _ in range(1000)]
+    assert accepted[0]
+    assert not accepted[-1], 'what waits for a stalled broker is bounded'
+    broker.kill()
+    until(lambda: not link.take().connection, 'the loss of the broker')
+    assert not link.publish(Publication('a', b'late'))
+    broker.start()
+    assert echoes(link, b'second') == [b'second']
+    assert link.take().connection > first
+
+
+def test_a_flood_is_bounded_and_displaces_no_other_topic(connect):
+    listener = connect()
+    until(lambda: listener.take().connection, 'a connection')
+    listener.publish(Publication('b', bytes(2 * MOST_BYTES)))
+    for number in range(10 * DEPTH):
+        assert listener.publish(Publication('a', b'%d' % number))
+    last = b'%d' % number
+    until(lambda: listener._inbox['a'] and listener._inbox['a'][-1][1].payload == last, 'the last')
+    large, *small = listener.take().messages
+    assert len(large.payload) == MOST_BYTES + 1
+    assert [int(one.payload) for one in small] == list(range(9 * DEPTH, 10 * DEPTH))
+
+
+@pytest.mark.parametrize(
+    ('changes', 'hint'),
+    [
+        ({'ca_file': 'stranger.pem'}, 'ca_file'),
+        ({'ca_file': ''}, 'ca_file'),
+        ({'host': 'localhost'}, 'mismatch'),
+        ({'ca_file': 'missing.pem'}, 'ca_file'),
+        ({'ca_file': '', 'tls': False}, 'tls'),
+        ({'password_file': 'wrong'}, 'password'),
+    ],
+)
+def test_a_connection_that_fails_says_why(connect, tmp_path, password, changes, hint):
+    (tmp_path / 'wrong').write_text(f'{password}x\n')
+    link = connect(**changes)
+    trouble = until(lambda: link.trouble, 'a reason')
+    assert hint in trouble
+    assert password not in f'{trouble} {vars(link)}'
+    assert not link.take().connection
+
+
+@pytest.mark.parametrize(
+    'broker', [('cafile {}/member.pem', 'require_certificate true')], indirect=True
+)
+def test_certificates_and_passwords_come_from_files(connect, tmp_path, password, monkeypatch):
+    monkeypatch.delenv(PASSWORD_VARIABLE)
+    (tmp_path / 'secret').write_bytes(f'\ufeff{password}\r\n'.encode())
+    own = {'password_file': 'secret', 'certificate_file': 'member.pem', 'key_file': 'member.key'}
+    assert echoes(connect(**own), b'x') == [b'x']
+    assert password not in repr(read_access(BrokerEntry(host='broker', **own), tmp_path))
+    without = connect(password_file='secret')
+    until(lambda: without.trouble, 'a refusal')
+
+
+def test_the_doctor_names_the_vehicles_that_it_cannot_hear(broker, connect, tmp_path):
+    vehicles = [CART | {'name': one, 'serial_number': one} for one in ('good', 'bad')]
+    arguments = ['--broker', '--json', '--team', write_team(tmp_path, vehicles, fields_of(broker))]
+    link = connect()
+
+    def report() -> None:
+        good = json.dumps(state(serialNumber='good')).encode()
+        link.publish(Publication('uagv/v2/acme/good/state', good))
+        link.publish(Publication('uagv/v2/acme/bad/state', b'{}'))
+
+    def checks(*more: str) -> dict[str, bool]:
+        result = CliRunner().invoke(doctor, [*map(str, arguments), *more])
+        assert result.exit_code == 1
+        return {one['name']: one['is_well'] for one in json.loads(result.stdout)['checks']}
+
+    with ThreadPoolExecutor() as pool:
+        found = pool.submit(checks, '--timeout', '60')
+        until(lambda: report() or found.done(), 'the findings')
+    assert found.result() == {'broker': True, 'good': True, 'bad': False}
+    broker.kill()
+    assert checks('--timeout', '0.5') == {'broker': False}
+
+
+def test_check_finds_stranded_vehicles_and_missing_files(tmp_path):
+    def rules(**arguments) -> set[str]:
+        file = write_team(tmp_path, (CART | {'home': 'a', 'charger': 'j'},), **arguments)
+        return {one.rule for one in check_file(file).findings} & {
+            'vehicle_stranded',
+            'broker_access',
+        }
+
+    assert not rules()
+    doors = [{'name': a, 'lane': [a, 'j']} for a in 'ei']
+    assert rules(world=WORLD | {'doors': doors}) == {'vehicle_stranded'}
+    assert rules(broker={'host': '127.0.0.1', 'ca_file': 'missing.pem'}) == {'broker_access'}
+
+
+def test_without_paho_the_error_names_the_extra(monkeypatch):
+    monkeypatch.setitem(sys.modules, 'paho', None)
+    with pytest.raises(ConfigurationError, match=r'\[vda5050\]'):
+        require_paho()
