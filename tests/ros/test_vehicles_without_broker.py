@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from wire import PATIENCE_S, Body, RobotProcesses, Wire
 
-from muster.client import Client
+from muster.client import Client, RefusedError
 from muster.core.types import Pose2D, TaskState
 
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
@@ -43,9 +43,11 @@ def test_it_works_and_a_stop_does_not_wait_in_vain(robots: RobotProcesses, wire:
 
         wire.until(lambda: 'broker_disconnected' in wire.warnings(), 'the alert')
         assert call(call(client.submit, 'go_to', ['middle']).wait).state is TaskState.DONE
-        stop = call(client.estop)
-        assert (stop.done, set(stop.refused), stop.silent) == (('r1',), {'cart'}, ())
-        assert set(call(client.estop, 'tug').refused) == {'tug'}
+        with pytest.raises(RefusedError, match=r'^cart: ') as refusal:
+            call(client.estop)
+        assert 'tug' not in str(refusal.value)
+        with pytest.raises(RefusedError, match=r'^tug: '):
+            call(client.estop, 'tug')
         assert call(client.release_estop).done == ('cart', 'r1')
         stops = ('robot_stopped', 'robot_released')
         wire.until(
