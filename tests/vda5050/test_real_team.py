@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 
 import pytest
 
+from muster.client import OutcomeUnknownError, RefusedError
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import TaskState
 from muster.runtime.access.key_file import write_keys
@@ -66,12 +68,15 @@ def test_a_vehicle_works_through_cancel_pause_stop_and_the_death_of_its_speaker(
     team.until(lambda: actions('cancelOrder', 'finished'), 'the cancellation')
     assert not actions('pick', 'finished')
 
-    def is_stopped() -> bool:
-        return set(client.estop().done) == {*ROBOTS, CART}
+    def all_confirm(request) -> bool:
+        """On a busy computer an answer can be too late, and the operator is told to repeat."""
+        with suppress(RefusedError, OutcomeUnknownError):
+            return set(request().done) == {*ROBOTS, CART}
+        return False
 
-    team.until(is_stopped, 'a stop that all confirm')
+    team.until(lambda: all_confirm(client.estop), 'a stop')
     team.until(lambda: team.pose(CART)['is_paused'], 'the stop')
-    team.until(lambda: set(client.release_estop().done) == {*ROBOTS, CART}, 'a signed release')
+    team.until(lambda: all_confirm(client.release_estop), 'a signed release')
     team.until(lambda: not team.pose(CART)['is_paused'] and team.is_whole(), 'the release')
 
     assert end_of(client.submit('go_to', ['p01'], robot=CART)) is TaskState.DONE

@@ -208,9 +208,8 @@ class Driver:
                 config.vehicles,
                 link.states,
                 self.step,
-                lambda: (
-                    self.machine.coordinator.ledger if self.machine and self._is_leader() else None
-                ),
+                self._is_leader,
+                self._is_stopped,
                 roster,
                 verifier,
                 partial(record_estop, event_log, self.archive),
@@ -371,6 +370,10 @@ class Driver:
 
     def _is_leader(self) -> bool:
         return self.is_listening and self.machine is not None and self.machine.leads_team
+
+    def _is_stopped(self, vehicle: RobotId) -> bool:
+        record = self.machine.coordinator.ledger.vehicles.get(vehicle) if self.machine else None
+        return record is not None and record.is_stopped
 
     def _disk_views(self) -> dict[GroupId, DiskView]:
         return {group: disk_view(writer) for group, writer in self._writers.items()}

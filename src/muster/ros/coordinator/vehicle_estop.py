@@ -5,8 +5,8 @@
 
 Every member passes a stop on, so it needs no leader. Whoever first hears that the vehicle stands
 paused answers. A release is the leader's to answer, since the ledger holds the stop. In a team
-with `operators`, it must be signed with the leader's challenge. After `BRAKING_S`, any member
-answers with a failure, so that no operator waits in vain.
+with `operators`, it is signed with the leader's challenge, and that member passes it on even if it
+no longer leads. After `BRAKING_S`, any member answers with a failure, so nobody waits in vain.
 """
 
 from __future__ import annotations
@@ -19,7 +19,6 @@ from rclpy.node import Node
 from rclpy.serialization import deserialize_message
 
 from muster.core.coordinator.base.events import Event, VehicleStopAsked
-from muster.core.ledger.state import LedgerContents
 from muster.core.types import RequestId, RobotId
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import VehicleState
@@ -34,7 +33,9 @@ UNCONFIRMED = (
     'it has not reported that it stands, and may still move: use its own emergency stop. It is '
     'paused as soon as it can be reached'
 )
-NO_LEADER = 'no leader has recorded the release: repeat it when the team has one'
+NO_LEADER = 'no leader has recorded the release: release it again when the team has one'
+_Key = tuple[RobotId, RequestId, bool]
+"""A vehicle, a request, and whether that is a release."""
 
 
 class VehicleEstop:
@@ -43,7 +44,7 @@ class VehicleEstop:
     Parameters
     ----------
     states : the last state of each vehicle that this member is connected to.
-    led_ledger : the team's ledger while this member leads, and otherwise None.
+    is_recorded : whether the ledger has a vehicle as stopped.
     record : tells the team's events and the archive of a stop or a release.
     """
 
@@ -54,19 +55,21 @@ class VehicleEstop:
         vehicles: Mapping[RobotId, VehicleConfig],
         states: Mapping[RobotId, VehicleState],
         step: Callable[[Event], None],
-        led_ledger: Callable[[], LedgerContents | None],
+        is_leader: Callable[[], bool],
+        is_recorded: Callable[[RobotId], bool],
         roster: Callable[[], Collection[RobotId]],
         verifier: Verifier | None,
         record: Callable[[RobotId, RequestId, bool, bool], None],
     ) -> None:
         self._node, self._vehicles, self._states = node, vehicles, states
-        self._step, self._led_ledger, self._roster = step, led_ledger, roster
+        self._step, self._roster = step, roster
+        self._is_leader, self._is_recorded = is_leader, is_recorded
         self._verifier, self._record = verifier, record
         self._challenges = {name: secrets.token_hex(16) for name in vehicles}
         self._stopped: set[RobotId] = set()
         """Those whose last request here was a stop."""
-        self._heard_at: dict[tuple[RobotId, RequestId, bool], float] = {}
-        self._done: set[tuple[RobotId, RequestId, bool]] = set()
+        self._heard_at: dict[_Key, float] = {}
+        self._done: set[_Key] = set()
         self._responses = node.create_publisher(
             EstopResponse, names.of_team(node, names.TEAM_ESTOP_RESPONSES), qos.INBOX
         )
@@ -116,28 +119,28 @@ class VehicleEstop:
             state = self._states.get(name)
             is_still = state and (state.is_paused or state.is_estopped) and not state.is_driving
             return '' if is_still else UNCONFIRMED if is_late else None
-        ledger = self._led_ledger()
+        trouble = self._release(name, request, key)
+        return NO_LEADER if trouble is None and is_late else trouble
+
+    def _release(self, name: RobotId, request: EstopRequest, key: _Key) -> str | None:
         # A release is passed on once, so that a late copy does not undo a newer stop.
-        if key not in self._done and (self._verifier is None or ledger is not None):
-            if refusal := self._refusal(name, request):
+        if key not in self._done:
+            challenge = self._challenges[name]
+            if self._verifier is not None and request.challenge != challenge:
+                return UNSIGNED if self._is_leader() and not request.signature else None
+            if refusal := release_refusal(self._verifier, name, challenge, request):
                 return refusal
             self._pass_on(*key)
-        if key in self._done and name in self._stopped:
+        if name in self._stopped:
             return 'it was stopped again since'
-        record = ledger.vehicles.get(name) if ledger is not None else None
-        if ledger is not None and not (record and record.is_stopped):
-            return ''
-        return NO_LEADER if is_late else None
-
-    def _refusal(self, name: RobotId, request: EstopRequest) -> str:
-        if self._verifier is not None and not request.signature:
-            return UNSIGNED
-        return release_refusal(self._verifier, name, self._challenges[name], request)
+        may_answer = self._verifier is not None or self._is_leader()
+        return '' if may_answer and not self._is_recorded(name) else None
 
     def _pass_on(self, name: RobotId, request_id: RequestId, is_release: bool) -> None:
         self._done.add((name, request_id, is_release))
         self._stopped = self._stopped - {name} if is_release else self._stopped | {name}
         self._challenges[name] = secrets.token_hex(16)
         self._step(VehicleStopAsked(name, not is_release))
-        if self._led_ledger() is not None:
-            self._record(name, request_id, is_release, is_release and self._verifier is not None)
+        is_verified = is_release and self._verifier is not None
+        if is_verified or self._is_leader():
+            self._record(name, request_id, is_release, is_verified)

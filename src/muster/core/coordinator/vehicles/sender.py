@@ -40,6 +40,8 @@ class Sender:
         self._asked: tuple[RobotId, int] = ('', 0)
         """The last speaker that has asked for a state, and how often it has in vain."""
         self._factsheet_requests = 0
+        self._unpaused_at = math.inf
+        """Since when a vehicle whose pause is to end has not been paused."""
         self.late_copies_until = -math.inf
         """Until then a former speaker's copy of the newest update may yet reach the vehicle. It
         ignores that copy only as long as it has had no later order."""
@@ -59,11 +61,9 @@ class Sender:
         return state_at - first_at if key == _key(order) else -math.inf
 
     def is_settled(self, state_at: float) -> bool:
-        """Whether a state has arrived so long after the last pause that it shows its effect."""
-        return state_at >= self._sent_at.get(messages.START_PAUSE, -math.inf) + REPEAT_S / 2 or (
-            self._sent_at.get(messages.STOP_PAUSE, -math.inf)
-            > self._sent_at.get(messages.START_PAUSE, -math.inf)
-        )
+        """Whether a state has arrived so long after the end of a pause that it stays ended. Each
+        member sends its own `startPause`, and a vehicle may act on one after the `stopPause`."""
+        return state_at >= self._unpaused_at + REPEAT_S / 2
 
     def send(
         self,
@@ -86,6 +86,8 @@ class Sender:
             self._ask_for_news(heard, now)
             return
         self._asked = (self._link.speaker, 0)
+        is_unpaused = record.halt is Halt.ENDING and not state.is_paused
+        self._unpaused_at = min(self._unpaused_at, now) if is_unpaused else math.inf
         if record.halt is Halt.ENDING and state.is_paused:
             self._repeat(messages.STOP_PAUSE, now)
         if must_unplug:
