@@ -220,7 +220,7 @@ class Host:
             return self._with_traffic((), now)
         if isinstance(event, _OF_VEHICLES):
             if traffic.vehicles is not None:
-                traffic.vehicles.take(event, self.top_replica(), now.steady)
+                traffic.vehicles.take(event, now.steady)
                 traffic.due = -math.inf
             return self._with_traffic((), now)
         if isinstance(event, EnvelopeReceived) and event.kind.startswith(KINDS):

@@ -5,10 +5,21 @@
 
 from __future__ import annotations
 
+import enum
+
 import msgspec
 
 from muster.core.types import RobotId
 from muster.core.vehicles.messages import VehicleCommand, VehicleNews
+
+
+class Estop(enum.IntEnum):
+    """What an operator has asked for. Of two at the same moment, the lower one counts."""
+
+    STOP = 0
+    RELEASE = 1
+    UNPAUSE = 2
+    """A release of a stop that the ledger does not have. It ends no stop that is recorded."""
 
 
 class LinkReport(msgspec.Struct, frozen=True, array_like=True):
@@ -16,7 +27,7 @@ class LinkReport(msgspec.Struct, frozen=True, array_like=True):
 
     is_linked: bool
     """It reaches the broker."""
-    stops: dict[RobotId, bool] = {}
+    stops: dict[RobotId, Estop] = {}
     """Emergency stops and releases that it has heard and that the ledger does not show."""
     news: tuple[tuple[RobotId, VehicleNews], ...] = ()
     """Only from the member that the leader has asked to speak."""

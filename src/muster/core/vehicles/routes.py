@@ -39,6 +39,7 @@ class Mover:
     is_busy: bool = False
     """It cannot be sent out of the way."""
     home: str = ''
+    """Where it prefers to make room."""
     route: list[str] = field(default_factory=list)
     """The places that it has yet to be released."""
     rank: int = 0

@@ -12,17 +12,17 @@ from __future__ import annotations
 import math
 from typing import NamedTuple
 
+from muster.core.coordinator.vehicles.courtesy import Courtesy
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.messages import FloorReport, FloorRequest, Hold
-from muster.core.floor.walker import Walker
 from muster.core.types import Pose2D, RobotId
 from muster.core.vehicles import orders
 from muster.core.vehicles.lanes import VehicleLanes
 from muster.core.vehicles.messages import VehicleState
 from muster.core.vehicles.records import Release, VehicleRecord
-from muster.core.vehicles.routes import Mover, RoutePlanner, Shape, touches
+from muster.core.vehicles.routes import Mover, RoutePlanner
 
 LEAST_AHEAD_M, AHEAD_S = 2.0, 3.0
 """A vehicle is released more when its base is shorter than this, or lasts for less time."""
@@ -32,11 +32,6 @@ STILL_M = 0.05
 """[m] by which a reported position may differ without counting as another."""
 PLAN_S = 1.0
 """[s] between attempts to find a route."""
-DETOUR_S, YIELD_S, BACK_OFF_S = 4.0, 6.0, 12.0
-"""[s] of waiting for a robot after which a vehicle looks for another route, makes room for a robot
-that it holds up, and backs off so that an idle robot can get out of its way."""
-REMEMBERS_S = 30.0
-"""[s] for which it then avoids that robot's floor, or waits for the robot to pass."""
 
 
 class Aim(NamedTuple):
@@ -67,11 +62,8 @@ class Driver:
         self._needs_floor = False
         self._planned: tuple[Aim, int] | None = None
         """The aim and the rank of the last route that was planned for an aim."""
-        self._plans_at = self._clears_at = -math.inf
-        self._stands_since = math.inf
-        self._avoided: tuple[list[Shape], float] = ([], -math.inf)
-        self._yields: tuple[RobotId, list[complex], float] | None = None
-        """The robot for which it has made room, the way that it wants itself, and until when."""
+        self._plans_at = -math.inf
+        self._courtesy = Courtesy(name, controller, planner)
 
     @property
     def is_on_lanes(self) -> bool:
@@ -107,7 +99,7 @@ class Driver:
             and not lanes.allows([*entries[:1], mover.route[0]])
         ):
             self._planner.drop_route(mover)
-        mover.lanes, mover.held, mover.entries, mover.home = lanes, held, entries, self._home
+        mover.lanes, mover.held, mover.entries = lanes, held, entries
         mover.reach_m = graph.config.apart_m / 2 + self._room_m + 0.01
 
     def stand(self) -> None:
@@ -152,20 +144,22 @@ class Driver:
         order = None if order is None or order.is_over else order
         self._path, self._needs_floor = [], False
         mover.can_drive, mover.is_busy = True, is_busy or bool(order and order.is_complete)
+        mover.home = self._home if aim is None else ''
         if self._is_for_aim and self._planned is not None and self._planned[0] != aim:
             self._planner.drop_route(mover)
         ahead_m = geometry.length(mover.held)
         is_waiting = ahead_m < 2 * TRACK_M and not (state.is_driving or mover.is_busy)
-        self._stands_since = min(self._stands_since, now) if is_waiting else math.inf
         walker = self._controller.walkers.get(self._name)
         self.waits_for = walker.waits_for if walker is not None and mover.route else ''
         if order is not None and order.is_complete:
             self.lacks_route = False
             return None
         if walker is not None and not mover.is_busy:
-            self._give_way(walker, now)
+            self._courtesy.give_way(mover, walker, is_waiting, now)
         is_there = aim is not None and self.is_at(aim)
-        is_free = not (mover.route or is_there or self._yields) and now >= self._plans_at
+        is_free = (
+            not (mover.route or is_there or self._courtesy.is_yielding) and now >= self._plans_at
+        )
         if aim is not None and is_free:
             self._plan(aim, now)
         self.lacks_route = aim is not None and not (is_there or mover.route)
@@ -202,10 +196,8 @@ class Driver:
             speed=self._speed,
         )
         self._controller.heard(self._name, FloorReport(0, now, request), now)
-        is_foreign = not mover.can_drive and len(mover.held) > 1
-        if walker is not None and is_foreign and now >= self._clears_at:
-            self._clears_at = now + PLAN_S
-            self._controller.dispatcher.clear_way(walker, mover.held)
+        if walker is not None:
+            self._courtesy.ask_for_room(mover, walker, now)
 
     # Routes
 
@@ -218,66 +210,10 @@ class Driver:
     def _plan(self, aim: Aim, now: float) -> None:
         mover = self._mover
         assert mover is not None
-        silent = (x for x in self._controller.walkers.values() if x.is_silent)
-        avoid = [shape for one in silent if one.name != self._name for shape in self._floor(one)]
-        avoid += self._avoided[0] if now < self._avoided[1] else []
-        if self._planner.plan(mover, aim.places, avoid):
+        if self._planner.plan(mover, aim.places, self._courtesy.avoided(mover, now)):
             self._planned = (aim, mover.rank)
         elif not mover.route:
             self._plans_at = now + PLAN_S
-
-    def _floor(self, walker: Walker) -> list[Shape]:
-        assert self._mover is not None
-        body_m = self._mover.lanes.floor.config.apart_m / 2
-        return [(line, room_m + body_m) for line, room_m in walker.shapes]
-
-    def _give_way(self, me: Walker, now: float) -> None:
-        """Go round a robot that does not move, or make room for one that cannot get past."""
-        mover, walkers = self._mover, self._controller.walkers
-        assert mover is not None
-        if self._yields is not None:
-            name, way, until = self._yields
-            other = walkers.get(name)
-            if (
-                now >= until
-                or other is None
-                or not touches(way, mover.reach_m, self._floor(other))
-            ):
-                self._yields = None
-            elif not mover.route and now >= self._clears_at:
-                self._clears_at = now + PLAN_S
-                self._controller.dispatcher.clear_way(me, way)
-        waited_s, blocker = now - self._stands_since, walkers.get(self.waits_for)
-        if waited_s < PLAN_S or now < self._plans_at - PLAN_S / 2:
-            return
-        if blocker is not None and waited_s >= DETOUR_S and now >= self._avoided[1]:
-            self._avoided = (self._floor(blocker), now + REMEMBERS_S)
-            self._planner.drop_route(mover)
-            return
-        if mover.route and waited_s < YIELD_S:
-            return
-        body_m = mover.lanes.floor.config.spacing_m / 2
-        way = geometry.prefix(mover.line(mover.route), 2 * LEAST_AHEAD_M + 2 * mover.reach_m)
-        for other in walkers.values():
-            is_stuck = other.waits_for or other.fails_since < math.inf
-            if other.is_vehicle or other.is_silent:
-                continue
-            if (
-                is_stuck
-                and other.path
-                and touches(mover.held[-1:], mover.reach_m, [(other.path, body_m)])
-            ):
-                off = [(other.path, body_m)]
-            elif other is blocker and other.can_make_room and waited_s >= BACK_OFF_S:
-                off = [(way, mover.reach_m)]
-            else:
-                continue
-            had_route = bool(mover.route)
-            self._planner.drop_route(mover)
-            self._stands_since = now
-            if any(self._planner.step_aside(mover, off, x) for x in (self._floor(other), ())):
-                self._yields = (other.name, way, now + REMEMBERS_S) if had_route else None
-            return
 
     # Releases
 

@@ -31,6 +31,7 @@ from muster.core.vehicles.messages import START_CHARGING, ActionStatus, VehicleS
 from muster.core.vehicles.orders import Standing
 from muster.core.vehicles.profile import described
 from muster.core.vehicles.records import Halt, Release, VehicleRecord, Work
+from muster.core.vehicles.relay import Estop
 from muster.core.vehicles.work import CHARGE, FILL, WAITING_KINDS
 
 SILENT = 'is not heard'
@@ -153,7 +154,11 @@ class Guest:
             return 'is stopped by an emergency stop'
         if state.nodes_left and (record.order is None or record.order.is_over):
             return f"carries out the order {state.order_id[:64]!r}, which is not the team's"
-        return 'is paused at the vehicle' if state.is_paused and not record.halt else ''
+        return (
+            'is paused by somebody else (`muster estop --release` ends that)'
+            if state.is_paused and not record.halt
+            else ''
+        )
 
     def _breakdown(self, state: VehicleState) -> str:
         """Why a vehicle needs a person."""
@@ -218,12 +223,12 @@ class Guest:
     def _halt(self, record: VehicleRecord, state: VehicleState | None) -> dict[str, Any]:
         """Map pauses and emergency stops to the vehicle's pause."""
         duty, asked = self._ledger.duty, self._link.stops.pop(self._name, None)
-        is_stopped = record.is_stopped if asked is None else asked
+        is_stopped = asked is Estop.STOP or (record.is_stopped and asked is not Estop.RELEASE)
         is_holding = duty.pause is Pause.HOLDING and not duty.is_evacuating
         halt = record.halt
         if is_stopped or is_holding or self._name in duty.paused:
             halt = Halt.WANTED
-        elif halt is Halt.WANTED or (asked is False and state and state.is_paused):
+        elif halt is Halt.WANTED or (asked is not None and (state is None or state.is_paused)):
             halt = Halt.ENDING
         elif state is not None and not state.is_paused and self._sender.is_settled(self._state_at):
             halt = Halt.NONE

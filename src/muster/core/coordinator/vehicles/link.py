@@ -26,7 +26,7 @@ from muster.core.vehicles.messages import (
     VehicleState,
 )
 from muster.core.vehicles.records import VehicleRecord
-from muster.core.vehicles.relay import LinkReport, SpeakFor
+from muster.core.vehicles.relay import Estop, LinkReport, SpeakFor
 
 REPORT_S = 0.5
 """[s] between a member's reports to the leader, and between a leader's requests to speak."""
@@ -66,14 +66,14 @@ class Link:
     ) -> None:
         self.speaker: RobotId = ''
         """On the leader: the member whose connection it uses."""
-        self.stops: dict[RobotId, bool] = {}
+        self.stops: dict[RobotId, Estop] = {}
         """On the leader: emergency stops and releases that are to be recorded."""
         self._me, self._vehicles, self._outbox = me, vehicles, outbox
         self._ids = (f'{life:x}-{number}' for number in itertools.count(1))
         self._is_up = False
         self._own = {name: Heard() for name in vehicles}
         self._relayed = {name: Heard() for name in vehicles}
-        self._own_stops: dict[RobotId, tuple[bool, float]] = {}
+        self._own_stops: dict[RobotId, tuple[Estop, float]] = {}
         """With the time at which each was asked for."""
         self._linked: dict[RobotId, float] = {}
         self._newest: dict[tuple[RobotId, type], tuple[int, int]] = {}
@@ -102,15 +102,10 @@ class Link:
         if now < until:
             self._outbox.send(leader, LinkReport(True, news=((vehicle, news),)))
 
-    def stop_asked(
-        self, vehicle: RobotId, is_stopped: bool, top: Replica | None, now: float
-    ) -> None:
-        """A release is passed on only if there was a stop, so it ends nobody else's pause."""
-        if vehicle not in self._vehicles or not self._vehicles[vehicle].is_commanded:
-            return
-        record = top.ledger.vehicles.get(vehicle) if top is not None else None
-        if is_stopped or vehicle in self._own_stops or (record and record.is_stopped):
-            self._own_stops[vehicle], self._report_at = (is_stopped, now), -math.inf
+    def stop_asked(self, vehicle: RobotId, is_stopped: bool, now: float) -> None:
+        if vehicle in self._vehicles and self._vehicles[vehicle].is_commanded:
+            wish = Estop.STOP if is_stopped else Estop.RELEASE
+            self._own_stops[vehicle], self._report_at = (wish, now), -math.inf
 
     # What peers tell
 
@@ -120,7 +115,7 @@ class Link:
         if not self._is_newest(sender, LinkReport, order):
             return
         self._linked[sender] = now if report.is_linked else -math.inf
-        self.stops.update((x, stop) for x, stop in report.stops.items() if x in self._vehicles)
+        self._note_stops(report.stops)
         for vehicle, news in report.news if sender == self.speaker else ():
             if vehicle in self._relayed:
                 self._relayed[vehicle].take(news, now)
@@ -144,6 +139,10 @@ class Link:
             self._outbox.send(sender, LinkReport(True, news=tuple(self._known(now, True))))
         for vehicle, command in request.commands:
             self._publish(vehicle, command, top.ledger.vehicles.get(vehicle))
+
+    def _note_stops(self, stops: Mapping[RobotId, Estop]) -> None:
+        for name in stops.keys() & self._vehicles.keys():
+            self.stops[name] = min(stops[name], self.stops.get(name, stops[name]))
 
     def _is_newest(self, sender: RobotId, kind: type, order: tuple[int, int]) -> bool:
         is_newest = order >= self._newest.get((sender, kind), order)
@@ -169,23 +168,33 @@ class Link:
         if leader == self._leader and now < self._report_at:
             return self._report_at
         self._leader, self._report_at = leader, now + REPORT_S
-        for name, (is_stopped, since) in list(self._own_stops.items()):
-            state, record = self._own[name].state, top.ledger.vehicles.get(name) if top else None
-            if is_stopped and not (state and state.is_paused):
-                self._publish(name, self.instant(START_PAUSE), record)
-            is_shown = record is not None and record.is_stopped == is_stopped and now > since
-            # A release that waited for long could end a later stop.
-            if is_shown or (not is_stopped and now > since + LASTS_S):
-                del self._own_stops[name]
-        stops = {name: is_stopped for name, (is_stopped, _) in self._own_stops.items()}
+        for name in list(self._own_stops):
+            self._follow_stop(name, top, now)
+        stops = {name: wish for name, (wish, _) in self._own_stops.items()}
         if leader == self._me:
-            self.stops.update(stops)
+            self._note_stops(stops)
         elif leader and (self._is_up or stops):
             news = tuple(self._known(now, False)) if now < self._speaks_to[2] else ()
             self._outbox.send(leader, LinkReport(self._is_up, stops, news))
         if leader != self._me:
             self.speaker, self.stops = '', {}
         return self._report_at
+
+    def _follow_stop(self, name: RobotId, top: Replica | None, now: float) -> None:
+        """Keep a stop until the ledger shows it. A release that waited for long could end a later
+        stop, so only one that ends no recorded stop waits for a leader."""
+        (wish, since), state = self._own_stops[name], self._own[name].state
+        record = top.ledger.vehicles.get(name) if top is not None else None
+        is_recorded = record is not None and record.is_stopped
+        if wish is Estop.STOP and not (state and state.is_paused):
+            self._publish(name, self.instant(START_PAUSE), record)
+        if wish is Estop.RELEASE and not is_recorded:
+            wish = Estop.UNPAUSE
+        if wish is Estop.UNPAUSE and not (self._leader and (state or not self._is_up)):
+            since = now
+        self._own_stops[name] = (wish, since)
+        if (is_recorded and now > since) if wish is Estop.STOP else now > since + LASTS_S:
+            del self._own_stops[name]
 
     # The leader
 

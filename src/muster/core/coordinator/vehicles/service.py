@@ -43,19 +43,14 @@ class VehicleService:
         self._guests: dict[RobotId, Guest] = {}
         self._spoke_at = 0.0
 
-    def take(
-        self,
-        event: BrokerLinked | VehicleHeard | VehicleStopAsked,
-        top: Replica | None,
-        now: float,
-    ) -> None:
+    def take(self, event: BrokerLinked | VehicleHeard | VehicleStopAsked, now: float) -> None:
         """Take an event of the driver."""
         if isinstance(event, BrokerLinked):
             self.link.linked(event.is_up)
         elif isinstance(event, VehicleHeard):
             self.link.heard(event.vehicle, event.news, now)
         else:
-            self.link.stop_asked(event.vehicle, event.is_stopped, top, now)
+            self.link.stop_asked(event.vehicle, event.is_stopped, now)
 
     def tick(
         self,

@@ -1,0 +1,118 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Settles who makes room where a vehicle and a robot are in each other's way.
+
+Robots step aside for a vehicle, because they can stand beside the lanes. The vehicle gives way
+only to a robot that cannot: one that it shuts in, or whose goal it stands on.
+"""
+
+from __future__ import annotations
+
+import math
+
+from muster.core.floor import geometry
+from muster.core.floor.controller import TrafficController
+from muster.core.floor.walker import Walker
+from muster.core.types import RobotId
+from muster.core.vehicles.routes import Mover, RoutePlanner, Shape, touches
+
+ASKS_S = 1.0
+"""[s] between requests that robots make room, and of standing before an idle vehicle does so."""
+LOOKS_M = 15.0
+"""[m] of its route on which a vehicle asks idle robots to make room."""
+DETOUR_S, YIELD_S, BACK_OFF_S = 4.0, 6.0, 8.0
+"""[s] of waiting for a robot after which a vehicle looks for another route, makes room for a robot
+that it holds up, and backs off so that an idle robot can get out of its way."""
+AVOIDS_S, YIELDS_S = 30.0, 60.0
+"""[s] for which it then avoids that robot's floor, and waits for it to pass."""
+
+
+class Courtesy:
+    """For one vehicle and one traffic controller."""
+
+    def __init__(
+        self, name: RobotId, controller: TrafficController, planner: RoutePlanner
+    ) -> None:
+        self._name, self._controller, self._planner = name, controller, planner
+        self._stands_since, self._asks_at = math.inf, -math.inf
+        self._avoided: tuple[list[Shape], float] = ([], -math.inf)
+        self._yields: tuple[RobotId, list[complex], float] | None = None
+        """The robot for which it has made room, the way that it wants itself, and until when."""
+        self._in_vain: list[Shape] = []
+        """Where it has stood aside without the robot getting out. It tries another place next."""
+
+    @property
+    def is_yielding(self) -> bool:
+        return self._yields is not None
+
+    def avoided(self, mover: Mover, now: float) -> list[Shape]:
+        """The floor of silent bodies, and of a robot that it has waited for in vain."""
+        walkers = self._controller.walkers.values()
+        silent = (one for one in walkers if one.is_silent and one.name != self._name)
+        shapes = [shape for one in silent for shape in _floor(mover, one)]
+        return shapes + (self._avoided[0] if now < self._avoided[1] else [])
+
+    def ask_for_room(self, mover: Mover, me: Walker, now: float) -> None:
+        """Have idle robots leave the floor that the vehicle has been released, or will need."""
+        if now < self._asks_at:
+            return
+        self._asks_at = now + ASKS_S
+        way = [*mover.held[:-1], *geometry.prefix(mover.line(mover.route), LOOKS_M)]
+        if self._yields is not None:
+            way = [*reversed(way), *self._yields[1]]
+        idle = (one for one in self._controller.walkers.values() if one.can_make_room)
+        shapes = (shape for one in idle for shape in _floor(mover, one))
+        if len(way) > 1 and touches(way, mover.reach_m, shapes):
+            self._controller.dispatcher.clear_way(me, way)
+
+    def give_way(self, mover: Mover, me: Walker, is_waiting: bool, now: float) -> None:
+        """Go round a robot that does not move, or make room for one that cannot get past."""
+        self._stands_since = min(self._stands_since, now) if is_waiting else math.inf
+        self._end_yielding(mover, now)
+        waited_s = now - self._stands_since
+        blocker = self._controller.walkers.get(me.waits_for) if mover.route else None
+        if blocker is not None and waited_s >= DETOUR_S and now >= self._avoided[1]:
+            self._avoided = (_floor(mover, blocker), now + AVOIDS_S)
+            self._planner.drop_route(mover)
+        elif waited_s >= (YIELD_S if mover.route else ASKS_S):
+            self._make_room(mover, blocker if waited_s >= BACK_OFF_S else None, now)
+
+    def _end_yielding(self, mover: Mover, now: float) -> None:
+        if self._yields is None:
+            return
+        name, way, until = self._yields
+        other = self._controller.walkers.get(name)
+        if other is None or not touches(way, mover.reach_m, _floor(mover, other)):
+            self._yields, self._in_vain = None, []
+        elif now >= until:
+            self._yields = None
+            self._in_vain.append((mover.held[-1:], mover.reach_m))
+
+    def _make_room(self, mover: Mover, blocker: Walker | None, now: float) -> None:
+        way = geometry.prefix(mover.line(mover.route), LOOKS_M)
+        body_m = mover.lanes.floor.config.spacing_m / 2
+        for other in self._controller.walkers.values():
+            is_stuck = other.path and (other.waits_for or other.fails_since < math.inf)
+            if other.is_vehicle or other.is_silent:
+                continue
+            if is_stuck and touches(mover.held[-1:], mover.reach_m, [(other.path, body_m)]):
+                off: list[Shape] = [(other.path, body_m)]
+            elif other is blocker and not other.request.is_working:
+                off = [(way, mover.reach_m), *self._in_vain]
+            else:
+                continue
+            had_route, self._stands_since = bool(mover.route), now
+            self._planner.drop_route(mover)
+            if not any(
+                self._planner.step_aside(mover, off, x) for x in (_floor(mover, other), ())
+            ):
+                self._in_vain = []
+            elif had_route:
+                self._yields = (other.name, way, now + YIELDS_S)
+            return
+
+
+def _floor(mover: Mover, walker: Walker) -> list[Shape]:
+    body_m = mover.lanes.floor.config.apart_m / 2
+    return [(line, room_m + body_m) for line, room_m in walker.shapes]
