@@ -24,7 +24,7 @@ NOT_RUN = {
     r'muster (locate|get-up|evacuate|assist|webhook status)\b': 'asks a team',
     r'muster (mission|confirm|interrupt|schedule|floor|clock|model (?!ladder))\b': 'asks a team',
     r'muster learning\b': 'asks a team, or needs what one has trained',
-    r'muster doctor --(robot|network)\b': 'asks a team',
+    r'muster doctor --(robot|network|broker)\b': 'asks a team',
     r'muster (replay|report|sim render)\b': 'reads what was recorded of a team',
     r'muster model ladder\b': "needs the user's model and samples; tests/cli makes its own",
     r'muster keys distribute\b': 'logs in on other computers',
