@@ -9,6 +9,7 @@ Needs the program mosquitto, node, and VDA5050_LIB, the folder of npm's vda-5050
 from __future__ import annotations
 
 import json
+import math
 import random
 import shutil
 import statistics
@@ -69,17 +70,22 @@ class Shift:
         """Return when all orders have ended, or none has for a long time."""
         spacing = (self._effort.orders - OPEN_ORDERS) / (len(self._faults) + 1)
         count, count_at = 0, time.monotonic()
-        while self._done < self._effort.orders and time.monotonic() - count_at < 2 * PATIENCE_S:
+        while self._done < self.wanted and time.monotonic() - count_at < 2 * PATIENCE_S:
             self._team.until(self._keep_busy, 'a team that takes orders')
             if self._done > count:
                 count, count_at = self._done, time.monotonic()
             is_due = self._faults and self._done >= spacing * (self.kills.total() + 1)
             if is_due and self._team.until(self._is_whole, 'a team that is whole again'):
+                self._kill_speaker() if self._faults[-1] == 'speaker' else self._kill_broker()
                 fault = self._faults.pop()
-                self._kill_speaker() if fault == 'speaker' else self._kill_broker()
                 self.kills[fault] += 1
                 print(f'{self._done} orders ended, killed the {fault}', file=sys.stderr)
             time.sleep(POLL_S)
+
+    @property
+    def wanted(self) -> int:
+        """The number of orders. It is higher than planned if the kills have outlasted them."""
+        return max(self._effort.orders, len(self.orders))
 
     @property
     def _done(self) -> int:
@@ -94,7 +100,8 @@ class Shift:
             found = client.tasks(ids=unknown, archived=False)
             self.ended |= {one.id: one.state for one in found if one.state.is_final}
         stations = [f'p{x}{y}' for x in range(COLUMNS) for y in range(ROWS)]
-        while len(self.orders) < min(self._effort.orders, self._done + OPEN_ORDERS):
+        most = math.inf if self._faults else self._effort.orders  # a kill needs an order
+        while len(self.orders) < min(most, self._done + OPEN_ORDERS):
             parameters = LOAD | {'label': len(self.orders)}
             task = client.submit(
                 'carry_parcel',
@@ -140,7 +147,7 @@ class Shift:
         self._broker.start()
 
 
-def figures_of(team: MixedTeam, shift: Shift, effort: Effort) -> dict[str, float]:
+def figures_of(team: MixedTeam, shift: Shift) -> dict[str, float]:
     """An order is lost unless its task is done, and its pick and its drop have finished."""
     finished = {(one['type'], one.get('label')) for one in team.notes('finished')}
     delivered = sum(
@@ -150,8 +157,8 @@ def figures_of(team: MixedTeam, shift: Shift, effort: Effort) -> dict[str, float
     begun = Counter((one['type'], one['label']) for one in team.notes('action') if 'label' in one)
     contacts, least_gap_m = team.contacts()
     figures = {
-        'orders': effort.orders,
-        'orders_lost': effort.orders - delivered,
+        'orders': shift.wanted,
+        'orders_lost': shift.wanted - delivered,
         'actions_repeated': begun.total() - len(begun),
         'contacts': contacts,
         'least_gap_m': least_gap_m,
@@ -199,7 +206,7 @@ def main() -> int:
             shift.run()
         except TeamError as error:
             failures.append(str(error))
-        report.figures = figures_of(team, shift, effort) | {'run_s': time.monotonic() - began}
+        report.figures = figures_of(team, shift) | {'run_s': time.monotonic() - began}
         report.notes += sorted({f'Refused: {one["words"]}' for one in team.notes('refusal')})
     if shift.kills != Counter(speaker=effort.speaker_kills, broker=effort.broker_kills):
         failures.append(f'only these kills were made: {dict(shift.kills)}')

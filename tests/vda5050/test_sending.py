@@ -103,6 +103,16 @@ def test_instant_actions_of_2_have_both_keys(tmp_path, version):
     assert message.get('instantActions') == (None if version == '3.0' else message['actions'])
 
 
+def test_a_vehicle_of_3_is_told_to_clear_a_long_list_of_instant_actions(tmp_path):
+    codec = codec_for(tmp_path, version='3.0')
+    kept = [{'actionId': str(number), 'actionStatus': 'FINISHED'} for number in range(50)]
+    hear(codec, 'state', state_of_3(instantActionStates=kept))
+    message = sent(codec, InstantAction('i', 'stateRequest'))
+    kinds = [one['actionType'] for one in message['actions']]
+    assert kinds == ['clearInstantActions', 'stateRequest']
+    assert len({one['actionId'] for one in message['actions']}) == 2
+
+
 def test_a_watched_vehicle_is_sent_nothing(tmp_path):
     codec = codec_for(tmp_path, control='watch')
     assert not any(codec.encode('cart', command, 0.0) for command in COMMANDS)
@@ -134,15 +144,18 @@ def ids_along(codec, world: World, *places: str):
 
 
 def test_the_ids_on_the_wire_are_those_of_a_lif_file(tmp_path):
-    world = load_site(LIF).world
+    # The sample's edges have the ids that muster would give them, so they get others here.
+    file = tmp_path / 'plant.json'
+    file.write_text(LIF.read_text().replace('"edgeId": "', '"edgeId": "0 é: '), encoding='utf-8')
+    world = load_site(file).world
     codec = codec_for(tmp_path, yaml.safe_load(world_text(world)))
-    layouts = json.loads(LIF.read_text())['layouts']
+    layouts = json.loads(file.read_bytes())['layouts']
     maps = {one['nodeId']: one['mapId'] for layout in layouts for one in layout['nodes']}
     edges = [one for layout in layouts for one in layout['edges']]
     edges = [
         one for one in edges if {one['startNodeId'], one['endNodeId']} != {'D', 'E'}
     ]  # a lift
-    assert len(world.layout) == len(edges)
+    assert len(world.layout) == sum(one['edgeId'].startswith('0') for one in edges) > 0
     for edge in edges:
         a, b = edge['startNodeId'], edge['endNodeId']
         assert ids_along(codec, world, a, b) == ([(a, maps[a]), (b, maps[b])], [edge['edgeId']])

@@ -92,7 +92,8 @@ class Codec:
             return self._layout.map_id(node.place, node.pose, entry.maps)
 
         if not isinstance(command, VehicleOrder):
-            name, fields = 'instantActions', instant_fields(command, entry.version)
+            name = 'instantActions'
+            fields = instant_fields(command, entry.version, tracker.instant_actions)
         elif tracker.map_id is None and not all(map(named_map, command.nodes)):
             return None
         else:

@@ -73,6 +73,11 @@ class Tracker:
         self._is_pending = False
         """No state shows that order yet."""
 
+    @property
+    def instant_actions(self) -> int:
+        """How many its last state lists apart from the order's, as version 3.0 does."""
+        return len(self._message.instant_action_states) if self._message is not None else 0
+
     def reconnected(self) -> None:
         """The vehicle may have restarted with another time on its clock."""
         self._states, self._positions = Freshness(), Freshness()

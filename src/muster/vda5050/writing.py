@@ -22,6 +22,7 @@ from muster.core.vehicles.messages import (
 from muster.vda5050.layout import Layout
 
 Json = dict[str, Any]
+MOST_KEPT = 10
 
 
 def order_fields(
@@ -66,14 +67,20 @@ def order_fields(
     return {'orderId': order.id, 'orderUpdateId': order.update, 'nodes': nodes, 'edges': edges}
 
 
-def instant_fields(action: InstantAction, version: str) -> Json:
-    """The body of an instant action. It blocks nothing, so that no later one waits for it."""
+def instant_fields(action: InstantAction, version: str, kept: int = 0) -> Json:
+    """The body of an instant action. It blocks nothing, so that no later one waits for it.
+
+    A vehicle of 3.0 keeps the states of instant actions until it is told to clear them. `kept`
+    says how many it has.
+    """
     fields = {'actionId': action.id, 'actionType': action.type, 'blockingType': 'NONE'}
+    if version == '3.0':
+        clear = fields | {'actionId': f'{action.id}-clear', 'actionType': 'clearInstantActions'}
+        return {'actions': [clear, fields] if kept >= MOST_KEPT else [fields]}
     if version == '2.0':
         fields['actionName'] = action.type  # The schema of 2.0 differs from its text.
     # The schemas of 2.x name the list `actions`, but many vehicles read `instantActions`.
-    keys = ('actions',) if version == '3.0' else ('actions', 'instantActions')
-    return {key: [fields] for key in keys}
+    return {'actions': [fields], 'instantActions': [fields]}
 
 
 def _deviation(version: str) -> Json:
@@ -85,11 +92,11 @@ def _deviation(version: str) -> Json:
 
 
 def _action(action: Action, version: str) -> Json:
-    given: Json = msgspec.json.decode(action.parameters or '{}')
+    given = msgspec.json.decode(action.parameters or '{}', type=dict[str, msgspec.Raw])
     parameters = [
         {'key': key, 'value': _value(value, version)}
         for key, value in given.items()
-        if value is not None  # No version has null values.
+        if bytes(value) != b'null'  # No version has null values.
     ]
     return {
         'actionId': action.id,
@@ -99,7 +106,7 @@ def _action(action: Action, version: str) -> Json:
     }
 
 
-def _value(value: object, version: str) -> object:
-    """Version 2.0 has no objects as values, so it gets their JSON text."""
-    is_text = version == '2.0' and isinstance(value, dict)
-    return msgspec.json.encode(value).decode() if is_text else value
+def _value(value: msgspec.Raw, version: str) -> object:
+    """A value stays as it was written. Version 2.0 has no objects, and gets their JSON text."""
+    is_text = version == '2.0' and bytes(value).startswith(b'{')
+    return bytes(value).decode() if is_text else value
