@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.base.events import VehicleHeard
 from muster.core.types import ConfigurationError, RobotId
 from muster.core.vehicles.messages import Connection, VehicleState
 from muster.doctor.findings import Finding
@@ -42,8 +43,8 @@ def examine_broker(team_file: Path, connect_s: float, listen_s: float) -> list[F
             if connection and not is_connected:
                 deadline, is_connected = time.monotonic() + listen_s, True
             for name, codec in codecs.items():
-                for heard in filter(None, (codec.decode(x, time.monotonic()) for x in messages)):
-                    if finding := _judge(name, heard if isinstance(heard, Warn) else heard.news):
+                for message in messages:
+                    if finding := _judge(name, codec.decode(message, time.monotonic())):
                         found.setdefault(name, finding)
         trouble = link.trouble or 'it does not answer'
     finally:
@@ -63,11 +64,12 @@ def examine_broker(team_file: Path, connect_s: float, listen_s: float) -> list[F
     ]
 
 
-def _judge(name: RobotId, news: object) -> Finding | None:
-    if isinstance(news, Warn):
+def _judge(name: RobotId, heard: VehicleHeard | Warn | None) -> Finding | None:
+    if isinstance(heard, Warn):
         return Finding(
-            name, False, news.text, 'correct the vehicle, or its entry in the team file'
+            name, False, heard.text, 'correct the vehicle, or its entry in the team file'
         )
+    news = heard.news if heard is not None else None
     if news == Connection(False):
         return Finding(name, False, 'the broker has it as offline', 'check its power and network')
     if not isinstance(news, VehicleState):

@@ -198,10 +198,6 @@ class Driver:
         if vehicles is not None:
             link = self._vehicles = VehicleLink(vehicles, config.me, self.step, event_log.warn)
             self._hands[effects.TellVehicle] = link.tell
-            self._hands[effects.SwitchSite] = lambda effect: (
-                authority.switch_site(effect),
-                link.switch_site(effect),
-            )
             self._vehicle_estop = VehicleEstop(
                 node,
                 fuse,
@@ -363,6 +359,8 @@ class Driver:
     def _perform(self, wanted: Iterable[effects.Effect]) -> None:
         for effect in wanted:
             self._hands[type(effect)](effect)
+            if self._vehicles is not None and isinstance(effect, effects.SwitchSite):
+                self._vehicles.switch_site(effect)
 
     def _on_other_release(self, robot: RobotId, reason: str) -> None:
         if self.machine is not None:

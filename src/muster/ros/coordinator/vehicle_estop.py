@@ -76,7 +76,7 @@ class VehicleEstop:
         self._requests = node.create_subscription(
             EstopRequest,
             names.of_team(node, names.TEAM_ESTOP),
-            fuse.guard(self._on_request),
+            fuse.guard(self._on_request),  # type: ignore[arg-type]
             qos.INBOX,
             raw=True,
         )
