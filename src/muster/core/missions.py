@@ -9,7 +9,7 @@ from collections.abc import Sequence
 
 import msgspec
 
-from muster.core.types import Progress, Step, TaskSpec
+from muster.core.types import MEET, Progress, Step, TaskSpec
 
 PICK, DROP = 'pick', 'drop'
 """Kinds of steps between which the robot carries a parcel."""
@@ -73,3 +73,9 @@ def is_same_step(progress: Progress, known: Progress | None) -> bool:
 def step_in_words(steps: Sequence[Step], index: int) -> str:
     """As in `step 2 of 4 (pick)`."""
     return f'step {index + 1} of {len(steps)} ({steps[index].kind})'
+
+
+def timeout_in_words(step: Step) -> str:
+    """Why a mission fails that has waited at a step for too long."""
+    what = 'its partner did not come' if step.kind == MEET else 'not confirmed'
+    return f'{what} within {step.timeout_s:g} s'

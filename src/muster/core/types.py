@@ -191,6 +191,12 @@ MISSION = 'mission'
 """The kind of a task with steps."""
 CONFIRM = 'confirm'
 """The kind of a step at which the robot waits for `Confirm`."""
+MEET = 'meet'
+"""The kind of a step at which a robot or a vehicle waits for its partner in a hand-over."""
+WAITS = (CONFIRM, MEET)
+"""The kinds of steps at which the body does nothing until the ledger clears them."""
+HAND_OVER = 'hand_over'
+"""The kind of an order that becomes three missions: see `muster.core.hand_over`."""
 
 
 class Step(_Sparse, frozen=True, kw_only=True):

@@ -13,6 +13,7 @@ from rich.table import Table
 from rich.text import Text
 
 from muster.core.coordinator.base.views import RobotSummary, RobotView, TeamView
+from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.missions import step_in_words
 from muster.core.types import RobotId, Severity, Stop, TaskSpec, TaskState
@@ -213,7 +214,7 @@ def why(task: Task) -> str:
     if task.is_interrupted:
         return 'interrupted; see `muster interrupt --resume`'
     if task.state is TaskState.EXECUTING and task.progress is not None:
-        waits = '' if task.progress.is_cleared else ': waits for `muster confirm`'
+        waits = ': waits for `muster confirm`' if awaits_confirmation(task) else ''
         return step_in_words(task.spec.steps, task.progress.step) + waits
     if task.state in (TaskState.PENDING, TaskState.FAILED, TaskState.CANCELLED):
         return task.detail or task.award_reason

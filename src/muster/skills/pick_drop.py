@@ -5,27 +5,70 @@
 
 from __future__ import annotations
 
+import json
+import math
+
 import msgspec
 
+from muster.core.hand_over.parts import DECK, REACH
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
 from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
-from muster.skills.carry_parcel import LIES_AT_M, CarryParcel
+from muster.skills.carry_parcel import HANDS_S, LIES_AT_M, CarryParcel
 from muster.skills.routing import gap
 
+ON_VEHICLE_M = 0.6
+"""[m] from the place where a vehicle stands, within which a parcel lies on it."""
 
-def _there_and_back(spec: TaskSpec, stop: Stop) -> TaskSpec:
-    return msgspec.structs.replace(spec, stops=(stop, stop))
+
+class _Reaching(msgspec.Struct, rename={'reach_m': REACH, 'deck': DECK}):
+    """The parameters of a hand-over."""
+
+    reach_m: float = 0.0
+    deck: str = ''
+
+
+def _there_and_back(spec: TaskSpec, stop: Stop) -> tuple[TaskSpec, _Reaching]:
+    """The task as `CarryParcel` takes it, and the parameters that only a hand-over has."""
+    spec = msgspec.structs.replace(spec, stops=(stop, stop))
+    try:
+        given = msgspec.json.decode(spec.parameters, type=dict)
+    except msgspec.DecodeError:
+        return spec, _Reaching()  # there are none, or `CarryParcel` says what is wrong
+    try:
+        reaching = msgspec.convert(given, _Reaching)
+    except msgspec.ValidationError as error:
+        raise ConfigurationError(f'parameters: {error}') from error
+    rest = {name: value for name, value in given.items() if name not in (REACH, DECK)}
+    return msgspec.structs.replace(spec, parameters=json.dumps(rest)), reaching
 
 
 class Pick(CarryParcel):
-    """Fetch the parcel at the one stop, and keep hold of it. Parameters: as for `carry_parcel`."""
+    """Fetch the parcel at the one stop, and keep hold of it. Parameters: as for `carry_parcel`.
+
+    A hand-over adds two. With `reach_m`, a robot that is so near to the stop takes a parcel off
+    the vehicle there without walking. With `on_vehicle_at`, a parcel that lies at that place is
+    left there.
+    """
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if len(spec.stops) != 1:
             raise ConfigurationError(f'pick needs one stop, not {len(spec.stops)}')
-        super().__init__(_there_and_back(spec, spec.stops[0]), world)
+        spec, reaching = _there_and_back(spec, spec.stops[0])
+        super().__init__(spec, world)
+        self._reach_m = reaching.reach_m
+        self._deck = self._router.pose_of(Stop(place=reaching.deck)) if reaching.deck else None
+
+    def _find(self, body: BodyView) -> SkillStep:
+        at = None if body.is_holding else body.objects.get(self._parcel)
+        if at is not None and self._deck is not None and gap(at, self._deck) < ON_VEHICLE_M:
+            return self._done(f'{self._parcel} lies on the vehicle already')
+        is_within_reach = gap(body.pose, self._pick) < self._reach_m
+        if at is not None and is_within_reach and gap(at, self._pick) < ON_VEHICLE_M:
+            self._target = at
+            return self._enter(self._face, body)
+        return super()._find(body)
 
     def _is_delivered(self, at: Pose2D) -> bool:
         return False
@@ -38,7 +81,11 @@ class Pick(CarryParcel):
 
 class Drop(CarryParcel):
     """Bring what the robot holds to the one stop and set it down; without a stop, set it down
-    here. Parameters: none."""
+    here. Parameters: none.
+
+    A hand-over adds `reach_m`: the robot stands at most so far from the stop, and sets the parcel
+    on the vehicle there without walking.
+    """
 
     PARAMETERS = ()
 
@@ -46,7 +93,9 @@ class Drop(CarryParcel):
         if len(spec.stops) > 1:
             raise ConfigurationError(f'drop needs one stop or none, not {len(spec.stops)}')
         self._is_here = not spec.stops
-        super().__init__(_there_and_back(spec, spec.stops[0] if spec.stops else Stop()), world)
+        spec, reaching = _there_and_back(spec, spec.stops[0] if spec.stops else Stop())
+        super().__init__(spec, world)
+        self._reach_m = 0.0 if self._is_here else reaching.reach_m
 
     def step(self, body: BodyView) -> SkillStep:
         """Advance by one period. The step that picked the parcel has reported it."""
@@ -56,6 +105,8 @@ class Drop(CarryParcel):
         if not body.is_holding:
             if self._is_here:
                 return SkillStep(outcome=Outcome.SUCCEEDED, progress=1.0, detail='holds nothing')
+            if self._reach_m and self._is_loaded(body):
+                return self._done('the parcel lies on the vehicle already')
             return self._fail('the robot holds no parcel', Trouble.NOT_TAKEN)
         near = sorted(
             (gap(at, body.pose), name)
@@ -63,9 +114,34 @@ class Drop(CarryParcel):
             if not name.startswith((FALLEN, SHUT))
         )
         self._parcel = near[0][1] if near and near[0][0] < LIES_AT_M else 'the parcel'
+        if self._reach_m:
+            return self._reach_over(body)
         if self._is_here:
             self._place, self._place_name = body.pose, f'({body.pose.x:.1f}, {body.pose.y:.1f})'
         return self._enter(self._set_down if self._is_here else self._bring, body)
+
+    def _reach_over(self, body: BodyView) -> SkillStep:
+        here, there = body.pose, self._place
+        if (metres := gap(here, there)) > self._reach_m:
+            detail = f'the vehicle at {self._place_name} is {metres:.1f} m away, out of reach'
+            return self._fail(detail, Trouble.OFF_PLACE)
+        heading = math.atan2(there.y - here.y, there.x - here.x)
+        self._place = msgspec.structs.replace(there, yaw=heading)
+        return self._enter(self._turn, body)
+
+    def _set_down(self, body: BodyView) -> SkillStep:
+        if not self._reach_m or body.is_holding:
+            return super()._set_down(body)
+        if self._is_loaded(body):
+            return self._done(f'{self._parcel} lies on the vehicle at {self._place_name}')
+        if self._elapsed(body) < 2 * HANDS_S:
+            return self._doing(f'looking for {self._parcel}')
+        return self._fail(f'{self._parcel} does not lie on the vehicle after all', Trouble.OTHER)
+
+    def _is_loaded(self, body: BodyView) -> bool:
+        seen = body.objects
+        names = [self._parcel] if self._parcel in seen else seen
+        return any(gap(seen[name], self._place) < ON_VEHICLE_M for name in names)
 
     def _doing_over(self, body: BodyView, why: str) -> SkillStep:
         """The mission goes back to its `pick`."""

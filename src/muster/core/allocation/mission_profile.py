@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from muster.core.allocation.config import SkillProfile
-from muster.core.types import CONFIRM, TaskSpec
+from muster.core.types import WAITS, TaskSpec
 
 CONFIRMATION = SkillProfile(min_stops=0, max_stops=0, duration_s=30.0)
 """What a wait for a confirmation is planned with, unless its step says otherwise."""
@@ -25,7 +25,7 @@ def skill_of(spec: TaskSpec, skills: Mapping[str, SkillProfile]) -> SkillProfile
     if missing_skill(spec, skills):
         return None
     steps = (*spec.steps, *spec.on_cancel, *spec.on_failure)
-    parts = [CONFIRMATION if step.kind == CONFIRM else skills[step.kind] for step in steps]
+    parts = [CONFIRMATION if step.kind in WAITS else skills[step.kind] for step in steps]
     needs: dict[str, float] = {}
     for part in parts:
         for name, amount in part.needs.items():
@@ -49,7 +49,7 @@ def kinds_of(spec: TaskSpec) -> tuple[str, ...]:
     if not spec.steps:
         return (spec.kind,)
     steps = (*spec.steps, *spec.on_cancel, *spec.on_failure)
-    return tuple(dict.fromkeys(step.kind for step in steps if step.kind != CONFIRM))
+    return tuple(dict.fromkeys(step.kind for step in steps if step.kind not in WAITS))
 
 
 def missing_skill(spec: TaskSpec, skills: Mapping[str, SkillProfile]) -> str:

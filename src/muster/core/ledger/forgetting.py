@@ -69,6 +69,9 @@ def long_over(state: LedgerState, keep: int, before: float) -> list[Task]:
         for spec in (task.spec, *((task.amended,) if task.amended else ()))
         for one in (*spec.predecessors, *spec.starts_with)
     }
+    needed.update(
+        one for task in state.special_tasks() if task.hand_over for one in task.hand_over.parts
+    )
     ended = [task for task in state.tasks.values() if task.state.is_final]
     return [
         task

@@ -18,6 +18,7 @@ from typing import Any
 import msgspec
 
 from muster.core.formats import SNAPSHOT, version_of
+from muster.core.hand_over.meetings import with_meetings
 from muster.core.ledger import (
     blockers,
     cargo,
@@ -132,6 +133,7 @@ class Ledger(LedgerState):
         result = _EFFECTS[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
             self.work_digests[result.response.request_id] = work_digest(command)
+        result = with_meetings(self, result, getattr(command, 'at', 0.0))
         return missions.with_cleanups(self, result)
 
     def encode(self) -> bytes:

@@ -24,7 +24,7 @@ from muster.core.missions import (
     restart_point,
     step_in_words,
 )
-from muster.core.types import CONFIRM, MISSION, Progress, TaskSpec, TaskState
+from muster.core.types import CONFIRM, MEET, MISSION, WAITS, Progress, TaskSpec, TaskState
 
 CLEANUP_PRIORITY = 255
 _ENDS = ('task_cancelled', 'task_failed')
@@ -48,7 +48,7 @@ def note_step(state: LedgerState, command: NoteStep) -> Applied:
     steps, is_top = task.spec.steps, not task.order
     needs_confirmation = steps[index].kind == CONFIRM
     progress = msgspec.structs.replace(
-        command.progress, is_cleared=is_top and not needs_confirmation
+        command.progress, is_cleared=is_top and steps[index].kind not in WAITS
     )
     changes = []
     if task.state is TaskState.AWARDED:  # word of its start is sent lazily, and may be lost
@@ -82,6 +82,16 @@ def cleared(progress: Progress) -> Progress:
 
 def awaits_confirmation(task: Task) -> bool:
     """A robot stands at a `CONFIRM` step. To be asked of the top group's task."""
+    return _is_waiting(task) and not awaits_partner(task)
+
+
+def awaits_partner(task: Task) -> bool:
+    """A robot or a vehicle stands at a `MEET` step."""
+    steps = task.spec.steps[task.progress.step :] if task.progress is not None else ()
+    return _is_waiting(task) and bool(steps) and steps[0].kind == MEET
+
+
+def _is_waiting(task: Task) -> bool:
     is_at_work = task.state is TaskState.EXECUTING and not task.trouble
     return is_at_work and task.progress is not None and not task.progress.is_cleared
 

@@ -10,6 +10,7 @@ from typing import Protocol
 
 import msgspec
 
+from muster.core.hand_over.meetings import make_tasks
 from muster.core.ledger.commands import (
     AmendTask,
     CancelTask,
@@ -63,13 +64,14 @@ def submit(state: LedgerState, command: SubmitTask) -> Applied:
         return Applied(response=known)
     if lost := _forgotten(state, command.spec):
         return reject(state, command.request_id, lost)
-    task = state.make_task(command.request_id, _without_dropped(state, command.spec), command.at)
+    spec = _without_dropped(state, command.spec)
+    task, others = make_tasks(state, command.request_id, spec, command.at)
     mates = tuple(mate for mate in command.spec.starts_with if mate in state.tasks)
     if mates:
         state.regroup((*mates, task.id), min(state.tasks[mate].group or mate for mate in mates))
-    change = Change('task_submitted', task.id, data={'kind': command.spec.kind})
+    change = Change('task_submitted', task.id, data={'kind': task.spec.kind})
     accepted = accept(state, command.request_id, task.id, change)
-    return Applied((*accepted.changes, *_part(state, mates)), accepted.response)
+    return Applied((*others, *accepted.changes, *_part(state, mates)), accepted.response)
 
 
 def _part(state: LedgerState, mates: Iterable[TaskId]) -> Iterator[Change]:

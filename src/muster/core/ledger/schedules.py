@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import msgspec
 
+from muster.core.hand_over.meetings import make_tasks
 from muster.core.ledger.commands import FireSchedule, RemoveSchedule, SetSchedule
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
@@ -77,9 +78,9 @@ def fire(state: LedgerState, command: FireSchedule) -> Applied:
             deadline_s=spec.deadline_s and begins + spec.deadline_s,
             labels={**spec.labels, SCHEDULE: name, OCCURRENCE: f'{due:.3f}'},
         )
-        task = state.make_task(f'schedule:{name}:{due:.3f}', spec, command.at)
+        task, others = make_tasks(state, f'schedule:{name}:{due:.3f}', spec, command.at)
         entry = msgspec.structs.replace(entry, last_task=task.id, tasks_made=entry.tasks_made + 1)
-        data = {'kind': spec.kind, 'request_id': task.request_id, SCHEDULE: name}
-        changes.append(Change('task_submitted', task.id, data=data))
+        data = {'kind': task.spec.kind, 'request_id': task.request_id, SCHEDULE: name}
+        changes += *others, Change('task_submitted', task.id, data=data)
     state.schedules[name] = entry
     return Applied(tuple(changes))

@@ -57,6 +57,15 @@ LIFE: dict[TaskState, frozenset[TaskState]] = {
 AWARDED -> AWARDED a trade between robots, PENDING -> DONE work done where no leader was."""
 
 
+class HandOver(msgspec.Struct, frozen=True):
+    """What ties a mission to the other two of a hand-over."""
+
+    parts: tuple[TaskId, ...]
+    """The missions of the loader, the vehicle and the unloader."""
+    is_loaded: bool = False
+    """Set on the vehicle's mission, once the loader may have put the parcel on it."""
+
+
 class Task(msgspec.Struct, frozen=True, kw_only=True):
     """One task. Times are node-clock seconds as stamped by the leader of the moment; 0 = never."""
 
@@ -120,6 +129,8 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     """An operator has stopped it: it is not awarded until it is resumed."""
     result: TaskResult | None = None
     """ROS messages have no field for it, so clients get it with `Client.result`."""
+    hand_over: HandOver | msgspec.UnsetType = msgspec.UNSET
+    """ROS messages have no field for this either; clients see the label `hand_over`."""
 
     @property
     def revision(self) -> str:

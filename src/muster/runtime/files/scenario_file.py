@@ -21,7 +21,18 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator, ConfigDict, Field, model_validator
 
-from muster.core.types import CONFIRM, MISSION, Pose2D, RobotId, Role, Step, Stop, TaskSpec
+from muster.core.hand_over.parts import STOPS
+from muster.core.types import (
+    CONFIRM,
+    HAND_OVER,
+    MISSION,
+    Pose2D,
+    RobotId,
+    Role,
+    Step,
+    Stop,
+    TaskSpec,
+)
 from muster.runtime.faults.failures import Failure, offences
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Amounts, Team, read_team
@@ -337,7 +348,10 @@ def _skill_offences(
     work: Arrival | StepEntry, where: str, team: Team, world: World
 ) -> Iterator[str]:
     skill = team.skills.get(work.kind)
-    if skill is None:
+    if skill is None and work.kind == HAND_OVER and team.vehicles:
+        if len(work.stops) != 4:
+            yield f'{where}.stops has {len(work.stops)}, but {HAND_OVER} takes 4: {STOPS}'
+    elif skill is None:
         yield f'{where}.kind is {work.kind!r}, but skills are {", ".join(team.skills)}'
     elif not skill.stops[0] <= len(work.stops) <= skill.stops[1]:
         yield (

@@ -14,7 +14,7 @@ from muster.core.coordinator.status.occurrences import MISSED_AFTER_S
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.schedules import OCCURRENCE
 from muster.core.missions import restart_point
-from muster.core.types import CONFIRM, RobotId, Step, TaskId, TaskState
+from muster.core.types import WAITS, RobotId, Step, TaskId, TaskState
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.referee import InvariantViolationError
 
@@ -91,7 +91,7 @@ class JobReferee:
 
 def _next_on_body(steps: Sequence[Step], index: int) -> int:
     """The first step from this one on that a body performs; their number if there is none."""
-    return next((n for n in range(index, len(steps)) if steps[n].kind != CONFIRM), len(steps))
+    return next((n for n in range(index, len(steps)) if steps[n].kind not in WAITS), len(steps))
 
 
 def _restarts(steps: Sequence[Step], reached: Sequence[int]) -> set[int]:

@@ -19,6 +19,7 @@ from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.planning.batch import BatchWindow, planning_s
 from muster.core.coordinator.planning.hopeless import is_overdue
+from muster.core.hand_over.turns import is_awaited
 from muster.core.ledger.commands import (
     EndTask,
 )
@@ -73,6 +74,7 @@ class Backlog:
         it there may be those whom it would wait for here.
         """
         set_out = [task for task in able if task.has_set_out]
+        set_out += (task for task in able if is_awaited(self._replica.ledger, task))
         first = next(iter(set_out or able), None)
         if first is None or set_out:
             return first
@@ -104,7 +106,8 @@ class Backlog:
         """Whether a free robot puts off its next task, because the leader may yet give it a better
         one: a batch is being planned, or an urgent task that it could do has not begun."""
         spec = chosen.spec
-        if spec.priority >= HIGH_PRIORITY or spec.deadline_s or chosen.sets_out_together:
+        is_tied = chosen.sets_out_together or bool(chosen.hand_over)
+        if spec.priority >= HIGH_PRIORITY or spec.deadline_s or is_tied:
             self._standby_until = None
             return False
         tasks = self._replica.ledger.open_tasks()
@@ -144,7 +147,7 @@ class Backlog:
             for task in self._state.schedule
             if task.spec.earliest_start_s <= now.node
             and (self._state.has_lease or not task.spec.exclusive)
-            and (task.has_set_out or not is_paused)
+            and (not is_paused or task.has_set_out or is_awaited(self._replica.ledger, task))
             and self._is_free(task)
         ]
 

@@ -13,36 +13,54 @@ import msgspec
 
 from muster.core.allocation.mission_profile import CONFIRMATION
 from muster.core.coordinator.base.claims import Claims
+from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import NoteStep
 from muster.core.ledger.ledger import Ledger
-from muster.core.missions import DROP, is_same_step, open_pick, step_in_words, step_spec
+from muster.core.missions import (
+    DROP,
+    is_same_step,
+    open_pick,
+    step_in_words,
+    step_spec,
+    timeout_in_words,
+)
 from muster.core.types import (
     CONFIRM,
     LEVEL_MARK,
+    MEET,
+    WAITS,
     Cargo,
     Outcome,
     Pose2D,
     Progress,
-    RobotId,
     TaskId,
     TaskResult,
     TaskSpec,
 )
+
+_AT_FIRST = {CONFIRM: 'waiting for a confirmation', MEET: 'waiting for the vehicle'}
 
 
 class MissionRun:
     """One attempt at one mission. Its methods return the attempt's end when that has come."""
 
     def __init__(
-        self, running: Running, me: RobotId, ledger: Ledger, claims: Claims, outbox: Outbox
+        self,
+        running: Running,
+        config: CoordinatorConfig,
+        ledger: Ledger,
+        claims: Claims,
+        outbox: Outbox,
     ) -> None:
         self.running = running
-        self._me = me
+        self._config = config
+        self._me = config.me
         self._ledger = ledger
         self._claims = claims
         self._outbox = outbox
@@ -63,13 +81,13 @@ class MissionRun:
         task, step = self._ledger.tasks[running.task_id], self._steps[self._index]
         known = task.progress
         if known is not None and known.is_cleared and is_same_step(self._progress(), known):
-            if step.kind == CONFIRM:
+            if step.kind in WAITS:
                 return self._advance('confirmed')
             self.start_step()
-        elif step.kind == CONFIRM:
+        elif step.kind in WAITS:
             self._waits_since = now if self._waits_since is None else self._waits_since
             if step.timeout_s and now - self._waits_since > step.timeout_s:
-                detail = f'{self._words()}: not confirmed within {step.timeout_s:g} s'
+                detail = f'{self._words()}: {timeout_in_words(step)}'
                 return self._end(Outcome.TASK_FAILED, detail, is_impossible=True)
         return None
 
@@ -82,14 +100,17 @@ class MissionRun:
         """Give the body the current step."""
         running, task = self.running, self._ledger.tasks[self.running.task_id]
         step = spec_for_attempt(self._ledger, task).steps[self._index]
+        step = step_for_body(self._config, self._ledger, task, self._index, step)
         self._is_body_busy = True
         spec = step_spec(running.spec, step, self._index)
         self._outbox.start(StartTask(running.task_id, running.attempt, spec, repeat))
 
     def is_unconfirmed(self, now: float) -> bool:
         """Whether the mission has waited for a confirmation for longer than was planned."""
-        planned_s = self._steps[self._index].duration_s or CONFIRMATION.duration_s
-        return self._waits_since is not None and now - self._waits_since > planned_s
+        step = self._steps[self._index]
+        planned_s = step.duration_s or CONFIRMATION.duration_s
+        is_late = self._waits_since is not None and now - self._waits_since > planned_s
+        return is_late and step.kind == CONFIRM
 
     def progressed(self, event: SkillProgressed) -> None:
         """Show a step's progress as that of the whole."""
@@ -120,8 +141,7 @@ class MissionRun:
     def _note(self, result: TaskResult | None = None) -> None:
         running, progress = self.running, msgspec.structs.replace(self._progress(), result=result)
         self._claims.make(NoteStep(running.task_id, running.attempt, self._me, progress))
-        is_confirm = self._steps[self._index].kind == CONFIRM
-        self._show(0.0, 'waiting for a confirmation' if is_confirm else 'starting')
+        self._show(0.0, _AT_FIRST.get(self._steps[self._index].kind, 'starting'))
 
     def _show(self, share: float, activity: str) -> None:
         first = self.running.spec.first_step

@@ -580,7 +580,7 @@ class Performer:
         self.state.running = Running(task.id, task.attempt, task.spec)
         self.state.schedule = tuple(one for one in self.state.schedule if one is not task)
         if task.spec.steps:
-            parts = (self._config.me, self._replica.ledger, self.state.claims, self._outbox)
+            parts = (self._config, self._replica.ledger, self.state.claims, self._outbox)
             self._mission = MissionRun(self.state.running, *parts)
             return
         spec = spec_for_attempt(self._replica.ledger, task)

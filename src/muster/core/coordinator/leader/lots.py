@@ -11,6 +11,7 @@ from operator import attrgetter
 
 from muster.core.allocation.config import AuctionConfig
 from muster.core.allocation.kernel import is_compiled
+from muster.core.hand_over.turns import withheld
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
@@ -66,6 +67,8 @@ class Lots:
                 )
             ):
                 ready[task.id] = task
+        for task_id in withheld(self._ledger, ready.values(), self._declined):
+            del ready[task_id]
         whole = [
             task
             for task in ready.values()

@@ -23,7 +23,7 @@ from muster.core.patches import (
     patched,
     reason_if_stale,
 )
-from muster.core.types import Amend, Patch
+from muster.core.types import HAND_OVER, Amend, Patch
 
 
 def as_amendment(patch: Patch, ledger: Ledger) -> Amend:
@@ -79,6 +79,8 @@ def reason_to_refuse_change(
     task = ledger.tasks.get(request.task_id)
     if task is None:
         return ''  # the ledger refuses it
+    if task.hand_over or (request.spec.kind == HAND_OVER and HAND_OVER not in skills):
+        return f'kind: a {HAND_OVER} cannot be changed or made by a change; cancel and submit anew'
     if task.id in all_before(request.spec.predecessors, ledger):
         return (
             f'predecessors: {task.id} would have to be done before itself; leave out what waits '

@@ -27,6 +27,7 @@ from muster.core.coordinator.execution.tools import tools_for
 from muster.core.coordinator.planning.planner import CHARGE
 from muster.core.coordinator.planning.site_rules import objections_of_rules
 from muster.core.coordinator.requests.company import objections_to_company
+from muster.core.coordinator.requests.hand_over_checks import is_order, meeting_flaws, order_flaws
 from muster.core.coordinator.requests.job_checks import (
     label_flaws,
     mission_flaws,
@@ -34,6 +35,7 @@ from muster.core.coordinator.requests.job_checks import (
     step_lists,
 )
 from muster.core.coordinator.requests.rescue import STAND_BY
+from muster.core.hand_over.parts import parts_of
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
@@ -41,8 +43,10 @@ from muster.core.missions import from_step, step_spec
 from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
 from muster.core.transfer.messages import file_flaw
 from muster.core.types import (
-    CONFIRM,
+    HAND_OVER,
+    MEET,
     MISSION,
+    WAITS,
     AcknowledgeAlert,
     ApplySite,
     NoteDelivery,
@@ -140,11 +144,33 @@ def _objections(
     now: float,
 ) -> Iterator[str]:
     yield from label_flaws(spec)
+    if any(step.kind == MEET for steps in step_lists(spec).values() for step in steps):
+        yield (
+            f'steps: only the missions of a {HAND_OVER} have {MEET} steps, and they cannot be '
+            f'submitted or changed alone; submit a {HAND_OVER}'
+        )
+    if not is_order(spec, config):
+        yield from _objections_to_work(spec, config, ledger, robots_at, now)
+        return
+    yield from order_flaws(spec, config, ledger)
+    yield from objections_to_places(spec, config, robots_at)
+    yield from meeting_flaws(spec, config, ledger)
+    for part in parts_of(spec):
+        yield from _objections_to_work(part, config, ledger, (), now)
+
+
+def _objections_to_work(
+    spec: TaskSpec,
+    config: CoordinatorConfig,
+    ledger: Ledger,
+    robots_at: Collection[Pose2D],
+    now: float,
+) -> Iterator[str]:
     yield from mission_flaws(spec)
     for field, steps in step_lists(spec).items():
         for index, step in enumerate(steps):
-            if step.kind != CONFIRM:
-                reasons = _objections(step_spec(spec, step, 0), config, ledger, (), now)
+            if step.kind not in WAITS:
+                reasons = _objections_to_work(step_spec(spec, step, 0), config, ledger, (), now)
                 yield from (f'{field}[{index}].{reason}' for reason in reasons)
     spec = from_step(spec, 0)
     skill = skill_of(spec, config.skills)

@@ -13,6 +13,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.types import (
     CONFIRM,
     MISSION,
+    WAITS,
     AcknowledgeAlert,
     Amend,
     AnswerHelp,
@@ -97,7 +98,7 @@ def _step_flaws(step: Step, index: int) -> Iterator[str]:
             yield f'{name}: {getattr(step, name)}, but must be finite and not negative'
     if step.kind == CONFIRM and step.stops:
         yield f'stops: {CONFIRM} takes none, as the robot waits where it is; put a go_to before it'
-    if step.kind != CONFIRM and step.timeout_s:
+    if step.kind not in WAITS and step.timeout_s:
         yield f'timeout_s: only {CONFIRM} has one; give the mission a deadline instead'
 
 

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.types import (
     CONFIRM,
+    HAND_OVER,
     MISSION,
     Amend,
     Check,
@@ -32,7 +33,7 @@ class Spelling:
     """A name that the team's files lack stands for the only one that differs from it in case."""
 
     def __init__(self, config: CoordinatorConfig) -> None:
-        self._kinds = Names({*config.skills, MISSION, CONFIRM})
+        self._kinds = Names({*config.skills, MISSION, CONFIRM, HAND_OVER})
         self._places = Names(config.roadmap.places)
         robots = config.founders.values()
         capabilities = {name for robot in robots for name in robot.capabilities}

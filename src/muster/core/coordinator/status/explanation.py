@@ -20,7 +20,8 @@ from muster.core.allocation.account import FOR_URGENT, Account, Offer, on_record
 from muster.core.allocation.bidder import BARRED, REFUSALS
 from muster.core.allocation.costs import Reason, Term
 from muster.core.coordinator.planning.unknown import DECLINED
-from muster.core.ledger.missions import awaits_confirmation
+from muster.core.hand_over.turns import withheld
+from muster.core.ledger.missions import awaits_confirmation, awaits_partner
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState
@@ -142,6 +143,11 @@ def _priced(offer: Offer, crew: Sequence[RobotId]) -> PricedOffer:
 def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> Iterator[str]:
     if awaits_confirmation(task):
         yield 'an operator to confirm it'
+    if awaits_partner(task):
+        yield 'its partner at the meeting place'
+    before_it = withheld(ledger, ledger.waiting_tasks()).get(task.id) if task.hand_over else None
+    if before_it and before_it not in task.spec.predecessors:
+        yield f'its meeting places, which {before_it} has first'
     for asked in ledger.duty.inbox:
         if asked.task_id == task.id:
             yield f'{asked.helper or "a person"} to help {asked.robot}: {asked.reason}'

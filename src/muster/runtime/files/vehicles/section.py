@@ -11,6 +11,7 @@ from typing import Annotated, Any, Literal
 
 from pydantic import ConfigDict, Field, field_validator, model_validator
 
+from muster.core.types import HAND_OVER
 from muster.core.vehicles.config import VehicleConfig
 from muster.runtime.files.member_entry import RobotName
 from muster.runtime.files.vehicles.broker import BrokerEntry
@@ -121,6 +122,8 @@ class Vda5050Entry(Strict):
                     f'{where}.serial_number and its manufacturer are those of {first}; list each '
                     'vehicle once'
                 )
+            if one.is_commanded and HAND_OVER in skills:
+                yield f'skills.{HAND_OVER} is the name of an order for {where}; rename the skill'
             for kind in one.actions or ():
                 if kind == 'go_to':
                     yield f'{where}.actions names go_to, which needs no action; remove it'
