@@ -5,19 +5,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from itertools import combinations
 from pathlib import Path
+
+from muster.vda5050.layout import DEFAULT_MAP, Layout
 
 from muster.core.types import ConfigurationError, separation
 from muster.models.serving.ladder_file import LadderFile
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.gait_file import GaitFile, read_gait
 from muster.runtime.files.share import find_config
-from muster.runtime.files.team_file import RobotEntry, read_team
-from muster.runtime.files.world_file import read_world
+from muster.runtime.files.team_file import RobotEntry, Team, read_team
+from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml
+from muster.simulation.vehicles.fleet import traits_of
 from muster_sim.models import MODELS
-from muster_sim.simulation_setup import RobotStart, Setup
+from muster_sim.simulation_setup import RobotStart, Setup, VehicleStart
 from muster_sim.walking.policy_file import PolicyFile
 from muster_sim.walking.policy_messages import policy_address
 
@@ -85,7 +89,24 @@ def read_setup(
         hoist_needs_company=hoist_needs_company,
         with_window=with_window,
         command_timeout_s=described.coordination.command_timeout_s,
+        vehicles=tuple(_vehicles(described, place)),
     )
+
+
+def _vehicles(team: Team, world: World) -> Iterator[VehicleStart]:
+    for one in team.vehicles:
+        assert team.vda5050 is not None
+        if one.home not in world.places:
+            raise ConfigurationError(f'{one.name} has no home in this world to start at; name one')
+        if one.version == '3.0':
+            raise ConfigurationError(
+                f'{one.name}: simulated vehicles speak 2.0 or 2.1; choose one'
+            )
+        at = world.pose_of(one.home)
+        map_id = Layout(world).map_id(one.home, at, one.maps) or DEFAULT_MAP
+        start, topic = (at.x, at.y, at.yaw), team.vda5050.topic_of(one)
+        traits = traits_of(one.config())
+        yield VehicleStart(one.name, start, traits, topic, one.version, map_id, at.level)
 
 
 def _gait_of(robot: RobotEntry, team_file: Path) -> GaitFile:

@@ -11,6 +11,7 @@ from typing import Literal
 from muster.core.types import ConfigurationError
 from muster.runtime.files.gait_file import GaitFile
 from muster.runtime.files.world_file import World
+from muster.simulation.vehicles.vehicle import VehicleTraits
 from muster_sim.bodies.battery import PowerModel
 from muster_sim.scene.levels import LevelLayout
 
@@ -50,6 +51,21 @@ class RobotStart:
 
 
 @dataclass(frozen=True)
+class VehicleStart:
+    """One wheeled vehicle at the start."""
+
+    name: str
+    start: tuple[float, float, float]
+    """x [m], y [m], yaw [rad]."""
+    traits: VehicleTraits = field(default_factory=VehicleTraits)
+    topic: str = ''
+    """Its MQTT topics, without their last level."""
+    version: str = '2.0'
+    map_id: str = ''
+    level: str = ''
+
+
+@dataclass(frozen=True)
 class Setup:
     """A world, its robots, and the constants of the run."""
 
@@ -71,17 +87,21 @@ class Setup:
     layout: LevelLayout = field(default_factory=LevelLayout)
     command_timeout_s: float = COMMAND_TIMEOUT_S
     """[s] without a velocity command after which a robot brakes."""
+    vehicles: tuple[VehicleStart, ...] = ()
 
     def __post_init__(self) -> None:
         if not (self.world.levels or self.world.maps):
             return
         layout = LevelLayout.of(self.world)
-        robots = tuple(
-            replace(one, start=(one.start[0] + layout.offset(one.level), *one.start[1:]), level='')
-            for one in self.robots
+        robots, vehicles = (
+            tuple(
+                replace(x, start=(x.start[0] + layout.offset(x.level), *x.start[1:]), level='')
+                for x in starts
+            )
+            for starts in (self.robots, self.vehicles)
         )
         flat = {'site': self.world, 'layout': layout, 'world': layout.flatten(self.world)}
-        for name, value in {**flat, 'robots': robots}.items():
+        for name, value in {**flat, 'robots': robots, 'vehicles': vehicles}.items():
             object.__setattr__(self, name, value)
 
     def battery_j_of(self, robot: int) -> float:

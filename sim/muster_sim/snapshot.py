@@ -75,6 +75,9 @@ class Snapshot(Whereabouts):
     """(n, 3) x, y [m], yaw [rad] from counted steps alone; sensors add it."""
     lifts_open_at: tuple[str, ...] = ()
     """For each lift the level at which it stands open, or ''."""
+    vehicles: Array = field(default_factory=lambda: np.empty((0, 3)))
+    """(k, 3) x, y [m] and yaw [rad] of the wheeled vehicles."""
+    vehicles_touched: NDArray[np.bool_] = field(default_factory=lambda: np.empty(0, bool))
 
     def is_silent(self, robot: int, sensor: str) -> bool:
         """Whether a sensor tells nothing."""

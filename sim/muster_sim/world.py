@@ -55,6 +55,7 @@ from muster_sim.scene.seats import Seats
 from muster_sim.scene.window import look_at, open_window, unseen
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Contact, Snapshot
+from muster_sim.vehicles.bodies import Vehicles
 from muster_sim.verdict import Verdict, refusal
 from muster_sim.walking.locomotion import Locomotion
 from muster_sim.walking.policy_file import included_gait
@@ -119,11 +120,13 @@ class World:
             self._people = People(client, setup.world)
             self._scenery = build_scenery(client, setup.world)
             self._scenery |= self._obstacles.names | self._doors.names | self._people.names
+            self.vehicles = Vehicles(client, setup.vehicles)
+            self._scenery |= self.vehicles.names
             self.robots = Humanoids(
                 client, setup.robots, Ground(setup.world), with_meshes=setup.with_window
             )
             self._constraints = Constraints(client)
-            self.hands = Hands(client, setup.world, self.robots, self._constraints)
+            self.hands = Hands(client, setup.world, self.robots, self._constraints, self.vehicles)
             self.beams = Beams(
                 client, setup.world, self.robots, self._constraints, self.hands.bodies
             )
@@ -306,6 +309,8 @@ class World:
             doors=self._doors.opened.copy(),
             people=self._people.poses.copy(),
             lifts_open_at=self._lifts.open_at(),
+            vehicles=self.vehicles.poses.copy(),
+            vehicles_touched=self.vehicles.has_touched.copy(),
         )
 
     def contacts(self) -> set[Contact]:
@@ -361,6 +366,7 @@ class World:
             self._fence()
         for transfer in self._lifts.tick(TICK_S):
             self._transfer(transfer)
+        self.vehicles.tick(TICK_S, self.robots.bodies, self.robots.position)
         self.hands.tick(TICK_S)
         self.beams.tick(TICK_S)
         for robot in self._hoist.tick(TICK_S) + self._seats.tick(TICK_S):

@@ -37,6 +37,8 @@ class Scene(msgspec.Struct, frozen=True):
     """Name and model of each."""
     joints: int
     """Of each robot; 0 when legs were not recorded, as for hundreds of robots."""
+    vehicles: tuple[tuple[str, float], ...] = ()
+    """Name and radius [m] of each."""
 
     @property
     def layout(self) -> np.dtype[np.void]:
@@ -54,6 +56,7 @@ class Scene(msgspec.Struct, frozen=True):
                 ('doors', '<f4', (len(world.doors),)),
                 ('people', '<f4', (len(world.people), 3)),
                 ('obstacles', '<f4', (OBSTACLE_POINTS, 2)),
+                ('vehicles', '<f4', (len(self.vehicles), 3)),
             ]
         )
 
@@ -69,7 +72,8 @@ class ReelWriter:
 
     def __init__(self, path: Path, setup: Setup, joints: int) -> None:
         robots = tuple((robot.name, robot.model) for robot in setup.robots)
-        scene = Scene(setup.world.model_dump(mode='json'), robots, joints)
+        vehicles = tuple((one.name, one.traits.radius_m) for one in setup.vehicles)
+        scene = Scene(setup.world.model_dump(mode='json'), robots, joints, vehicles)
         self._frame = np.zeros((), scene.layout)
         try:
             path.write_bytes(msgspec.json.encode(scene) + b'\n')

@@ -25,6 +25,7 @@ from muster_sim.film.reel import Scene
 from muster_sim.models import MODELS
 from muster_sim.scene.props import Props
 from muster_sim.scene.scenery import build_figure, build_scenery
+from muster_sim.vehicles.bodies import build_vehicle, place_vehicle
 from muster_sim.walking.policy_file import PolicyFile
 
 Array = NDArray[np.float64]
@@ -63,6 +64,7 @@ class FilmStage:
         build_scenery(client, self.world)
         self._props = Props(client, self.world)
         self._actors = [self._cast(name, model, scene.joints) for name, model in scene.robots]
+        self._vehicles = {name: build_vehicle(client, radius) for name, radius in scene.vehicles}
         self._font = ImageFont.load_default(max(10, size[1] // 30))
 
     def close(self) -> None:
@@ -73,6 +75,8 @@ class FilmStage:
         """The picture of one frame, with the names of the robots in it."""
         for number, actor in enumerate(self._actors):
             self._place(actor, *(frame[name][number].astype(float) for name in _BODY))
+        for body, pose in zip(self._vehicles.values(), frame['vehicles'].tolist(), strict=True):
+            place_vehicle(self._client, body, pose)
         parcels = frame['parcel_position'], frame['parcel_orientation']
         self._props.place(parcels, frame['people'], frame['doors'], frame['obstacles'])
         width, height = self._size
@@ -94,13 +98,13 @@ class FilmStage:
 
     def _write(self, picture: Image.Image, frame: np.void, shot: Shot, caption: str) -> None:
         pen, (width, height) = ImageDraw.Draw(picture), self._size
-        for actor, at in zip(self._actors, frame['position'].astype(float), strict=True):
+        names = (*(actor.name for actor in self._actors), *self._vehicles)
+        bases = np.vstack((frame['position'], frame['vehicles'] * (1.0, 1.0, 0.0)))
+        for name, at in zip(names, bases, strict=True):
             place = shot.on_picture(at + np.array((0.0, 0.0, LABEL_M)))
             if place is not None:
                 spot = (place[0] * width, (place[1] - ABOVE) * height)
-                pen.text(
-                    spot, actor.name, INK, self._font, 'ms', stroke_width=2, stroke_fill=PAPER
-                )
+                pen.text(spot, name, INK, self._font, 'ms', stroke_width=2, stroke_fill=PAPER)
         corner = (height // 40, height - height // 40)
         pen.text(corner, caption, INK, self._font, 'ls', stroke_width=2, stroke_fill=PAPER)
 

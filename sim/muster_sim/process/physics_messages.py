@@ -87,7 +87,19 @@ class UseBuilding:
     level: str
 
 
-Order: TypeAlias = UseBuilding | Command | CommandAll | Ask | SetHoist | SetPace | Pause | Step
+@dataclass(frozen=True)
+class Drive:
+    """Have a vehicle drive straight to a point [m] at a speed [m/s]."""
+
+    vehicle: int
+    x: float
+    y: float
+    speed: float
+
+
+Order: TypeAlias = (
+    UseBuilding | Command | CommandAll | Drive | Ask | SetHoist | SetPace | Pause | Step
+)
 
 
 @dataclass(frozen=True)

@@ -22,6 +22,7 @@ from muster_sim.process.physics_messages import (
     Ask,
     Command,
     CommandAll,
+    Drive,
     Frame,
     Order,
     Pause,
@@ -86,6 +87,8 @@ def _obey(world: World, timeline: Timeline, pace: Pace, order: Order) -> None:
         world.command_all(order.velocities)
     elif isinstance(order, UseBuilding):
         world.use_building(order.doors, order.lift, order.level)
+    elif isinstance(order, Drive):
+        world.vehicles.drive(order.vehicle, order.x, order.y, order.speed)
     elif isinstance(order, SetPace):
         pace.set_rate(order.rate)
     elif isinstance(order, Pause):

@@ -123,7 +123,7 @@ def neighbours(
     state: Snapshot, robot: int, range_m: float, layout: LevelLayout = LevelLayout()
 ) -> PoseArray:
     """Everybody else within range: one pose for who stands, three along the body of who lies, and
-    some across what suddenly stands in the way; and people."""
+    some across what suddenly stands in the way; and people and vehicles."""
     here = state.pose(robot)
     poses = [
         Pose(position=Point(x=point.x, y=point.y), orientation=_heading(point.yaw))
@@ -134,7 +134,10 @@ def neighbours(
     ]
     poses += [
         Pose(position=Point(x=x, y=y))
-        for x, y in (*state.obstacles.tolist(), *state.people[:, :2].tolist())
+        for x, y in (
+            *state.obstacles.tolist(),
+            *np.vstack((state.people, state.vehicles))[:, :2].tolist(),
+        )
         if math.hypot(x - here.x, y - here.y) <= range_m
     ]
     if offset := layout.offset_at(here.x):

@@ -11,6 +11,7 @@ show, have threads of theirs. Pictures are drawn when somebody wants them (camer
 from __future__ import annotations
 
 import contextlib
+import os
 import signal
 import sys
 import threading
@@ -20,6 +21,7 @@ import rclpy
 from rclpy.signals import SignalHandlerOptions
 
 from muster.ros.base.executors import new_executor
+from muster.runtime.processes.mosquitto import BROKER_PORT
 from muster_sim.film.reel import EVERY_TICKS, ReelWriter
 from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
 from muster_sim.process.physics_messages import Frame
@@ -48,6 +50,12 @@ class Simulation:
         rclpy.init(args=sys.argv, signal_handler_options=SignalHandlerOptions.NO)
         self._node = SimulatorNode(self._link, setup, rate)
         self._services = ServiceNode(self._link, setup)
+        self._vehicles = []
+        if setup.vehicles and (port := os.environ.get(BROKER_PORT)):
+            from muster_sim.vehicles.port import VehiclePort  # only this needs paho
+
+            numbers = range(len(setup.vehicles))
+            self._vehicles = [VehiclePort(setup, n, int(port), self._link.send) for n in numbers]
         self._node.get_logger().info(
             f'{len(setup.robots)} robots in {setup.world.name!r}, rate {rate:g}, seed {setup.seed}'
         )
@@ -82,6 +90,8 @@ class Simulation:
                 cameras.close()
             for thread in threads:
                 thread.join()
+            for vehicle in self._vehicles:
+                vehicle.close()
             executor.remove_node(self._node)
             executor.shutdown()
             self._services.destroy_node()
@@ -97,6 +107,8 @@ class Simulation:
                     frame = self._link.receive()
                     self._node.frame(frame)
                     self._services.tick(frame.snapshot)
+                    for vehicle in self._vehicles:
+                        vehicle.publish(frame.snapshot)
                     self._film(frame)
         except PhysicsEndedError as error:
             self._lose(error)

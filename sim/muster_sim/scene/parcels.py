@@ -6,7 +6,7 @@
 Grasping is abstracted, and says so: no fingers are simulated. A hand that closes near a parcel
 draws it to the chest over a second by a constraint of limited force, holds it there, where its
 weight burdens the walk, and sets it down on the floor ahead over another second. A robot that
-falls drops it.
+falls drops it. A robot that faces a vehicle from nearby uses its deck instead of the floor.
 """
 
 from __future__ import annotations
@@ -19,12 +19,14 @@ import numpy as np
 import pybullet
 from numpy.typing import NDArray
 
+from muster.core.types import Pose2D
 from muster.runtime.files.world_file import World
 from muster_sim import rotations
 from muster_sim.bodies.humanoids import Humanoids
 from muster_sim.bodies.skeleton import BASE
 from muster_sim.scene.constraints import Constraints
 from muster_sim.scene.scenery import build_parcel
+from muster_sim.vehicles.bodies import Vehicles
 
 Array = NDArray[np.float64]
 
@@ -63,8 +65,14 @@ class Hands:
     """The hands of all robots, and all parcels of a world."""
 
     def __init__(
-        self, client: int, world: World, robots: Humanoids, constraints: Constraints
+        self,
+        client: int,
+        world: World,
+        robots: Humanoids,
+        constraints: Constraints,
+        vehicles: Vehicles | None = None,
     ) -> None:
+        self._vehicles = vehicles or Vehicles(client, ())
         self._client = client
         self._constraints = constraints
         self._robots = robots
@@ -112,9 +120,12 @@ class Hands:
             for parcel in self._single
             if parcel not in taken
         ]
-        gap, parcel = min(gaps, default=(np.inf, -1))
-        if gap > REACH_M:
+        on_decks = self._vehicles.within_reach(self._stance(robot))
+        near = [one for one in gaps if one[0] <= REACH_M or self._bodies[one[1]] in on_decks]
+        if not near:
             return ''
+        _, parcel = min(near)
+        self._vehicles.unload(self._bodies[parcel])
         self._grips[robot] = self._attach(robot, parcel)
         return self.names[parcel]
 
@@ -124,6 +135,9 @@ class Hands:
         if grip is None:
             return ''
         if grip.phase is not _Phase.LOWERING:
+            body, half_height = self._bodies[grip.parcel], self._half_heights[grip.parcel]
+            if self._vehicles.load(body, half_height, self._stance(robot)):
+                return self.drop(robot)
             height = self._pose(grip.parcel)[0][2] - self._half_heights[grip.parcel]
             height -= self._robots.ground[robot]
             grip.phase, grip.elapsed_s = _Phase.LOWERING, 0.0
@@ -190,6 +204,11 @@ class Hands:
             maxForce=GRIP_N,
         )
         return _Grip(parcel, constraint, offset, offset_turn, offset, offset_turn, np.zeros(3))
+
+    def _stance(self, robot: int) -> Pose2D:
+        yaw = rotations.yaw(self._robots.orientation[robot : robot + 1])[0]
+        x, y, _ = self._robots.position[robot].tolist()
+        return Pose2D(x, y, float(yaw))
 
     def _pose(self, parcel: int) -> Sequence[Array]:
         pose = pybullet.getBasePositionAndOrientation(

@@ -17,6 +17,7 @@ from rich.table import Table
 from rich.text import Text
 
 from muster.client.exits import FailedError
+from muster.core.types import HAND_OVER
 from muster.dashboard.output import echo, print_json, print_rich
 from muster.dashboard.server.address import shown_address
 from muster.dashboard.server.port import free_port
@@ -104,7 +105,7 @@ def _play_once(performance: Performance, stage: Stage) -> tuple[Path, RunSummary
             board = Board(
                 scenario.title,
                 run.observer,
-                expected_tasks=len(scenario.tasks),
+                expected_tasks=_count_tasks(stage, scenario),
                 footer=_footer(run, plan),
             )
             with view_of(
@@ -160,6 +161,12 @@ def _announce(performance: Performance, scenario: Scenario, folder: Path) -> Non
         )
 
 
+def _count_tasks(stage: Stage, scenario: Scenario) -> int:
+    """A hand-over becomes three."""
+    orders = [one for one in scenario.tasks if one.kind == HAND_OVER not in stage.team.skills]
+    return len(scenario.tasks) + 2 * len(orders)
+
+
 def _facts(performance: Performance, stage: Stage, scenario: Scenario) -> RunFacts:
     reaward_s, award_s = progress_bounds(stage.team.coordination)
     return RunFacts(
@@ -170,7 +177,7 @@ def _facts(performance: Performance, stage: Stage, scenario: Scenario) -> RunFac
         seed=performance.seed,
         rate=performance.rate,
         robots=stage.team.member_names,
-        expected_tasks=len(scenario.tasks),
+        expected_tasks=_count_tasks(stage, scenario),
         schedule_capacity=stage.team.coordination.schedule_capacity,
         reaward_s=reaward_s,
         award_s=award_s,

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import msgspec
 
-from muster.core.types import TEAM, TaskState
+from muster.core.types import HAND_OVER, TEAM, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.scenario_file import Stage, read_scenario
 from muster.runtime.files.world_file import Parcel, World
@@ -228,7 +228,7 @@ class Rehearsal:
 
 def _with_spare_parcels(stage: Stage) -> tuple[World, tuple[str, ...]]:
     """The world with one more parcel for each delivery of the scenario, and their names."""
-    count = sum(kind in FETCHING for kind in stage.scenario.kinds())
+    count = sum(kind in (*FETCHING, HAND_OVER) for kind in stage.scenario.kinds())
     names = tuple(f'spare parcel {number + 1}' for number in range(count))
     spare = (Parcel(name=name, place=next(iter(stage.world.places))) for name in names)
     return stage.world.model_copy(update={'parcels': (*stage.world.parcels, *spare)}), names

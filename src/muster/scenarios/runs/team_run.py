@@ -29,6 +29,7 @@ from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.team_file import Team
 from muster.runtime.processes.fork_server import TEAM_MODULES, ForkServer
 from muster.runtime.processes.isolation import RANGE, simulation_environment
+from muster.runtime.processes.mosquitto import BROKER_PORT, broker_spec
 from muster.runtime.processes.process_specs import (
     SIMULATOR,
     RestartPolicy,
@@ -151,10 +152,11 @@ class TeamRun:
             inherited=os.environ,
             allows_network=plan.allows_network,
         )
-        specs = tuple(
-            replace(spec, environment={**self.live.environment, **spec.environment})
-            for spec in specs
-        )
+        shared = dict(self.live.environment)
+        if plan.team.vehicles:
+            broker, port = broker_spec(plan.folder)
+            specs, shared[BROKER_PORT] = (broker, *specs), str(port)
+        specs = tuple(replace(spec, environment={**shared, **spec.environment}) for spec in specs)
         # The processes start while the node is made, and end while it still records.
         self._supervisor = Supervisor(specs, plan.folder / 'logs', fork_server=fork_server)
         self._cleanup.enter_context(self._supervisor)

@@ -12,6 +12,7 @@ from collections.abc import Callable, Sequence
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
+from muster.core.hand_over.parts import MOST_REACH_M
 from muster.core.missions import PICK
 from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
 from muster.runtime.files.world_file import World, end_of
@@ -24,6 +25,15 @@ PARTNER_S = 2.0
 """[s] for which hands at one end of a parcel for two wait for hands at the other."""
 FETCHING = ('carry_parcel', PICK)
 """The kinds of tasks that begin by taking a parcel at their first stop."""
+FACING = 0.6
+"""[rad] by which a robot may look past the vehicle that it loads or unloads."""
+
+
+def is_reached_over(robot: Pose2D, vehicle: Pose2D) -> bool:
+    """Whether a robot's hands are over a vehicle's deck. They reach farther there than any arm."""
+    bearing = math.atan2(vehicle.y - robot.y, vehicle.x - robot.x)
+    is_facing = abs(math.remainder(bearing - robot.yaw, math.tau)) < FACING
+    return is_facing and separation(robot, vehicle) <= MOST_REACH_M
 
 
 class Parcels:
@@ -54,6 +64,15 @@ class Parcels:
         """Hands that have closed at an end of a parcel for two, and when."""
         self._ends: dict[RobotId, tuple[int, Pose2D]] = {}
         """The side that each carrier of such a parcel has, and where it is."""
+        self._holders: dict[RobotId, Pose2D] = {}
+        self._vehicles: dict[RobotId, Pose2D] = {}
+        self.riding: dict[str, RobotId] = {}
+        """The vehicle that carries each parcel on a deck."""
+
+    def drive(self, vehicle: RobotId, at: Pose2D) -> None:
+        """Move a vehicle's deck, with what lies on it."""
+        self._vehicles[vehicle] = at
+        self.poses.update((name, at) for name, one in self.riding.items() if one == vehicle)
 
     def held_by(self, robot: RobotId) -> str:
         """The parcel in a robot's hands; empty for none."""
@@ -97,12 +116,13 @@ class Parcels:
             for name in self.poses.keys() - self._held.values()
             for side in ((1, -1) if name in self._ends_m else (0,))
         )
-        near = [one for one in handles if one[0] <= REACH_M]
+        near = [one for one in handles if one[0] <= REACH_M or self._is_on_deck(one[1], here)]
         if not near:
             return
         _, name, side = min(near, key=lambda one: (one[1] != self._meant.get(robot), one))
         if not side:
             self._held[robot] = name
+            self.riding.pop(name, None)
             self.follow(robot, here)
             return
         self._offers[name, side], self._ends[robot] = (robot, self._now()), (side, here)
@@ -114,8 +134,13 @@ class Parcels:
         """Open a robot's hands. Its partner at a parcel for two lets go as well."""
         self._offers = {end: one for end, one in self._offers.items() if one[0] != robot}
         if name := self._held.get(robot):
-            self._put_down[robot] = name
             self._held = {one: held for one, held in self._held.items() if held != name}
+            here = self._holders.pop(robot, None)
+            for vehicle, at in self._vehicles.items():
+                if here is not None and is_reached_over(here, at):
+                    self.riding[name], self.poses[name] = vehicle, at
+                    return
+            self._put_down[robot] = name
 
     def follow(self, robot: RobotId, here: Pose2D) -> None:
         """Move what a robot holds along with it."""
@@ -125,6 +150,7 @@ class Parcels:
         if name not in self._ends_m:
             x, y = here.x + HELD_M * math.cos(here.yaw), here.y + HELD_M * math.sin(here.yaw)
             self.poses[name] = Pose2D(x, y, here.yaw, here.level)
+            self._holders[robot] = here
             return
         side = self._ends[robot][0]
         self._ends[robot] = (side, here)
@@ -134,6 +160,9 @@ class Parcels:
         self.poses[name] = Pose2D((here.x + other.x) / 2, (here.y + other.y) / 2, yaw, here.level)
         if separation(here, other) > 2 * (self._ends_m[name] + REACH_M):
             self.release(robot)
+
+    def _is_on_deck(self, name: str, robot: Pose2D) -> bool:
+        return name in self.riding and is_reached_over(robot, self.poses[name])
 
     def _handle(self, name: str, side: int) -> Pose2D:
         at, metres = self.poses[name], side * self._ends_m.get(name, 0.0)

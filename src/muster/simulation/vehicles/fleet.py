@@ -95,7 +95,7 @@ class Fleet:
         for name, entry in config.vehicles.items():
             setup = setups.get(name, VehicleSetup())
             start = setup.start or self._start_of(entry, config, lanes)
-            traits = setup.traits or _traits_of(entry)
+            traits = setup.traits or traits_of(entry)
             self.vehicles[name] = ModelledVehicle(start, traits, setup.battery)
             terrain.bodies[name] = _Occupant(start)
             crowd.appears(name, start, traits.radius_m)
@@ -167,6 +167,7 @@ class Fleet:
             for action in vehicle.done[before:]:
                 self.on_action(name, action)
             body, control = self._terrain.bodies[name], self._controls.get(name)
+            self._terrain.parcels.drive(name, vehicle.pose)
             if body.pose != vehicle.pose:
                 body.pose = vehicle.pose
                 self._crowd.moved(name, vehicle.pose)
@@ -225,7 +226,8 @@ def _driving_lanes(config: CoordinatorConfig) -> list[tuple[str, str]]:
     ]
 
 
-def _traits_of(entry: VehicleConfig) -> VehicleTraits:
+def traits_of(entry: VehicleConfig) -> VehicleTraits:
+    """A vehicle that is as the team file describes it."""
     usual = VehicleTraits()
     return replace(
         usual,

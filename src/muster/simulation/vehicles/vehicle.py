@@ -40,6 +40,8 @@ from muster.core.vehicles.messages import (
 
 ARRIVED_M = 0.08
 """[m] from a node at which a vehicle that is moved from outside has reached it."""
+BUMPER = 'bumperTouched'
+"""The error of a vehicle in PyBullet that has touched a robot."""
 EMPTY_BATTERY = VehicleError('batteryEmpty', 'The battery is empty.', is_fatal=True)
 
 
@@ -106,6 +108,11 @@ class ModelledVehicle:
     def route(self) -> tuple[Pose2D, ...]:
         """Its base and its horizon."""
         return tuple(node.pose for node in self._nodes)
+
+    @property
+    def nodes(self) -> tuple[OrderNode | None, tuple[OrderNode, ...]]:
+        """The node that it has reached last, and those that it has yet to reach."""
+        return self._last, tuple(self._nodes)
 
     @property
     def is_held(self) -> bool:

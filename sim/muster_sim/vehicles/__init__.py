@@ -1,0 +1,7 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Wheeled vehicles: their bodies in PyBullet, and their side of VDA 5050 over MQTT.
+
+What a vehicle does with an order is decided by `muster.simulation.vehicles.vehicle`.
+"""
