@@ -15,6 +15,7 @@ from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.patches import NO_FIELDS, differences
 from muster.core.types import HAND_OVER, UNREADABLE, TaskSpec, separation
+from muster.core.vehicles.config import VEHICLE
 
 _FIELDS = frozenset(
     'kind stops parameters capabilities quantities priority earliest_start_s deadline_s '  # noqa: SIM905
@@ -45,6 +46,8 @@ def order_flaws(order: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> I
         yield f'stops: {HAND_OVER} takes 4, not {len(order.stops)}: {STOPS}'
     for name in sorted(differences(NO_FIELDS, order) - _FIELDS):
         yield f'{name}: means nothing to {HAND_OVER}; leave it out'
+    if VEHICLE in order.capabilities:
+        yield f'capabilities: those of a {HAND_OVER} are asked of the humanoids; leave out {VEHICLE}'
     if len(order.labels) > MOST_LABELS - _OWN_LABELS:
         yield f'labels: {HAND_OVER} takes at most {MOST_LABELS - _OWN_LABELS}; leave some out'
     try:

@@ -1,0 +1,214 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Hand-overs in the deterministic simulation, with the real skills and a modelled vehicle."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+from tests.simulation.vehicles.yard import YARD, Yard
+
+from muster.core.hand_over.meetings import Parts, parts_with
+from muster.core.ledger.task import Task
+from muster.core.types import Cancel, Interrupt, Patch, Step, TaskSpec, TaskState, separation
+from muster.runtime.files.world_file import Parcel
+from muster.simulation.faults import Crash
+from muster.simulation.vehicles.faults import (
+    FATAL_ERROR,
+    BrokerCut,
+    BrokerOutage,
+    VehicleTrouble,
+)
+
+PARCELS = (Parcel(name='box', place='sw'), Parcel(name='crate', place='se'))
+SITE = YARD.model_copy(update={'parcels': PARCELS})
+STOPS = ('sw', 's', 'n', 'ne')
+
+
+def is_at(task: Task, step: int) -> bool:
+    return task.state is TaskState.EXECUTING and bool(task.progress and task.progress.step == step)
+
+
+MOMENTS: dict[str, Callable[[Parts], bool]] = {
+    'fetching': lambda parts: is_at(parts.load, 0),
+    'bringing': lambda parts: is_at(parts.load, 1),
+    'loading': lambda parts: is_at(parts.load, 3),
+    'driving': lambda parts: is_at(parts.carry, 2) and is_at(parts.unload, 0),
+    'unloading': lambda parts: is_at(parts.unload, 2),
+    'delivering': lambda parts: is_at(parts.unload, 3),
+}
+
+
+class HandOverYard(Yard):
+    """One order, from `sw` to `ne`. The run ends when all tasks have."""
+
+    def __init__(self, parameters: str = '', **options: Any) -> None:
+        super().__init__(**{'world': SITE, 'seconds': 400.0, **options})
+        self.has_acted = False
+        self.submit(5.0, 'order', 'hand_over', *STOPS, parameters=parameters)
+        self.is_over = lambda: self.agenda.now > 10.0 and not self.ledger.open_tasks()
+
+    def parts(self, name: str = 'order') -> Parts:
+        parts = parts_with(self.ledger, self.task(name))
+        assert parts is not None
+        return parts
+
+    def when(self, is_due: Callable[[Parts], bool], act: Callable[[Parts], None]) -> None:
+        def look() -> None:
+            if is_due(self.parts()):
+                self.has_acted = True
+                act(self.parts())
+            else:
+                self.agenda.after(0.05, look)
+
+        self.agenda.at(7.0, look)
+
+    def play(self) -> None:
+        result = self.run()
+        assert not result.violation
+        assert not self.ledger.open_tasks(), 'nobody may wait for ever'
+
+    def assert_delivered(self, name: str = 'order', parcel: str = 'box', goal: str = 'ne') -> None:
+        assert [one.state for one in self.parts(name)] == [TaskState.DONE] * 3
+        assert separation(self.terrain.parcels.poses[parcel], SITE.pose_of(goal)) < 1.0
+
+
+def test_two_humanoids_and_a_vehicle_deliver_a_parcel() -> None:
+    yard = HandOverYard(vehicles={'cart': {'home': 'nw'}, 'far': {'home': 'ne'}})
+    rides: list[dict[str, str]] = []
+    yard.when(MOMENTS['driving'], lambda _: rides.append(dict(yard.terrain.parcels.riding)))
+    yard.play()
+    yard.assert_delivered()
+    load, carry, unload = yard.parts()
+    assert rides == [{'box': carry.robot}]
+    assert len({load.robot, unload.robot} - yard.vehicles.keys()) == 2
+    assert [one.attempt for one in yard.parts()] == [1, 1, 1]
+
+
+@pytest.mark.parametrize('moment', MOMENTS)
+def test_the_parcel_arrives_although_the_humanoid_at_work_dies(moment: str) -> None:
+    yard, victims = HandOverYard(), []
+
+    def kill(parts: Parts) -> None:
+        task = parts.unload if parts.load.state is TaskState.DONE else parts.load
+        victims.append(task)
+        yard.inflict(Crash(yard.agenda.now, 20.0, (task.robot,)))
+
+    yard.when(MOMENTS[moment], kill)
+    yard.play()
+    yard.assert_delivered()
+    assert yard.ledger.tasks[victims[0].id].attempt > victims[0].attempt
+
+
+def test_a_loader_that_dies_as_the_parcel_lands_is_not_followed_by_a_second_loading() -> None:
+    yard = HandOverYard()
+    yard.when(
+        lambda _: bool(yard.terrain.parcels.riding),
+        lambda parts: yard.inflict(Crash(yard.agenda.now, 20.0, (parts.load.robot,))),
+    )
+    yard.play()
+    yard.assert_delivered()
+    assert yard.parts().load.attempt > 1
+
+
+@pytest.mark.parametrize('moment', ['fetching', 'loading', 'driving', 'unloading'])
+def test_a_vehicle_that_breaks_down_keeps_its_parcel(moment: str) -> None:
+    yard, first = HandOverYard(vehicles={'cart': {'home': 'nw'}, 'far': {'home': 'ne'}}), []
+
+    def stop(parts: Parts) -> None:
+        first.append(parts.carry.robot)
+        yard.inflict(VehicleTrouble(yard.agenda.now, 30.0, parts.carry.robot, FATAL_ERROR))
+
+    yard.when(MOMENTS[moment], stop)
+    yard.play()
+    yard.assert_delivered()
+    assert (yard.parts().carry.robot == first[0]) == (moment != 'fetching')
+
+
+def test_the_hand_over_outlasts_the_broker() -> None:
+    yard = HandOverYard()
+    yard.when(MOMENTS['loading'], lambda _: yard.inflict(BrokerOutage(yard.agenda.now, 40.0)))
+    yard.play()
+    assert yard.has_acted
+    yard.assert_delivered()
+
+
+@pytest.mark.parametrize('moment', ['bringing', 'driving', 'delivering'])
+def test_a_cancelled_order_tells_truly_where_its_parcel_is(moment: str) -> None:
+    yard = HandOverYard(seconds=120.0)
+    yard.is_over = lambda: False
+    yard.when(MOMENTS[moment], lambda x: yard.operators.ask(Cancel('cancel', x.unload.id)))
+    yard.play()
+    order, parcels = yard.task('order'), yard.terrain.parcels
+    assert order.state is TaskState.CANCELLED
+    assert order.cargo is not None
+    if moment == 'driving':
+        assert parcels.riding == {'box': order.cargo.robot}
+        assert yard.ledger.duty.paused == ('cart',)
+    else:
+        x, y = map(float, order.cargo.left_at.split(','))
+        assert abs(complex(x - parcels.poses['box'].x, y - parcels.poses['box'].y)) < 0.6
+        assert not (parcels.riding or yard.ledger.duty.paused)
+
+
+def test_a_loader_gives_up_on_a_vehicle_that_does_not_come() -> None:
+    yard = HandOverYard('{"patience_s": 30}')
+    yard.when(MOMENTS['fetching'], lambda _: yard.inflict(BrokerCut(0.0, 1e3, ('cart',))))
+    yard.play()
+    assert [one.state for one in yard.parts()] == [TaskState.FAILED] * 3
+    assert 'box' in yard.task('order').detail
+
+
+def test_a_vehicle_gives_up_on_an_unloader_that_does_not_come() -> None:
+    yard = HandOverYard('{"patience_s": 60}')
+    yard.when(MOMENTS['driving'], lambda x: yard.operators.ask(Interrupt('stop', x.unload.id)))
+    yard.play()
+    assert yard.task('order').state is TaskState.FAILED
+    assert yard.terrain.parcels.riding == {'box': 'cart'}
+    assert yard.ledger.duty.paused == ('cart',)
+
+
+@pytest.mark.parametrize('homes', [('nw',), ('nw', 'ne')])
+@pytest.mark.parametrize('second', [('se', 'n', 's', 'sw'), ('se', 'ne', 'nw', 'sw')])
+def test_two_orders_do_not_wait_for_each_other(
+    homes: tuple[str, ...], second: tuple[str, ...]
+) -> None:
+    vehicles = {f'cart_{home}': {'home': home} for home in homes}
+    yard = HandOverYard(vehicles=vehicles, robots=2, seconds=500.0)
+    yard.submit(5.0, 'second', 'hand_over', *second)
+    yard.play()
+    yard.assert_delivered()
+    yard.assert_delivered('second', 'crate', 'sw')
+
+
+def test_what_cannot_be_a_hand_over_is_refused_by_its_field() -> None:
+    yard = HandOverYard(seconds=9.0)
+    wrong: dict[str, tuple[tuple[str, ...], dict[str, Any]]] = {
+        'stops:': (STOPS[:3], {}),
+        'stops[1]:': (('sw', 'nowhere', 'n', 'ne'), {}),
+        'stops[2]:': (('sw', 's', 's', 'ne'), {}),
+        'robot:': (STOPS, {'robot': 'robot_1'}),
+        'parameters:': (STOPS, {'parameters': '{"patience_s": -1}'}),
+        'parameters.vehicle:': (STOPS, {'parameters': '{"vehicle": "robot_1"}'}),
+        'capabilities:': (STOPS, {'capabilities': ('vehicle',)}),
+        'quantities:': (STOPS, {'quantities': {'payload_kg': 1e3}}),
+    }
+    for field, (places, fields) in wrong.items():
+        yard.submit(5.0, field, 'hand_over', *places, **fields)
+    yard.submit(5.0, 'steps:', 'mission', steps=(Step(kind='meet'),))
+    change = TaskSpec(kind='', retries=9)
+    yard.ask(7.0, Patch('steps: changed', 'task_0002', change, ('retries',)))
+    yard.run()
+    for name in (*wrong, 'steps:', 'steps: changed'):
+        answer = yard.operators.answers[name]
+        assert (answer.accepted, answer.reason.split()[0]) == (False, name.split()[0])
+    assert len(yard.ledger.tasks) == 3
+
+
+def test_a_vehicle_that_no_arm_can_reach_over_is_refused() -> None:
+    yard = HandOverYard(seconds=7.0, vehicles={'cart': {'home': 'nw', 'radius_m': 1.0}})
+    yard.run()
+    assert yard.operators.answers['order'].reason.startswith('stops[1]:')
