@@ -9,8 +9,6 @@ from collections.abc import Iterator
 from itertools import combinations
 from pathlib import Path
 
-from muster.vda5050.layout import DEFAULT_MAP, Layout
-
 from muster.core.types import ConfigurationError, separation
 from muster.models.serving.ladder_file import LadderFile
 from muster.runtime.files.floor import floor_of
@@ -20,6 +18,7 @@ from muster.runtime.files.team_file import RobotEntry, Team, read_team
 from muster.runtime.files.world_file import World, read_world
 from muster.runtime.files.yaml_file import read_yaml
 from muster.simulation.vehicles.fleet import traits_of
+from muster.vda5050.layout import DEFAULT_MAP, Layout
 from muster_sim.models import MODELS
 from muster_sim.simulation_setup import RobotStart, Setup, VehicleStart
 from muster_sim.walking.policy_file import PolicyFile

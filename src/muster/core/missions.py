@@ -79,3 +79,9 @@ def timeout_in_words(step: Step) -> str:
     """Why a mission fails that has waited at a step for too long."""
     what = 'its partner did not come' if step.kind == MEET else 'not confirmed'
     return f'{what} within {step.timeout_s:g} s'
+
+
+def needs_hands(spec: TaskSpec) -> bool:
+    """Whether a task is a loader's or an unloader's mission, which no vehicle can do."""
+    kinds = {step.kind for step in spec.steps}
+    return MEET in kinds and PICK in kinds

@@ -9,7 +9,6 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from muster.core.vehicles.records import VehicleRecord
 from tests.core.ledger.stage import Stage, name, spec
 
 from muster.core.hand_over.turns import is_awaited, withheld
@@ -27,6 +26,7 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.features import SUPPORTED
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Cargo, Outcome, Progress, RobotProfile, Schedule, Stop, TaskState
+from muster.core.vehicles.records import VehicleRecord
 
 LOAD, CARRY, UNLOAD = 1, 2, 3
 ROBOT = {LOAD: 'a', CARRY: 'v', UNLOAD: 'b'}

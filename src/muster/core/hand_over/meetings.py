@@ -185,8 +185,7 @@ def _end_all(state: LedgerState, parts: Parts, cause: Task) -> Iterator[Change]:
     if cause.state is TaskState.FAILED:
         reason += f': {cause.detail.partition(f"; {CARGO_MARK}")[0]}'
     cargo = unload.cargo or load.cargo
-    is_loaded = bool(carry.hand_over and carry.hand_over.is_loaded)
-    is_on_board = is_loaded and carry.state is not TaskState.DONE
+    is_on_board = carry.is_loaded and carry.state is not TaskState.DONE
     for task in parts:
         if not task.state.is_final:
             task = state.move(task, cause.state, detail=reason, ended_at=cause.ended_at)

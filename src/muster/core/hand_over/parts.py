@@ -96,9 +96,3 @@ def parts_of(order: TaskSpec) -> tuple[TaskSpec, TaskSpec, TaskSpec]:
         ),
         replace(unload, predecessors=(), deadline_is_soft=bool(order.deadline_s)),
     )
-
-
-def needs_hands(spec: TaskSpec) -> bool:
-    """Whether a task is a loader's or an unloader's mission, which no vehicle can do."""
-    kinds = {step.kind for step in spec.steps}
-    return MEET in kinds and PICK in kinds

@@ -15,13 +15,22 @@ from collections.abc import Container, Iterable
 from muster.core.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
-from muster.core.types import TaskId, TaskState
+from muster.core.types import RobotId, TaskId, TaskState
 
 
 def is_awaited(ledger: LedgerState, task: Task) -> bool:
-    """Whether a vehicle has set out to meet the robot that has this task."""
+    """Whether a vehicle can do nothing else until it has met the robot that has this task."""
     parts = parts_with(ledger, task)
-    return parts is not None and parts.carry.state is TaskState.EXECUTING
+    if parts is None:
+        return False
+    carry = parts.carry
+    return carry.state is TaskState.EXECUTING or (carry.is_held and carry.is_loaded)
+
+
+def loaded_with(ledger: LedgerState, vehicle: RobotId) -> TaskId:
+    """The mission whose parcel may be on a vehicle, which does no other task meanwhile."""
+    loaded = (task for task in ledger.special_tasks() if task.is_loaded)
+    return next((task.id for task in loaded if task.spec.robot == vehicle), '')
 
 
 def withheld(

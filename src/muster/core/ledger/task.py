@@ -148,6 +148,11 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
         return self.state in (TaskState.AWARDED, TaskState.EXECUTING)
 
     @property
+    def is_loaded(self) -> bool:
+        """It is a vehicle's part of a hand-over, whose parcel may be on that vehicle."""
+        return bool(self.hand_over and self.hand_over.is_loaded)
+
+    @property
     def sets_out_together(self) -> bool:
         """Its robots begin at the same moment, with each other or with those of other tasks."""
         return len(self.crew) > 1 or bool(self.group)

@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import NamedTuple
 
-from muster.core.missions import DROP, PICK
-from muster.core.types import CONFIRM, Step, Stop, TaskSpec
+from muster.core.missions import DROP, PICK, needs_hands
+from muster.core.types import WAITS, Step, Stop, TaskSpec
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import START_CHARGING, Factsheet
 
 GO_TO, CHARGE, CARRY = 'go_to', 'charge', 'carry_parcel'
 STANDARD_ACTIONS = {PICK: 'pick', DROP: 'drop', CHARGE: START_CHARGING}
-WAITING_KINDS = frozenset({CONFIRM})
+WAITING_KINDS = frozenset(WAITS)
 """Steps at which a vehicle only waits until the ledger clears them."""
 FILL = 'fill'
 """The kind of the leg in which a vehicle stays at its charger."""
@@ -69,6 +69,8 @@ def legs_of(
     """
     if spec.robots_needed > 1:
         raise CannotDoError('is a vehicle, and joins no coalition')
+    if needs_hands(spec):
+        raise CannotDoError('is a vehicle, and neither loads nor unloads another')
     steps = spec.steps or (Step(kind=spec.kind, stops=spec.stops, parameters=spec.parameters),)
     legs: list[Leg] = []
     for index in range(spec.first_step if spec.steps else 0, len(steps)):

@@ -80,7 +80,7 @@ def step_for_body(
         return step if spot is None else replace(step, stops=(Stop(pose=spot),))
     if index == meeting + 1:
         return _with(step, {REACH: MOST_REACH_M})
-    if is_loader and parts.carry.hand_over and parts.carry.hand_over.is_loaded:
+    if is_loader and parts.carry.is_loaded:
         return _with(step, {DECK: place.place})  # an earlier attempt may have loaded it
     return step
 

@@ -47,7 +47,7 @@ def order_flaws(order: TaskSpec, config: CoordinatorConfig, ledger: Ledger) -> I
     for name in sorted(differences(NO_FIELDS, order) - _FIELDS):
         yield f'{name}: means nothing to {HAND_OVER}; leave it out'
     if VEHICLE in order.capabilities:
-        yield f'capabilities: those of a {HAND_OVER} are asked of the humanoids; leave out {VEHICLE}'
+        yield f'capabilities: they are asked of the two humanoids; leave out {VEHICLE}'
     if len(order.labels) > MOST_LABELS - _OWN_LABELS:
         yield f'labels: {HAND_OVER} takes at most {MOST_LABELS - _OWN_LABELS}; leave some out'
     try:

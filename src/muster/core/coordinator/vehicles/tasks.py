@@ -17,9 +17,10 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.together import next_together
 from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
+from muster.core.hand_over.turns import loaded_with
 from muster.core.ledger.commands import BeginTask, EndTask, NoteStep, ReadyForTask
 from muster.core.ledger.task import Task
-from muster.core.missions import DROP, PICK, is_same_step
+from muster.core.missions import DROP, PICK, is_same_step, timeout_in_words
 from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
 from muster.core.vehicles.records import Work
 from muster.core.vehicles.work import CHARGE, WAITING_KINDS, CannotDoError, Leg, is_loaded
@@ -78,10 +79,12 @@ class VehicleTasks:
     def next_work(self, here: Pose2D, is_low: bool, now: float) -> Work | None:
         """The attempt to begin now, if there is one."""
         ledger = self._ledger
+        loaded = loaded_with(ledger, self._name)
         able = [
             task
             for task in ledger.held_by(self._name)
             if not task.trouble
+            and loaded in ('', task.id)
             and task.spec.earliest_start_s <= now
             and (task.has_set_out or not ledger.duty.team_pause)
             and (task.has_set_out or not is_low or task.spec.kind == CHARGE)
@@ -116,7 +119,7 @@ class VehicleTasks:
                 self._waits = (progress, now)
             timeout_s = task.spec.steps[leg.step].timeout_s
             if timeout_s and now - self._waits[1] > timeout_s:
-                detail = f'step {leg.step + 1}: not confirmed within {timeout_s:g} s'
+                detail = f'step {leg.step + 1}: {timeout_in_words(task.spec.steps[leg.step])}'
                 self.end(task, Outcome.TASK_FAILED, detail, now, may_repeat=False)
         return task.progress.is_cleared
 
