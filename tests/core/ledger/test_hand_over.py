@@ -105,7 +105,10 @@ def test_one_request_makes_three_missions_once_and_is_answered_with_the_last() -
 def test_a_schedule_makes_a_hand_over() -> None:
     stage = HandOverStage()
     stage.do(SetSchedule('s', Schedule(name='s', spec=spec(**order()), every_s=60.0), 0.0))
-    assert stage.do(FireSchedule(name='s', after=0.0, due=60.0, at=60.0)) == ['task_submitted'] * 3
+    assert (
+        stage.do(FireSchedule(name='s', after=0.0, due=60.0, missed_until=0.0, at=60.0))
+        == ['task_submitted'] * 3
+    )
     assert stage.ledger.schedules['s'].last_task == name(UNLOAD)
 
 

@@ -14,6 +14,7 @@ from tests.simulation.vehicles.yard import YARD, Yard
 from muster.core.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.task import Task
 from muster.core.types import Cancel, Interrupt, Patch, Step, TaskSpec, TaskState, separation
+from muster.execution.skills import installed_skills
 from muster.runtime.files.world_file import Parcel
 from muster.simulation.faults import Crash
 from muster.simulation.vehicles.faults import (
@@ -44,6 +45,8 @@ MOMENTS: dict[str, Callable[[Parts], bool]] = {
 
 class HandOverYard(Yard):
     """One order, from `sw` to `ne`. The run ends when all tasks have."""
+
+    SKILLS = installed_skills()
 
     def __init__(self, parameters: str = '', **options: Any) -> None:
         super().__init__(**{'world': SITE, 'seconds': 400.0, **options})

@@ -49,6 +49,8 @@ class Yard(GivenTeamRun):
     vehicles : the fields of each one's entry in the team file.
     """
 
+    SKILLS = REAL_SKILLS
+
     def __init__(
         self,
         vehicles: Mapping[str, Mapping[str, Any]] | None = None,
@@ -79,7 +81,7 @@ class Yard(GivenTeamRun):
             upper_groups(team),
             {name: team.start_pose(name) for name in team.member_names},
             world=world,
-            skills=REAL_SKILLS,
+            skills=self.SKILLS,
             has_neighbours=False,
             vehicles=setups or {},
         )

@@ -94,7 +94,7 @@ class Performer:
         self._backlog = Backlog(config, replica, self.state, self.alone, self.heartbeats)
         self._tools = Tools(config, replica.ledger, self.state.claims)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
-        self._way_ahead = WayAhead(config, replica.incarnation)
+        self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
         self.room = MakeRoom(config, replica.incarnation)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._described_at = -1

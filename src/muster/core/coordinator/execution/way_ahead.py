@@ -8,7 +8,8 @@ afar. So a robot that has nothing else to do walks to the task's first stop, and
 goes as late as it can: until then it may be given something else, and it is in nobody's way.
 
 Only tasks that are one robot's own business are gone ahead for. Those that set out together do so
-at one moment, and what waits for another task has no time of its own.
+at one moment, and what waits for another task has no time of its own. The exception is the unloader
+of a hand-over, which goes ahead so as to arrive with the vehicle.
 """
 
 from __future__ import annotations
@@ -19,6 +20,8 @@ from collections.abc import Iterable
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.running import Errand, Running, walk
 from muster.core.coordinator.execution.rest import Rest
+from muster.core.coordinator.planning.meeting_spots import meeting_ahead
+from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.types import Outcome, Pose2D, RobotReport, TaskId, separation
 
@@ -35,7 +38,10 @@ SPARE_S = 3.0
 class WayAhead:
     """One robot's, for the life of its process."""
 
-    def __init__(self, config: CoordinatorConfig, incarnation: int) -> None:
+    def __init__(self, config: CoordinatorConfig, incarnation: int, ledger: LedgerState) -> None:
+        self._ledger = ledger
+        self._meeting: tuple[tuple[TaskId, int], Pose2D, float] | None = None
+        """The attempt for which it is to meet a vehicle, where, and at what node time."""
         self._config = config
         self._name = f'{WAY_AHEAD}{incarnation}'
         self._ways = 0
@@ -55,15 +61,15 @@ class WayAhead:
         """
         if now < self._rest.until:
             return None
-        task = next((one for one in schedule if one.spec.earliest_start_s > node_now), None)
-        entry = self._entry(task) if task is not None else None
+        later = ((one, *self._date(one, node_now)) for one in schedule)
+        task, entry, due = next((one for one in later if one[2]), (None, None, 0.0))
         if task is None or entry is None:
             return None
         if separation(entry, report.pose) <= THERE_M:
             return None
         metres = self._config.roadmap.distance(report.pose, entry)
         speed = max(self._config.own_motion.at(report.pace).speed * report.speed_factor, 1e-3)
-        leaves_at = task.spec.earliest_start_s - SLOWNESS * metres / speed - SPARE_S
+        leaves_at = due - SLOWNESS * metres / speed - SPARE_S
         if math.isinf(metres) or node_now < leaves_at:
             return None
         self._goal = (task.id, task.attempt)
@@ -79,6 +85,18 @@ class WayAhead:
         """The body has come there, or could not."""
         failed = outcome in (Outcome.ROBOT_FAILED, Outcome.TASK_FAILED)
         self._rest.ended(Outcome.ROBOT_FAILED if failed else outcome, now)
+
+    def _date(self, task: Task, node_now: float) -> tuple[Pose2D | None, float]:
+        """Where to be for a task, and at what node time; 0 if there is nothing to wait for."""
+        if not task.hand_over:
+            due = task.spec.earliest_start_s
+            return (self._entry(task), due) if due > node_now else (None, 0.0)
+        attempt = (task.id, task.attempt)
+        if self._meeting is None or self._meeting[0] != attempt:
+            if (meeting := meeting_ahead(self._config, self._ledger, task)) is None:
+                return None, 0.0
+            self._meeting = attempt, meeting[0], node_now + meeting[1]
+        return self._meeting[1:] if attempt != self._goal else (None, 0.0)
 
     def _entry(self, task: Task) -> Pose2D | None:
         """Where to wait for a task; None where a robot does not."""

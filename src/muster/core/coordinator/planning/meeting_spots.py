@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Where a humanoid stands to load or unload a vehicle, and what its skills are told there.
+"""Where a humanoid stands to load or unload a vehicle, when, and what its skills are told there.
 
 Bodies hold floor, so the humanoid stands clear of all lanes, and reaches over the gap.
 """
@@ -19,7 +19,7 @@ from muster.core.hand_over.meetings import parts_with
 from muster.core.hand_over.parts import DECK, LOADER_MEETS, MOST_REACH_M, REACH, UNLOADER_MEETS
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
-from muster.core.types import Pose2D, Step, Stop, separation
+from muster.core.types import Pose2D, Step, Stop, TaskState, separation
 
 MARGIN_M = 0.1
 """[m] beyond what the traffic controller keeps between two bodies."""
@@ -27,6 +27,7 @@ OFF_SPOT_M = 0.3
 """[m] by which a robot may come to rest farther from the vehicle than its spot is."""
 DIRECTIONS = 24
 RING_M = 0.1
+LOADING_S = 3.0
 
 
 def spot_beside(
@@ -87,3 +88,23 @@ def step_for_body(
 
 def _with(step: Step, parameters: dict[str, object]) -> Step:
     return replace(step, parameters=json.dumps(json.loads(step.parameters or '{}') | parameters))
+
+
+def meeting_ahead(
+    config: CoordinatorConfig, ledger: LedgerState, task: Task
+) -> tuple[Pose2D, float] | None:
+    """An unloader's spot, and [s] from when the loader has the parcel until the vehicle is there.
+    None before that moment, and for any other task."""
+    parts = parts_with(ledger, task)
+    if parts is None or task.id != parts.unload.id or parts.load.state is not TaskState.EXECUTING:
+        return None
+    load, vehicle = parts.load, ledger.vehicles.get(parts.carry.robot)
+    if vehicle is None or load.progress is None or not load.progress.step:
+        return None
+    stops = (*load.spec.stops[:2], task.spec.stops[0])
+    poses = [pose for pose in map(config.roadmap.pose_of, stops) if pose is not None]
+    spot = spot_beside(config, ledger, task.spec.stops[0], task.spec.stops[-1])
+    if spot is None or len(poses) < len(stops):
+        return None
+    walk_m, drive_m = map(config.roadmap.distance, poses, poses[1:])
+    return spot, walk_m / config.motion.speed + LOADING_S + drive_m / vehicle.speed
