@@ -332,7 +332,7 @@ class World:
         self._people.tick(now_s, self.robots.position[:, :2])
         for robot in self.hands.holders + self.beams.holders:
             if now_s - self._attended_s[robot] > UNATTENDED_S:
-                self._happen(robot, 'sets_down', self._set_down(robot))
+                self._happen(robot, 'sets_down', self._set_down(robot, is_told=False))
         is_told = now_s - self._commanded_s <= self.command_timeout_s
         most = self._most_commands * self.locomotion.speed_factor()[:, np.newaxis]
         asked = np.minimum(self._commands / self._gains, most)
@@ -535,9 +535,9 @@ class World:
             f'no parcel lies within {REACH_M} m, or nobody has its other end; and no door to open'
         )
 
-    def _set_down(self, robot: int) -> str:
+    def _set_down(self, robot: int, is_told: bool = True) -> str:
         """What a robot begins to set down, or ''."""
-        return self.hands.set_down(robot) or self.beams.set_down(robot)
+        return self.hands.set_down(robot, is_told) or self.beams.set_down(robot)
 
     def _happen(
         self, robot: int, kind: str, detail: str = '', change: Change | None = None

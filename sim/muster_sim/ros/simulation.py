@@ -11,7 +11,6 @@ show, have threads of theirs. Pictures are drawn when somebody wants them (camer
 from __future__ import annotations
 
 import contextlib
-import os
 import signal
 import sys
 import threading
@@ -21,7 +20,7 @@ import rclpy
 from rclpy.signals import SignalHandlerOptions
 
 from muster.ros.base.executors import new_executor
-from muster.runtime.processes.mosquitto import BROKER_PORT
+from muster.runtime.processes.mosquitto import simulated_port
 from muster_sim.film.reel import EVERY_TICKS, ReelWriter
 from muster_sim.process.physics_link import PhysicsEndedError, PhysicsLink
 from muster_sim.process.physics_messages import Frame
@@ -51,11 +50,11 @@ class Simulation:
         self._node = SimulatorNode(self._link, setup, rate)
         self._services = ServiceNode(self._link, setup)
         self._vehicles = []
-        if setup.vehicles and (port := os.environ.get(BROKER_PORT)):
+        if setup.vehicles and (port := simulated_port()):
             from muster_sim.vehicles.port import VehiclePort  # only this needs paho
 
             numbers = range(len(setup.vehicles))
-            self._vehicles = [VehiclePort(setup, n, int(port), self._link.send) for n in numbers]
+            self._vehicles = [VehiclePort(setup, n, port, self._link.send) for n in numbers]
         self._node.get_logger().info(
             f'{len(setup.robots)} robots in {setup.world.name!r}, rate {rate:g}, seed {setup.seed}'
         )

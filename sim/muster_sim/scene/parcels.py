@@ -129,14 +129,15 @@ class Hands:
         self._grips[robot] = self._attach(robot, parcel)
         return self.names[parcel]
 
-    def set_down(self, robot: int) -> str:
-        """Begin to set down what a robot holds; returns its name, or '' when it holds nothing."""
+    def set_down(self, robot: int, is_told: bool = True) -> str:
+        """Begin to set down what a robot holds; returns its name, or '' when it holds nothing.
+        Only a robot that is told to reaches over a vehicle."""
         grip = self._grips.get(robot)
         if grip is None:
             return ''
         if grip.phase is not _Phase.LOWERING:
             body, half_height = self._bodies[grip.parcel], self._half_heights[grip.parcel]
-            if self._vehicles.load(body, half_height, self._stance(robot)):
+            if is_told and self._vehicles.load(body, half_height, self._stance(robot)):
                 return self.drop(robot)
             height = self._pose(grip.parcel)[0][2] - self._half_heights[grip.parcel]
             height -= self._robots.ground[robot]

@@ -15,8 +15,9 @@ from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpe
 from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
-from muster.skills.carry_parcel import HANDS_S, LIES_AT_M, CarryParcel
+from muster.skills.carry_parcel import AIM_S, HANDS_S, LIES_AT_M, CarryParcel
 from muster.skills.routing import gap
+from muster.skills.steering import facing, wrapped
 
 ON_VEHICLE_M = 0.6
 """[m] from the place where a vehicle stands, within which a parcel lies on it."""
@@ -58,6 +59,7 @@ class Pick(CarryParcel):
         spec, reaching = _there_and_back(spec, spec.stops[0])
         super().__init__(spec, world)
         self._reach_m = reaching.reach_m
+        self._turns_to: float | None = None
         self._deck = self._router.pose_of(Stop(place=reaching.deck)) if reaching.deck else None
 
     def _find(self, body: BodyView) -> SkillStep:
@@ -67,6 +69,9 @@ class Pick(CarryParcel):
         is_within_reach = gap(body.pose, self._pick) < self._reach_m
         if at is not None and is_within_reach and gap(at, self._pick) < ON_VEHICLE_M:
             self._target = at
+            # It ends facing past the vehicle, so that the parcel cannot be set down on it again.
+            bearing = math.atan2(at.y - body.pose.y, at.x - body.pose.x)
+            self._turns_to = bearing + math.copysign(math.pi / 2, wrapped(body.pose.yaw - bearing))
             return self._enter(self._face, body)
         return super()._find(body)
 
@@ -76,6 +81,10 @@ class Pick(CarryParcel):
     def _bring(self, body: BodyView) -> SkillStep:
         if not body.is_holding:
             return self._doing_over(body, f'lost {self._parcel} while lifting it')
+        if self._turns_to is not None and self._elapsed(body) < AIM_S:
+            turn = facing(body.pose.yaw, self._turns_to)
+            if turn is not None:
+                return self._doing('turning away from the vehicle', turn)
         return replace(self._done(f'holds {self._parcel}'), carries=self._parcel)
 
 

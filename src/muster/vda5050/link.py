@@ -23,7 +23,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from muster.core.types import ConfigurationError
 from muster.runtime.files.vehicles.broker import BrokerEntry
-from muster.vda5050.access import read_access
+from muster.runtime.processes.mosquitto import LOOPBACK, simulated_port
+from muster.vda5050.access import Access, read_access
 from muster.vda5050.codec import MOST_BYTES, Publication
 
 if TYPE_CHECKING:
@@ -73,6 +74,7 @@ class BrokerLink:
         """Why the last attempt or connection has ended; empty while there is a connection."""
         self.address = ':'.join(map(str, broker.address))
         self._broker, self._folder = broker, folder
+        self._simulated_port = simulated_port()
         self._id = f'muster-{name}-{secrets.token_hex(4)}'
         self._inbox: dict[str, deque[tuple[int, Publication]]] = {
             topic: deque(maxlen=DEPTH) for topic in topics
@@ -130,7 +132,8 @@ class BrokerLink:
         from paho.mqtt.client import Client
         from paho.mqtt.enums import CallbackAPIVersion
 
-        access = read_access(self._broker, self._folder)
+        port = self._simulated_port
+        access = Access(None, '', '') if port else read_access(self._broker, self._folder)
         client = Client(CallbackAPIVersion.VERSION2, self._id, reconnect_on_failure=False)
         if access.tls is not None:
             client.tls_set_context(access.tls)
@@ -147,7 +150,8 @@ class BrokerLink:
         with self._lock:
             for queue in self._inbox.values():
                 queue.clear()
-        client.connect(*self._broker.address, keepalive=PATIENCE_S)
+        address = (LOOPBACK, port) if port else self._broker.address
+        client.connect(*address, keepalive=PATIENCE_S)
         client.loop_start()
         reader = client._thread  # It dies without a callback if a packet is malformed.
         while not (self._ended.wait(RETRY_S) or self._closed.is_set()):

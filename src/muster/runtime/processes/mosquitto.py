@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import socket
 from pathlib import Path
@@ -20,6 +21,14 @@ BROKER_PORT = 'MUSTER_SIMULATED_BROKER_PORT'
 the team file's broker."""
 
 
+def simulated_port() -> int:
+    """The port of the simulation's broker; 0 outside a simulation that has one."""
+    text = os.environ.get(BROKER_PORT, '')
+    if text and not (text.isdecimal() and len(text) <= 5 and 0 < int(text) < 2**16):
+        raise ConfigurationError(f'{BROKER_PORT} is {text[:20]!r}; give a port, or unset it')
+    return int(text or 0)
+
+
 def find_mosquitto() -> str:
     """The path of the program; ConfigurationError if it is not installed."""
     found = shutil.which('mosquitto') or shutil.which('mosquitto', path='/usr/sbin')
@@ -32,7 +41,7 @@ def find_mosquitto() -> str:
 
 
 def broker_spec(folder: Path) -> tuple[ProcessSpec, int]:
-    """The broker's process and its port, which is free now. Its configuration goes in `folder`."""
+    """The broker's process and its port, which is free now. Its file goes in `folder`."""
     program = find_mosquitto()
     with socket.socket() as probe:
         probe.bind((LOOPBACK, 0))

@@ -223,10 +223,10 @@ class KinematicBody(ExecutorBody):
     def _open_hands(self) -> None:
         def let_go() -> None:
             self._is_lowering = False
-            self._terrain.parcels.release(self.robot)
+            self._terrain.parcels.release(self.robot, is_told=True)
 
         if not (self._physique.lowering_s and self._terrain.parcels.held_by(self.robot)):
-            self._terrain.parcels.release(self.robot)
+            self._terrain.parcels.release(self.robot, is_told=True)
         elif not self._is_lowering:
             self._is_lowering = True
             self._agenda.after(self._physique.lowering_s, let_go)

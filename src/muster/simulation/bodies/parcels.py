@@ -25,7 +25,7 @@ PARTNER_S = 2.0
 """[s] for which hands at one end of a parcel for two wait for hands at the other."""
 FETCHING = ('carry_parcel', PICK)
 """The kinds of tasks that begin by taking a parcel at their first stop."""
-FACING = 0.6
+FACING = 0.4
 """[rad] by which a robot may look past the vehicle that it loads or unloads."""
 
 
@@ -130,14 +130,15 @@ class Parcels:
         if partner != robot and self._now() - since <= PARTNER_S:
             self._held[robot] = self._held[partner] = name
 
-    def release(self, robot: RobotId) -> None:
-        """Open a robot's hands. Its partner at a parcel for two lets go as well."""
+    def release(self, robot: RobotId, is_told: bool = False) -> None:
+        """Open a robot's hands. Its partner at a parcel for two lets go as well. Only a robot that
+        is told to reaches over a vehicle."""
         self._offers = {end: one for end, one in self._offers.items() if one[0] != robot}
         if name := self._held.get(robot):
             self._held = {one: held for one, held in self._held.items() if held != name}
             here = self._holders.pop(robot, None)
             for vehicle, at in self._vehicles.items():
-                if here is not None and is_reached_over(here, at):
+                if is_told and here is not None and is_reached_over(here, at):
                     self.riding[name], self.poses[name] = vehicle, at
                     return
             self._put_down[robot] = name

@@ -8,8 +8,8 @@ afar. So a robot that has nothing else to do walks to the task's first stop, and
 goes as late as it can: until then it may be given something else, and it is in nobody's way.
 
 Only tasks that are one robot's own business are gone ahead for. Those that set out together do so
-at one moment, and what waits for another task has no time of its own. The exception is the unloader
-of a hand-over, which goes ahead so as to arrive with the vehicle.
+at one moment, and what waits for another task has no time of its own. The exception is the
+unloader of a hand-over, which goes ahead so as to arrive with the vehicle.
 """
 
 from __future__ import annotations

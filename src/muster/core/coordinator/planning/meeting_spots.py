@@ -21,10 +21,8 @@ from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Step, Stop, TaskState, separation
 
-MARGIN_M = 0.1
-"""[m] beyond what the traffic controller keeps between two bodies."""
 OFF_SPOT_M = 0.3
-"""[m] by which a robot may come to rest farther from the vehicle than its spot is."""
+"""[m] by which a robot may come to rest beside its spot."""
 DIRECTIONS = 24
 RING_M = 0.1
 LOADING_S = 3.0
@@ -44,14 +42,14 @@ def spot_beside(
         return None
     floor = config.floor.config if config.floor is not None else FloorConfig()
     radii = [one.radius_m for one in ledger.vehicles.values() if one.profile is not None]
-    clear_m = floor.spacing_m - floor.radius_m + max(radii, default=0.0) + MARGIN_M
+    clear_m = floor.spacing_m - floor.radius_m + max(radii, default=0.0) + OFF_SPOT_M
     for ring in range(math.floor((MOST_REACH_M - OFF_SPOT_M - clear_m) / RING_M + 1e-6) + 1):
         metres = clear_m + ring * RING_M
         around = (_around(centre, metres, math.tau * n / DIRECTIONS) for n in range(DIRECTIONS))
         free = [
             spot
             for spot in around
-            if not roadmap.lanes_near(spot, clear_m - MARGIN_M / 2)
+            if not roadmap.lanes_near(spot, clear_m - RING_M / 2)
             and not (config.obstacle_at(spot) or config.zones.at(spot))
             and roadmap.is_reachable(spot)
             and roadmap.is_clear(centre, spot, 0.0)
