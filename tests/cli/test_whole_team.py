@@ -7,6 +7,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -105,6 +106,21 @@ def test_a_robot_walks_by_its_own_process_through_real_faults(muster):
     bitten = [fault['failure'] for fault in summary['faults'] if fault['has_bitten']]
     assert sorted(bitten) == ['cpu_starvation', 'model_kill', 'model_kill']
     assert [task['state'] for task in summary['tasks']] == ['DONE', 'DONE']
+
+
+@pytest.mark.skipif(not shutil.which('mosquitto'), reason='Mosquitto is not installed')
+def test_humanoids_load_and_unload_a_vehicle_that_is_driven_over_mqtt(muster, tmp_path):
+    from muster_sim.film.reel import read_reel
+
+    result = muster('demo', 'mixed', '--json')
+    assert result.returncode == 0, result.stdout + result.stderr
+    summary = json.loads(result.stdout)
+    assert [task['robot'] for task in summary['tasks']] == ['g1_1', 'agv_1', 'g1_2']
+    _, frames = read_reel(tmp_path / summary['folder'] / 'film.bin')
+    parcel, vehicle = frames['parcel_position'][:, 0, :2], frames['vehicles'][:, 0, :2]
+    riding = parcel[abs(parcel - vehicle).max(axis=1) < 0.05]
+    assert riding[-1, 0] - riding[0, 0] > 5.5
+    assert abs(parcel[-1] - (5.0, 1.0)).max() < 1.0
 
 
 def test_a_demo_answers_the_confirmation_of_a_mission(muster, tmp_path):

@@ -4,11 +4,14 @@
 """A vehicle's body in PyBullet: its deck and its bumper."""
 
 import math
+from pathlib import Path
 
 import pytest
 
+from muster.core.types import ConfigurationError
 from muster.runtime.files.share import find_config
 from muster.runtime.files.world_file import read_world
+from muster.runtime.processes.mosquitto import broker_spec
 from muster_sim.requests import Grip
 from muster_sim.simulation_setup import RobotStart, Setup, VehicleStart
 from muster_sim.vehicles.bodies import DECK_M
@@ -57,3 +60,11 @@ def test_a_vehicle_that_touches_a_robot_stops(tier: str) -> None:
     state = world.snapshot()
     assert state.vehicles_touched[0]
     assert state.vehicles[0, 0] < 0.5
+
+
+def test_a_missing_broker_is_told_by_its_package(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setattr('shutil.which', lambda *_, **__: None)
+    with pytest.raises(ConfigurationError, match='apt install mosquitto'):
+        broker_spec(tmp_path)

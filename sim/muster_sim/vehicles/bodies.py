@@ -45,11 +45,18 @@ class _Ride:
 
 
 def build_vehicle(client: int, radius_m: float) -> int:
-    """A vehicle's body, which only robots touch; `place_vehicle` puts it somewhere."""
+    """A vehicle's body, which only robots touch. It looks like a cart within its circle."""
     kind = pybullet.GEOM_CYLINDER
     shape = pybullet.createCollisionShape(kind, radius_m, height=DECK_M, physicsClientId=client)
-    look = pybullet.createVisualShape(
-        kind, radius_m, length=DECK_M, rgbaColor=VEHICLE_COLOR, physicsClientId=client
+    along, across, wheel = 0.8 * radius_m, 0.6 * radius_m, 0.2 * DECK_M
+    wheels = [(0.6 * along * x, across * y, wheel - DECK_M / 2) for x in (-1, 1) for y in (-1, 1)]
+    look = pybullet.createVisualShapeArray(
+        shapeTypes=[pybullet.GEOM_BOX] + [pybullet.GEOM_SPHERE] * 4,
+        halfExtents=[(along, across, (DECK_M - wheel) / 2)] * 5,
+        radii=[wheel] * 5,
+        visualFramePositions=[(0.0, 0.0, wheel / 2), *wheels],
+        rgbaColors=[VEHICLE_COLOR] * 5,
+        physicsClientId=client,
     )
     body = pybullet.createMultiBody(0.0, shape, look, physicsClientId=client)
     pybullet.setCollisionFilterGroupMask(body, -1, STATIC, ROBOT, physicsClientId=client)

@@ -15,15 +15,13 @@ from paho.mqtt.client import Client
 from paho.mqtt.enums import CallbackAPIVersion
 
 from muster.core.types import Pose2D
-from muster.core.vehicles.messages import Connection, Factsheet, VehicleError, VehicleNews
+from muster.core.vehicles.messages import Connection, Factsheet, VehicleNews
 from muster.runtime.processes.mosquitto import LOOPBACK
-from muster.simulation.vehicles.vehicle import BUMPER, ModelledVehicle
+from muster.simulation.vehicles.vehicle import TOUCHED, ModelledVehicle
 from muster_sim.process.physics_messages import Drive
 from muster_sim.simulation_setup import Setup
 from muster_sim.snapshot import Snapshot
 from muster_sim.vehicles.wire import Json, read_commands, write_factsheet, write_state
-
-TOUCHED = VehicleError(BUMPER, 'It has touched a robot.', is_fatal=True)
 
 
 class VehiclePort:

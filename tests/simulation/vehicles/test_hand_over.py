@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 import pytest
@@ -41,6 +41,11 @@ MOMENTS: dict[str, Callable[[Parts], bool]] = {
     'unloading': lambda parts: is_at(parts.unload, 2),
     'delivering': lambda parts: is_at(parts.unload, 3),
 }
+
+
+def only(in_ci: object, cases: Iterable[object]) -> list[object]:
+    """All cases, of which one is not left to `make soak`."""
+    return [pytest.param(x, marks=() if x == in_ci else pytest.mark.soak) for x in cases]
 
 
 class HandOverYard(Yard):
@@ -91,7 +96,7 @@ def test_two_humanoids_and_a_vehicle_deliver_a_parcel() -> None:
     assert [one.attempt for one in yard.parts()] == [1, 1, 1]
 
 
-@pytest.mark.parametrize('moment', MOMENTS)
+@pytest.mark.parametrize('moment', only('delivering', MOMENTS))
 def test_the_parcel_arrives_although_the_humanoid_at_work_dies(moment: str) -> None:
     yard, victims = HandOverYard(), []
 
@@ -117,7 +122,9 @@ def test_a_loader_that_dies_as_the_parcel_lands_is_not_followed_by_a_second_load
     assert yard.parts().load.attempt > 1
 
 
-@pytest.mark.parametrize('moment', ['fetching', 'loading', 'driving', 'unloading'])
+@pytest.mark.parametrize(
+    'moment', only('driving', ['fetching', 'loading', 'driving', 'unloading'])
+)
 def test_a_vehicle_that_breaks_down_keeps_its_parcel(moment: str) -> None:
     yard, first = HandOverYard(vehicles={'cart': {'home': 'nw'}, 'far': {'home': 'ne'}}), []
 
@@ -131,6 +138,7 @@ def test_a_vehicle_that_breaks_down_keeps_its_parcel(moment: str) -> None:
     assert (yard.parts().carry.robot == first[0]) == (moment != 'fetching')
 
 
+@pytest.mark.soak
 def test_the_hand_over_outlasts_the_broker() -> None:
     yard = HandOverYard()
     yard.when(MOMENTS['loading'], lambda _: yard.inflict(BrokerOutage(yard.agenda.now, 40.0)))
@@ -139,9 +147,9 @@ def test_the_hand_over_outlasts_the_broker() -> None:
     yard.assert_delivered()
 
 
-@pytest.mark.parametrize('moment', ['bringing', 'driving', 'delivering'])
+@pytest.mark.parametrize('moment', only('bringing', ['bringing', 'driving', 'delivering']))
 def test_a_cancelled_order_tells_truly_where_its_parcel_is(moment: str) -> None:
-    yard = HandOverYard(seconds=120.0)
+    yard = HandOverYard(seconds=80.0)
     yard.is_over = lambda: False
     yard.when(MOMENTS[moment], lambda x: yard.operators.ask(Cancel('cancel', x.unload.id)))
     yard.play()
@@ -157,6 +165,7 @@ def test_a_cancelled_order_tells_truly_where_its_parcel_is(moment: str) -> None:
         assert not (parcels.riding or yard.ledger.duty.paused)
 
 
+@pytest.mark.soak
 def test_a_loader_gives_up_on_a_vehicle_that_does_not_come() -> None:
     yard = HandOverYard('{"patience_s": 30}')
     yard.when(MOMENTS['fetching'], lambda _: yard.inflict(BrokerCut(0.0, 1e3, ('cart',))))
@@ -174,7 +183,7 @@ def test_a_vehicle_gives_up_on_an_unloader_that_does_not_come() -> None:
     assert yard.ledger.duty.paused == ('cart',)
 
 
-@pytest.mark.parametrize('homes', [('nw',), ('nw', 'ne')])
+@pytest.mark.parametrize('homes', only(('nw', 'ne'), [('nw',), ('nw', 'ne')]))
 @pytest.mark.parametrize('second', [('se', 'n', 's', 'sw'), ('se', 'ne', 'nw', 'sw')])
 def test_two_orders_do_not_wait_for_each_other(
     homes: tuple[str, ...], second: tuple[str, ...]

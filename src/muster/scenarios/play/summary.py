@@ -16,6 +16,7 @@ from muster.core.membership.config import MembershipConfig
 from muster.core.types import TEAM, ConfigurationError, RobotId, TaskId, TaskState
 from muster.invariants import History, ProgressBounds, Record, Verdict, check_all
 from muster.invariants.record import (
+    ALERT_RAISED,
     FAULT_INJECTED,
     PROCESS_EXITED,
     PROCESS_GIVEN_UP,
@@ -28,6 +29,7 @@ from muster.invariants.record import (
     ledger_of,
 )
 from muster.runtime.files.team_file import Coordination
+from muster.simulation.vehicles.vehicle import TOUCHED
 
 NEWS_S = 1.0
 """[s] for commits, messages and the recorder's own turn on a busy machine."""
@@ -234,6 +236,9 @@ def _shortcomings(
     for record in history:
         if record.kind == PROCESS_GIVEN_UP and record.detail not in told:
             yield record.detail
+    alerts = (record.detail for record in history if record.kind == ALERT_RAISED)
+    if contact := next((text for text in alerts if TOUCHED.description in text), ''):
+        yield contact
     for verdict in verdicts:
         if not verdict.holds:
             yield f'{verdict.invariant} ({verdict.promise}) is broken: {verdict.offences[0].text}'

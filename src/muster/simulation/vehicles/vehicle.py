@@ -40,8 +40,8 @@ from muster.core.vehicles.messages import (
 
 ARRIVED_M = 0.08
 """[m] from a node at which a vehicle that is moved from outside has reached it."""
-BUMPER = 'bumperTouched'
-"""The error of a vehicle in PyBullet that has touched a robot."""
+TOUCHED = VehicleError('bumperTouched', 'It has touched a robot.', is_fatal=True)
+"""Reported by a vehicle in PyBullet."""
 EMPTY_BATTERY = VehicleError('batteryEmpty', 'The battery is empty.', is_fatal=True)
 
 
