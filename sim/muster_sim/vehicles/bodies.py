@@ -127,7 +127,7 @@ class Vehicles:
             is_near = np.hypot(*(positions[:, :2] - pose[:2]).T) < self._radii[vehicle] + NEAR_M
             self.has_touched[vehicle] |= any(
                 pybullet.getClosestPoints(body, robots[near], 0.0, physicsClientId=self._client)
-                for near in np.flatnonzero(is_near)
+                for near in np.flatnonzero(is_near).tolist()
             )
         for parcel, ride in self._rides.items():
             ride.elapsed_s += period_s

@@ -41,7 +41,7 @@ class VehiclePort:
         self._inbox: queue.SimpleQueue[tuple[str, bytes]] = queue.SimpleQueue()
         self._client = client = Client(CallbackAPIVersion.VERSION2)
         client.on_connect = lambda *_: self._inbox.put(('', b''))
-        client.on_message = lambda _, __, one: self._inbox.put((one.topic, one.payload))
+        client.on_message = lambda _, __, one: self._inbox.put((one.topic, bytes(one.payload)))
         will = self._with_header('connection', {'connectionState': 'CONNECTIONBROKEN'})
         client.will_set(f'{start.topic}/connection', will, qos=1, retain=True)
         client.connect_async(LOOPBACK, port)
