@@ -3,7 +3,7 @@
 
 """How long the three of a hand-over wait for each other, in virtual time.
 
-Each seed rehearses the scenario `mixed` with the humanoids at other places.
+Each seed rehearses the scenario `mixed` without its fault, with the humanoids at other places.
 """
 
 from __future__ import annotations
@@ -14,8 +14,13 @@ from dataclasses import replace
 
 from harness import Report, parser, percentile, publish
 
-from muster.core.hand_over.meetings import parts_with
-from muster.core.hand_over.parts import AWAITS_LOAD, AWAITS_UNLOAD, LOADER_MEETS, UNLOADER_MEETS
+from muster.core.ledger.hand_over.meetings import parts_with
+from muster.core.ledger.hand_over.parts import (
+    AWAITS_LOAD,
+    AWAITS_UNLOAD,
+    LOADER_MEETS,
+    UNLOADER_MEETS,
+)
 from muster.runtime.files.scenario_file import read_scenario
 from muster.runtime.files.share import find_config
 from muster.scenarios.play.rehearsal import Rehearsal
@@ -40,9 +45,9 @@ def measure(seed: int) -> dict[str, float]:
         one.model_copy(update={'start': (at.x, at.y, 0.0)})
         for one, at in zip(stage.team.robots, places, strict=True)
     )
-    rehearsal = Rehearsal(
-        replace(stage, team=stage.team.model_copy(update={'robots': robots})), seed
-    )
+    team = stage.team.model_copy(update={'robots': robots})
+    scenario = stage.scenario.model_copy(update={'faults': ()})
+    rehearsal = Rehearsal(replace(stage, team=team, scenario=scenario), seed)
     run, came = rehearsal.team_run, {}
 
     def look() -> None:

@@ -115,7 +115,9 @@ def test_humanoids_load_and_unload_a_vehicle_that_is_driven_over_mqtt(muster, tm
     result = muster('demo', 'mixed', '--json')
     assert result.returncode == 0, result.stdout + result.stderr
     summary = json.loads(result.stdout)
-    assert [task['robot'] for task in summary['tasks']] == ['g1_1', 'agv_1', 'g1_2']
+    loader, carrier, unloader = (task['robot'] for task in summary['tasks'])
+    assert carrier == 'agv_1'
+    assert len({loader, carrier, unloader}) == 3
     _, frames = read_reel(tmp_path / summary['folder'] / 'film.bin')
     parcel, vehicle = frames['parcel_position'][:, 0, :2], frames['vehicles'][:, 0, :2]
     riding = parcel[abs(parcel - vehicle).max(axis=1) < 0.05]

@@ -196,7 +196,7 @@ MEET = 'meet'
 WAITS = (CONFIRM, MEET)
 """The kinds of steps at which the body does nothing until the ledger clears them."""
 HAND_OVER = 'hand_over'
-"""The kind of an order that becomes three missions: see `muster.core.hand_over`."""
+"""The kind of an order that becomes three missions: see `muster.core.ledger.hand_over`."""
 
 
 class Step(_Sparse, frozen=True, kw_only=True):

@@ -10,12 +10,15 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 
 import networkx as nx
+from msgspec.structs import replace
 
+from muster.core.allocation.mission_profile import missing_skill, skill_of
 from muster.core.floor.config import FloorConfig
+from muster.core.ledger.hand_over.parts import SKILLS as HAND_OVER_SKILLS
 from muster.core.site.local_rules import in_words
 from muster.core.site.roadmap import Roadmap
-from muster.core.types import Pose2D, Stop
-from muster.runtime.configure import team_capabilities
+from muster.core.types import HAND_OVER, Pose2D, Step, Stop
+from muster.runtime.configure import skill_profile, team_capabilities
 from muster.runtime.files.floor import BODY_M, floor_of
 from muster.runtime.files.scenario_file import Arrival, Stage
 from muster.runtime.files.team_file import RobotEntry, Team
@@ -148,7 +151,13 @@ def _unstaffed(
     task: Arrival, stage: Stage, capabilities: Mapping[str, tuple[str, ...]], roadmap: Roadmap
 ) -> str:
     """The reason why too few robots can take a task; empty if there are enough."""
-    team, skill = stage.team, stage.team.skills[task.kind]
+    team, spec = stage.team, task.spec(0.0)
+    skills = {kind: skill_profile(one) for kind, one in team.skills.items()}
+    if spec.kind == HAND_OVER and HAND_OVER not in skills:
+        spec = replace(spec, steps=tuple(Step(kind=kind) for kind in HAND_OVER_SKILLS))
+    skill = skill_of(spec, skills)
+    if skill is None:
+        return f'it needs the skill {missing_skill(spec, skills)!r}; add it to the team file'
     requires = (*skill.requires, *task.capabilities)
     needs = {
         name: max(skill.needs.get(name, 0.0), task.quantities.get(name, 0.0))
@@ -169,7 +178,7 @@ def _unstaffed(
         filled = nx.bipartite.maximum_matching(fits, range(len(task.roles)))
         if open_roles := [role.name for n, role in enumerate(task.roles) if n not in filled]:
             return f'no robot is left for the role {listed(open_roles)}; add one that fits it'
-    stops = task.spec(0.0).stops
+    stops = spec.stops
     first = roadmap.pose_of(stops[0]) if stops else None
     if first is not None and _is_finite(first) and roadmap.is_reachable(first):
         starts = filter(_is_finite, (team.start_pose(robot.name) for robot in robots))

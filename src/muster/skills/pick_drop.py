@@ -10,7 +10,7 @@ import math
 
 import msgspec
 
-from muster.core.hand_over.parts import DECK, REACH
+from muster.core.ledger.hand_over.parts import DECK, REACH
 from muster.core.types import ConfigurationError, Outcome, Pose2D, Stop, TaskSpec
 from muster.execution.skills import FALLEN, SHUT, BodyView, SkillStep, Trouble
 from muster.execution.values import replace

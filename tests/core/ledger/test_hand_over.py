@@ -11,7 +11,6 @@ from typing import Any
 import pytest
 from tests.core.ledger.stage import Stage, name, spec
 
-from muster.core.hand_over.turns import is_awaited, withheld
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
     ConfirmTask,
@@ -24,6 +23,7 @@ from muster.core.ledger.commands import (
     SubmitTask,
 )
 from muster.core.ledger.features import SUPPORTED
+from muster.core.ledger.hand_over.turns import is_awaited, withheld
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Cargo, Outcome, Progress, RobotProfile, Schedule, Stop, TaskState
 from muster.core.vehicles.records import VehicleRecord

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from tests.simulation.vehicles.yard import YARD, Yard
 
-from muster.core.hand_over.meetings import Parts, parts_with
+from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.task import Task
 from muster.core.types import Cancel, Interrupt, Patch, Step, TaskSpec, TaskState, separation
 from muster.execution.skills import installed_skills

@@ -18,7 +18,6 @@ from typing import Any
 import msgspec
 
 from muster.core.formats import SNAPSHOT, version_of
-from muster.core.hand_over.meetings import with_meetings
 from muster.core.ledger import (
     blockers,
     cargo,
@@ -40,6 +39,7 @@ from muster.core.ledger import (
     work,
 )
 from muster.core.ledger.features import Feature
+from muster.core.ledger.hand_over.meetings import with_meetings
 from muster.core.ledger.receipts import work_digest
 from muster.core.ledger.state import Applied, Change, LedgerContents, LedgerState, RosterEntry
 from muster.core.types import UNREADABLE, ProtocolError

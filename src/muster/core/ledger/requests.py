@@ -10,7 +10,6 @@ from typing import Protocol
 
 import msgspec
 
-from muster.core.hand_over.meetings import make_tasks
 from muster.core.ledger.commands import (
     AmendTask,
     CancelTask,
@@ -26,6 +25,7 @@ from muster.core.ledger.commands import (
     TakeBackTask,
 )
 from muster.core.ledger.features import Feature
+from muster.core.ledger.hand_over.meetings import make_tasks
 from muster.core.ledger.missions import awaits_confirmation, cleared, next_attempt
 from muster.core.ledger.state import Applied, Change, LedgerState, lane
 from muster.core.ledger.task import Task

@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import msgspec
 
-from muster.core.hand_over.meetings import make_tasks
 from muster.core.ledger.commands import FireSchedule, RemoveSchedule, SetSchedule
+from muster.core.ledger.hand_over.meetings import make_tasks
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
 

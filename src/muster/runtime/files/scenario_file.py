@@ -21,7 +21,7 @@ from typing import Annotated, Any
 
 from pydantic import BeforeValidator, ConfigDict, Field, model_validator
 
-from muster.core.hand_over.parts import STOPS
+from muster.core.ledger.hand_over.parts import STOPS
 from muster.core.types import (
     CONFIRM,
     HAND_OVER,

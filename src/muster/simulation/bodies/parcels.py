@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from msgspec.structs import replace
 
 from muster.core.coordinator.base.effects import StartTask
-from muster.core.hand_over.parts import MOST_REACH_M
+from muster.core.ledger.hand_over.parts import MOST_REACH_M
 from muster.core.missions import PICK
 from muster.core.types import Pose2D, RobotId, TaskId, TaskSpec, separation
 from muster.runtime.files.world_file import World, end_of

@@ -19,10 +19,10 @@ from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.planning.batch import BatchWindow, planning_s
 from muster.core.coordinator.planning.hopeless import is_overdue
-from muster.core.hand_over.turns import is_awaited
 from muster.core.ledger.commands import (
     EndTask,
 )
+from muster.core.ledger.hand_over.turns import is_awaited
 from muster.core.ledger.task import Task
 from muster.core.types import (
     Instant,

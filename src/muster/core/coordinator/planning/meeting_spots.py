@@ -15,8 +15,14 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.floor.config import FloorConfig
-from muster.core.hand_over.meetings import parts_with
-from muster.core.hand_over.parts import DECK, LOADER_MEETS, MOST_REACH_M, REACH, UNLOADER_MEETS
+from muster.core.ledger.hand_over.meetings import parts_with
+from muster.core.ledger.hand_over.parts import (
+    DECK,
+    LOADER_MEETS,
+    MOST_REACH_M,
+    REACH,
+    UNLOADER_MEETS,
+)
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Step, Stop, TaskState, separation

@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.planning.meeting_spots import spot_beside
 from muster.core.coordinator.requests.job_checks import MOST_LABELS
-from muster.core.hand_over.parts import MOST_REACH_M, SKILLS, STOPS, Options, options_of
 from muster.core.ledger.features import Feature
+from muster.core.ledger.hand_over.parts import MOST_REACH_M, SKILLS, STOPS, Options, options_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.patches import NO_FIELDS, differences
 from muster.core.types import HAND_OVER, UNREADABLE, TaskSpec, separation

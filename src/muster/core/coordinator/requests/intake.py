@@ -35,8 +35,8 @@ from muster.core.coordinator.requests.job_checks import (
     step_lists,
 )
 from muster.core.coordinator.requests.rescue import STAND_BY
-from muster.core.hand_over.parts import parts_of
 from muster.core.learning.corrections import STATED, Corrections
+from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
 from muster.core.missions import from_step, step_spec

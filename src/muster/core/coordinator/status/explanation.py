@@ -20,7 +20,7 @@ from muster.core.allocation.account import FOR_URGENT, Account, Offer, on_record
 from muster.core.allocation.bidder import BARRED, REFUSALS
 from muster.core.allocation.costs import Reason, Term
 from muster.core.coordinator.planning.unknown import DECLINED
-from muster.core.hand_over.turns import withheld
+from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.missions import awaits_confirmation, awaits_partner
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task

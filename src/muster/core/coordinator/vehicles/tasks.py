@@ -17,8 +17,8 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.together import next_together
 from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
-from muster.core.hand_over.turns import loaded_with
 from muster.core.ledger.commands import BeginTask, EndTask, NoteStep, ReadyForTask
+from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.task import Task
 from muster.core.missions import DROP, PICK, is_same_step, timeout_in_words
 from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState

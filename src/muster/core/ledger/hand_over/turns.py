@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable
 
-from muster.core.hand_over.meetings import Parts, parts_with
+from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskState

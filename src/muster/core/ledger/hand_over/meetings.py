@@ -17,7 +17,8 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from muster.core.hand_over.parts import (
+from muster.core.ledger.features import Feature
+from muster.core.ledger.hand_over.parts import (
     AWAITS_LOAD,
     AWAITS_UNLOAD,
     DELIVERS,
@@ -25,7 +26,6 @@ from muster.core.hand_over.parts import (
     UNLOADER_MEETS,
     parts_of,
 )
-from muster.core.ledger.features import Feature
 from muster.core.ledger.missions import cleared
 from muster.core.ledger.receipts import task_name
 from muster.core.ledger.state import Applied, Change, LedgerState
