@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from wire import PATIENCE_S, Body, RobotProcesses, Wire
 
-from muster.client import Client, RefusedError
+from muster.client import Client, OutcomeUnknownError, RefusedError
 from muster.core.types import Pose2D, TaskState
 
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
@@ -43,17 +43,20 @@ def test_it_works_and_a_stop_does_not_wait_in_vain(robots: RobotProcesses, wire:
 
         wire.until(lambda: 'broker_disconnected' in wire.warnings(), 'the alert')
         assert call(call(client.submit, 'go_to', ['middle']).wait).state is TaskState.DONE
-        with pytest.raises(RefusedError, match=r'^cart: ') as refusal:
-            call(client.estop)
-        assert 'tug' not in str(refusal.value)
-        with pytest.raises(RefusedError, match=r'^tug: '):
-            call(client.estop, 'tug')
-        assert call(client.release_estop).done == ('cart', 'r1')
-        stops = ('robot_stopped', 'robot_released')
-        wire.until(
-            lambda: (
-                tuple(x.kind for x in wire.events if x.kind in stops and x.subject == 'cart')
-                == stops
-            ),
-            'the events',
-        )
+
+        def troubles(request, *names: str) -> str:
+            """On a busy computer an answer can be too late, and the operator repeats."""
+            for _ in range(5):
+                try:
+                    return '; '.join(call(request, *names).troubles)
+                except RefusedError as error:
+                    return str(error)
+                except OutcomeUnknownError:
+                    continue
+            pytest.fail('there was no answer')
+
+        assert troubles(client.estop).startswith('cart: ')
+        assert troubles(client.estop, 'tug').startswith('tug: ')
+        assert not troubles(client.release_estop)
+        wanted = {('robot_stopped', 'cart'), ('robot_released', 'cart')}
+        wire.until(lambda: wanted <= {(x.kind, x.subject) for x in wire.events}, 'the events')

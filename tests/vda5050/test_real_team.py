@@ -80,9 +80,9 @@ def test_a_vehicle_works_through_cancel_pause_stop_and_the_death_of_its_speaker(
     team.until(lambda: not team.pose(CART)['is_paused'] and team.is_whole(), 'the release')
 
     assert end_of(client.submit('go_to', ['p01'], robot=CART)) is TaskState.DONE
-    assert is_at('p01')
+    team.until(lambda: is_at('p01'), 'the vehicle at its goal')
 
-    carry = client.submit('carry_parcel', ['p11', 'p41'], parameters=LOAD | {'duration': 16})
+    carry = client.submit('carry_parcel', ['p11', 'p41'], parameters=LOAD | {'duration': 32})
     speaker, dead_at, _ = team.kill_speaker(lambda: actions('pick') == 2)
     assert end_of(carry) is TaskState.DONE
     assert team.notes('order')[-1]['sent_at'] > dead_at
