@@ -39,8 +39,6 @@ class Courtesy:
         self._avoided: tuple[list[Shape], float] = ([], -math.inf)
         self._yields: tuple[RobotId, list[complex], float] | None = None
         """The robot for which it has made room, the way that it wants itself, and until when."""
-        self._in_vain: list[Shape] = []
-        """Where it has stood aside without the robot getting out. It tries another place next."""
 
     @property
     def is_yielding(self) -> bool:
@@ -60,7 +58,7 @@ class Courtesy:
         self._asks_at = now + ASKS_S
         way = [*mover.held[:-1], *geometry.prefix(mover.line(mover.route), LOOKS_M)]
         if self._yields is not None:
-            way = [*reversed(way), *self._yields[1]]
+            way = self._yields[1]
         idle = (one for one in self._controller.walkers.values() if one.can_make_room)
         shapes = (shape for one in idle for shape in _floor(mover, one))
         if len(way) > 1 and touches(way, mover.reach_m, shapes):
@@ -69,8 +67,10 @@ class Courtesy:
     def give_way(self, mover: Mover, me: Walker, is_waiting: bool, now: float) -> None:
         """Go round a robot that does not move, or make room for one that cannot get past."""
         self._stands_since = min(self._stands_since, now) if is_waiting else math.inf
-        self._end_yielding(mover, now)
         waited_s = now - self._stands_since
+        self._follow_yielding(mover, waited_s, now)
+        if self._yields is not None and not mover.route:
+            return
         blocker = self._controller.walkers.get(me.waits_for) if mover.route else None
         if blocker is not None and waited_s >= DETOUR_S and now >= self._avoided[1]:
             self._avoided = (_floor(mover, blocker), now + AVOIDS_S)
@@ -78,16 +78,19 @@ class Courtesy:
         elif waited_s >= (YIELD_S if mover.route else ASKS_S):
             self._make_room(mover, blocker if waited_s >= BACK_OFF_S else None, now)
 
-    def _end_yielding(self, mover: Mover, now: float) -> None:
+    def _follow_yielding(self, mover: Mover, waited_s: float, now: float) -> None:
+        """Go on once the robot has left the way, and back off further if it still cannot."""
         if self._yields is None:
             return
         name, way, until = self._yields
         other = self._controller.walkers.get(name)
-        if other is None or not touches(way, mover.reach_m, _floor(mover, other)):
-            self._yields, self._in_vain = None, []
-        elif now >= until:
+        if other is None or now >= until or not touches(way, mover.reach_m, _floor(mover, other)):
             self._yields = None
-            self._in_vain.append((mover.held[-1:], mover.reach_m))
+        elif len(other.request.held.line) > 1 or other.request.is_working:
+            self._stands_since = math.inf
+        elif waited_s >= DETOUR_S and not mover.route:
+            self._yields = None
+            self._step_aside(mover, other, [(way, mover.reach_m)], way, now)
 
     def _make_room(self, mover: Mover, blocker: Walker | None, now: float) -> None:
         way = geometry.prefix(mover.line(mover.route), LOOKS_M)
@@ -99,18 +102,23 @@ class Courtesy:
             if is_stuck and touches(mover.held[-1:], mover.reach_m, [(other.path, body_m)]):
                 off: list[Shape] = [(other.path, body_m)]
             elif other is blocker and not other.request.is_working:
-                off = [(way, mover.reach_m), *self._in_vain]
+                off = [(way, mover.reach_m)]
             else:
                 continue
-            had_route, self._stands_since = bool(mover.route), now
-            self._planner.drop_route(mover)
-            if not any(
-                self._planner.step_aside(mover, off, x) for x in (_floor(mover, other), ())
-            ):
-                self._in_vain = []
-            elif had_route:
-                self._yields = (other.name, way, now + YIELDS_S)
+            self._step_aside(mover, other, off, way if mover.route else [], now)
             return
+
+    def _step_aside(
+        self, mover: Mover, other: Walker, off: list[Shape], way: list[complex], now: float
+    ) -> None:
+        """With a way of its own, it waits aside until the robot has left that and its way back."""
+        self._stands_since = now
+        self._planner.drop_route(mover)
+        for bodies in (_floor(mover, other), []):
+            if self._planner.step_aside(mover, off, bodies):
+                back = mover.line(mover.route)[::-1]
+                self._yields = (other.name, back + way, now + YIELDS_S) if way else None
+                return
 
 
 def _floor(mover: Mover, walker: Walker) -> list[Shape]:
