@@ -60,6 +60,8 @@ class Yard(GivenTeamRun):
         robots: int = 3,
         setups: Mapping[str, VehicleSetup] | None = None,
         world: World = YARD,
+        team_fields: Mapping[str, Any] | None = None,
+        has_neighbours: bool = False,
     ) -> None:
         entries = [
             {'name': name, 'manufacturer': 'acme', 'serial_number': name, **fields}
@@ -74,15 +76,16 @@ class Yard(GivenTeamRun):
                 ],
                 'skills': {kind: {} for kind in ('go_to', 'inspect', 'pick', 'drop', 'charge')},
                 'vda5050': {'broker': {'host': 'localhost'}, 'vehicles': entries},
+                **(team_fields or {}),
             }
         )
         given = GivenTeam(
             {name: coordinator_config(team, world, name) for name in team.member_names},
             upper_groups(team),
-            {name: team.start_pose(name) for name in team.member_names},
+            {one.name: team.start_pose(one.name) for one in team.robots},
             world=world,
             skills=self.SKILLS,
-            has_neighbours=False,
+            has_neighbours=has_neighbours,
             vehicles=setups or {},
         )
         super().__init__(given, seed, seconds, faults)

@@ -10,6 +10,9 @@ import itertools
 import math
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
+import numpy as np
+import scipy
+
 from muster.core.floor.graph import FloorGraph
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import Lane, lane
@@ -42,16 +45,20 @@ class VehicleLanes:
         for a, b, metres in roadmap.lane_costs():
             if lane(a, b) not in barred:
                 self._arcs[a][b] = metres
-        self._nearest = (Pose2D(math.inf, 0.0), '')
+        self._nodes = [name for name in self.points if name not in bends]
+        self._node_points = np.array([self.points[name] for name in self._nodes])
+        self._numbers = {name: number for number, name in enumerate(self.points)}
+        pairs = [(self._numbers[a], self._numbers[b]) for a in self._arcs for b in self._arcs[a]]
+        ends = tuple(np.array(pairs, dtype=np.int32).reshape(-1, 2).T)
+        self._matrix = scipy.sparse.csr_array((np.ones(len(pairs)), ends), (len(self.points),) * 2)
+        _, self._circuits = scipy.sparse.csgraph.connected_components(
+            self._matrix, connection='strong'
+        )
 
     def place_at(self, pose: Pose2D) -> str:
         """The place on which a vehicle with this pose stands; empty if there is none."""
-        if pose != self._nearest[0]:
-            at = self.floor.point(pose)
-            nodes = (one for one in self.points.items() if one[0] not in self.bends)
-            metres, name = min((abs(point - at), name) for name, point in nodes)
-            self._nearest = (pose, name if metres <= AT_NODE_M else '')
-        return self._nearest[1]
+        metres = np.abs(self._node_points - self.floor.point(pose))
+        return self._nodes[metres.argmin()] if metres.min(initial=math.inf) <= AT_NODE_M else ''
 
     def is_at(self, point: complex, place: str) -> bool:
         return abs(self.points[place] - point) <= AT_NODE_M and place not in self.bends
@@ -112,5 +119,8 @@ class VehicleLanes:
 
     def connects(self, starts: Collection[str], goal: str) -> bool:
         """Whether lanes lead from one of some places to another."""
-        routes = self.spread(dict.fromkeys(starts, 0.0), lambda a, b: True)
-        return any(route[-1] == goal for route in routes)
+        search, end = scipy.sparse.csgraph.breadth_first_order, self._numbers[goal]
+        return any(
+            self._circuits[start] == self._circuits[end] or end in search(self._matrix, start)[0]
+            for start in map(self._numbers.__getitem__, starts)
+        )

@@ -37,13 +37,18 @@ class Mover:
     can_drive: bool = False
     """It follows routes. Otherwise it may be anywhere on its floor for ever."""
     is_busy: bool = False
-    """It cannot be sent out of the way."""
+    """It is at work where its base ends."""
     home: str = ''
     """Where it prefers to make room."""
     route: list[str] = field(default_factory=list)
     """The places that it has yet to be released."""
     rank: int = 0
     """Of its route. A lower one goes first."""
+
+    @property
+    def is_idle(self) -> bool:
+        """It can be sent out of the way."""
+        return self.can_drive and not (self.is_busy or self.route)
 
     @property
     def stay(self) -> list[complex]:
@@ -92,12 +97,15 @@ class RoutePlanner:
         a route aside instead.
         """
         stays = {one: one.stay for one in self.movers.values() if one is not mover}
+        starts = self._starts(mover)
         for shapes in (avoid, ()) if avoid else ((),):
-            free = self._search(mover, self._starts(mover), [*_shapes(stays), *shapes])
-            if route := next((one for one in free if one[-1] in goals), None):
+            if route := self._route(mover, starts, goals, [*_shapes(stays), *shapes]):
                 self._assign(mover, route)
                 return True
-        reachable = self._search(mover, self._starts(mover), _shapes(stays))
+        fixed = _shapes({one: line for one, line in stays.items() if not one.is_idle})
+        if not self._route(mover, starts, goals, fixed):
+            return False
+        reachable = self._search(mover, starts, _shapes(stays))
         for aside in itertools.chain([[]], itertools.islice(reachable, MOST_DETOURS)):
             if (moves := self._clearing(mover, aside, goals, dict(stays))) is None:
                 continue
@@ -122,11 +130,10 @@ class RoutePlanner:
         stays: dict[Mover, list[complex]],
     ) -> list[tuple[Mover, list[str]]] | None:
         """The routes by which idle vehicles free a vehicle's way, after it has moved aside."""
-        idle = [x for x in stays if x.can_drive and not (x.is_busy or x.route)]
+        idle = [one for one in stays if one.is_idle]
         fixed = _shapes({one: line for one, line in stays.items() if one not in idle})
         starts = {aside[-1]: 0.0} if aside else self._starts(mover)
-        route = next((x for x in self._search(mover, starts, fixed) if x[-1] in goals), None)
-        if route is None:
+        if not (route := self._route(mover, starts, goals, fixed)):
             return None
         way = mover.line(route)[bool(aside) :]
         stays[mover] = way[:1]
@@ -155,6 +162,18 @@ class RoutePlanner:
                     return route
                 found = found or route
         return found
+
+    def _route(
+        self,
+        mover: Mover,
+        starts: Mapping[str, float],
+        goals: Collection[str],
+        shapes: Sequence[Shape],
+    ) -> list[str]:
+        """The shortest route to any goal that passes no shape; empty if there is none."""
+        free = {x for x in goals if not touches([mover.lanes.points[x]], mover.reach_m, shapes)}
+        routes = self._search(mover, starts, shapes) if free else ()
+        return next((route for route in routes if route[-1] in free), [])
 
     def _starts(self, mover: Mover) -> dict[str, float]:
         return {place: abs(mover.lanes.points[place] - mover.held[-1]) for place in mover.entries}

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.ledger.features import OF_WITNESSES, common
+from muster.core.ledger.features import OF_WITNESSES, SUPPORTED, common
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId, RobotProfile
 from muster.core.vehicles.profile import described
@@ -53,10 +53,10 @@ class Roster(Mapping[RobotId, RobotProfile]):
 
     def common_features(self) -> int:
         """The ledger features that all members have, present or not. A witness that has never
-        been started does not keep the robots from reserving floor."""
-        ledger = self._ledger
+        been started does not keep the robots from reserving floor, or from heeding vehicles."""
+        ledger, of_witnesses = self._ledger, SUPPORTED if self._config.vehicles else OF_WITNESSES
         return ledger.enabled | common(
-            ledger.features.get(robot) or (OF_WITNESSES if has.is_witness else 0)
+            ledger.features.get(robot) or (of_witnesses if has.is_witness else 0)
             for robot, has in self._present().items()
         )
 
