@@ -18,12 +18,13 @@ from muster.core.ledger.commands import (
     ForgetTasks,
     NoteCargo,
     NoteStep,
+    SetEvacuation,
     SetSchedule,
     SetVehicle,
     SubmitTask,
 )
 from muster.core.ledger.features import SUPPORTED
-from muster.core.ledger.hand_over.turns import is_awaited, withheld
+from muster.core.ledger.hand_over.turns import is_awaited, loaded_with, withheld
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import Cargo, Outcome, Progress, RobotProfile, Schedule, Stop, TaskState
 from muster.core.vehicles.records import VehicleRecord
@@ -210,6 +211,17 @@ def test_another_humanoid_takes_over_while_the_vehicle_waits(
         stage.set_out(part, 'c')
         stage.reach(part, meeting)
         assert (stage.may_go(part), stage.may_go(CARRY)) == (True, False)
+
+
+def test_nobody_meets_a_vehicle_that_an_evacuation_has_sent_away() -> None:
+    stage = until('vehicle waits')
+    stage.do(SetEvacuation(request_id='out', is_evacuating=True, at=36.0))
+    stage.do(SetEvacuation(request_id='in', is_evacuating=False, at=37.0))
+    stage.reach(UNLOAD, 1)
+    assert not stage.may_go(UNLOAD)
+    stage.end(CARRY, 'v', Outcome.STOPPED, 'evacuated')
+    assert (stage[CARRY].spec.first_step, stage[CARRY].spec.robot) == (2, 'v')
+    assert loaded_with(stage.ledger, 'v') == name(CARRY)
 
 
 def test_hand_overs_that_share_a_meeting_place_take_turns() -> None:

@@ -13,7 +13,16 @@ from tests.simulation.vehicles.yard import YARD, Yard
 
 from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.task import Task
-from muster.core.types import Cancel, Interrupt, Patch, Step, TaskSpec, TaskState, separation
+from muster.core.types import (
+    Cancel,
+    Interrupt,
+    Patch,
+    SetEvacuation,
+    Step,
+    TaskSpec,
+    TaskState,
+    separation,
+)
 from muster.execution.skills import installed_skills
 from muster.runtime.files.world_file import Parcel
 from muster.simulation.faults import Crash
@@ -136,6 +145,21 @@ def test_a_vehicle_that_breaks_down_keeps_its_parcel(moment: str) -> None:
     yard.play()
     yard.assert_delivered()
     assert (yard.parts().carry.robot == first[0]) == (moment != 'fetching')
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize('moment', ['loading', 'unloading'])
+def test_a_vehicle_comes_back_to_its_meeting_after_an_evacuation(moment: str) -> None:
+    yard = HandOverYard()
+
+    def evacuate(_: Parts) -> None:
+        yard.operators.ask(SetEvacuation('out', True))
+        yard.ask(yard.agenda.now + 20.0, SetEvacuation('in', False))
+
+    yard.when(MOMENTS[moment], evacuate)
+    yard.play()
+    yard.assert_delivered()
+    assert yard.parts().carry.attempt > 1
 
 
 @pytest.mark.soak

@@ -117,7 +117,19 @@ def with_meetings(state: LedgerState, result: Applied, at: float) -> Applied:
         elif change.kind == 'parcel_left' and task.id == parts.load.id:
             order = parts.unload
             state.move(order, order.state, cargo=task.cargo, detail=order.detail)
+    if state.duty.is_evacuating:
+        changes += _break_off(state)
     return replace(result, changes=(*result.changes, *changes)) if changes else result
+
+
+def _break_off(state: LedgerState) -> Iterator[Change]:
+    """An evacuated vehicle leaves its meeting place, so it must drive there in a new attempt."""
+    for task in state.special_tasks():
+        is_carrier = bool(task.hand_over and task.id == task.hand_over.parts[1])
+        if is_carrier and task.state is TaskState.EXECUTING and not task.trouble:
+            trouble = 'the site is being evacuated'
+            state.move(task, task.state, trouble=trouble)
+            yield Change('task_troubled', task.id, task.attempt, task.robot, trouble)
 
 
 def _go_on(state: LedgerState, parts: Parts, at: float) -> Iterator[Change]:
