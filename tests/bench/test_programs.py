@@ -64,6 +64,7 @@ SHORT_RUNS = (
         ('commit_p50_vs_limit', 'failover_median_s'),
         REAL_TIME,
     ),
+    short_run('hand_over', '--quick', '', ('vehicle_waits_s', 'unloader_waits_s')),
     short_run('inference', '--quick --only neighbours switching sharing', '', ()),
     short_run(
         'learning', '--quick', '', ('duration_error', 'federated_vs_local'), (pytest.mark.physics,)
@@ -117,7 +118,6 @@ SHORT_RUNS = (
         REAL_TIME,
     ),
     short_run('startup', '--quick', '', ('ready_vs_bare_nodes', 'rejoin_s'), REAL_TIME),
-    short_run('hand_over', '--quick', '', ('vehicle_waits_s', 'unloader_waits_s')),
     short_run('talk', '', 'bench.SEEDS = 1', ('envelopes_wifi_working',)),
     short_run('traffic', '--quick', '', ('waiting_share_4', 'contacts'), (pytest.mark.physics,)),
     short_run(

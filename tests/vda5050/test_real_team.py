@@ -68,18 +68,24 @@ def test_a_vehicle_works_through_cancel_pause_stop_and_the_death_of_its_speaker(
     team.until(lambda: actions('cancelOrder', 'finished'), 'the cancellation')
     assert not actions('pick', 'finished')
 
-    def all_confirm(request) -> bool:
-        """On a busy computer an answer can be too late, and the operator is told to repeat."""
-        with suppress(RefusedError, OutcomeUnknownError):
-            return set(request().done) == {*ROBOTS, CART}
-        return False
+    def confirm(request, names, *arguments: str) -> None:
+        """On a busy computer an answer can be too late, and the operator repeats."""
 
-    team.until(lambda: all_confirm(client.estop), 'a stop')
+        def is_confirmed() -> bool:
+            with suppress(RefusedError, OutcomeUnknownError):
+                return set(request(*arguments).done) == set(names)
+            return False
+
+        team.until(is_confirmed, f'the answers of {names}')
+
+    confirm(client.estop, [*ROBOTS, CART])
     team.until(lambda: team.pose(CART)['is_paused'], 'the stop')
-    team.until(lambda: all_confirm(client.release_estop), 'a signed release')
-    team.until(lambda: not team.pose(CART)['is_paused'] and team.is_whole(), 'the release')
-
-    assert end_of(client.submit('go_to', ['p01'], robot=CART)) is TaskState.DONE
+    confirm(client.release_estop, ROBOTS, *ROBOTS)
+    drive = client.submit('go_to', ['p01'], robot=CART)
+    assert end_of(client.submit('go_to', ['p30'], robot='g1_3')) is TaskState.DONE
+    assert is_at('p10')
+    confirm(client.release_estop, [CART], CART)
+    assert end_of(drive) is TaskState.DONE
     team.until(lambda: is_at('p01'), 'the vehicle at its goal')
 
     carry = client.submit('carry_parcel', ['p11', 'p41'], parameters=LOAD | {'duration': 32})

@@ -11,6 +11,7 @@ no longer leads. After `BRAKING_S`, any member answers with a failure, so nobody
 
 from __future__ import annotations
 
+import math
 import secrets
 from collections.abc import Callable, Collection, Mapping
 
@@ -19,6 +20,7 @@ from rclpy.node import Node
 from rclpy.serialization import deserialize_message
 
 from muster.core.coordinator.base.events import Event, VehicleStopAsked
+from muster.core.coordinator.vehicles.link import REPORT_S
 from muster.core.types import RequestId, RobotId
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import VehicleState
@@ -28,6 +30,9 @@ from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 from muster.runtime.access.signers import UNSIGNED, Verifier
 
+SETTLE_S = 2 * REPORT_S
+"""[s] after a stop in which no signed release begins. It reaches only one member, and the others
+repeat the stop until they have seen it in the ledger."""
 WATCHED = 'another system commands this vehicle: use that system, or its own emergency stop'
 UNCONFIRMED = (
     'it has not reported that it stands, and may still move: use its own emergency stop. It is '
@@ -66,8 +71,8 @@ class VehicleEstop:
         self._is_leader, self._is_recorded = is_leader, is_recorded
         self._verifier, self._record = verifier, record
         self._challenges = {name: secrets.token_hex(16) for name in vehicles}
-        self._stopped: set[RobotId] = set()
-        """Those whose last request here was a stop."""
+        self._stopped: dict[RobotId, float] = {}
+        """Those whose last request here was a stop, with its steady time."""
         self._heard_at: dict[_Key, float] = {}
         self._done: set[_Key] = set()
         self._responses = node.create_publisher(
@@ -127,7 +132,9 @@ class VehicleEstop:
         if key not in self._done:
             challenge = self._challenges[name]
             if self._verifier is not None and request.challenge != challenge:
-                return UNSIGNED if self._is_leader() and not request.signature else None
+                is_settled = steady_now() - self._stopped.get(name, -math.inf) > SETTLE_S
+                is_first = is_settled and self._is_leader() and not request.signature
+                return UNSIGNED if is_first else None
             if refusal := release_refusal(self._verifier, name, challenge, request):
                 return refusal
             self._pass_on(*key)
@@ -138,7 +145,9 @@ class VehicleEstop:
 
     def _pass_on(self, name: RobotId, request_id: RequestId, is_release: bool) -> None:
         self._done.add((name, request_id, is_release))
-        self._stopped = self._stopped - {name} if is_release else self._stopped | {name}
+        self._stopped[name] = steady_now()
+        if is_release:
+            del self._stopped[name]
         self._challenges[name] = secrets.token_hex(16)
         self._step(VehicleStopAsked(name, not is_release))
         is_verified = is_release and self._verifier is not None
