@@ -212,5 +212,5 @@ def _end_all(state: LedgerState, parts: Parts, cause: Task) -> Iterator[Change]:
         where = f'{parcel} {"may be" if is_reached_over else "is"} on {vehicle}'
         state.move(order, order.state, detail=f'{where}; {order.detail}')
         state.change_duty(paused=tuple(sorted({*state.duty.paused, vehicle})))
-        detail = f'{where}: take it off, and run `muster resume {vehicle}`'
+        detail = f'{where}: take it off, and run `muster resume --robot {vehicle}`'
         yield Change('robot_paused', order.id, robot=vehicle, detail=detail)
