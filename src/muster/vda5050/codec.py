@@ -33,7 +33,6 @@ from muster.vda5050.writing import instant_fields, order_fields
 
 MOST_BYTES = 512 * 1024
 """Of a message that is read."""
-DROPPED = 'vehicle_message_dropped'
 REPEAT_S, QUIET_S = 10.0, 60.0
 """[s] between alerts about dropped messages, and after the last one until the alert ends."""
 _OF_ALL: dict[str, type[Message]] = {
@@ -130,7 +129,9 @@ class Codec:
         if not self._dropped or now - self._dropped_at < QUIET_S:
             return None
         self._dropped = 0
-        return Warn(DROPPED, False, f'no message has been dropped for {QUIET_S:g} s')
+        return Warn(
+            'vehicle_message_dropped', False, f'no message has been dropped for {QUIET_S:g} s'
+        )
 
     def _read(
         self, tracker: Tracker, kind: type[Message], given: Publication, now: float
@@ -166,4 +167,4 @@ class Codec:
         self._warned_at = now
         printable = ''.join(one if one.isprintable() else ' ' for one in reason[:MOST_CHARACTERS])
         text = f'{vehicle}: a message on {topic} was dropped ({self._dropped} so far): {printable}'
-        return Warn(DROPPED, True, text)
+        return Warn('vehicle_message_dropped', True, text)

@@ -72,9 +72,10 @@ class BrokerLink:
         require_paho()
         self.trouble = ''
         """Why the last attempt or connection has ended; empty while there is a connection."""
-        self.address = ':'.join(map(str, broker.address))
         self._broker, self._folder = broker, folder
-        self._simulated_port = simulated_port()
+        self._simulated_port = port = simulated_port()
+        self._address = (LOOPBACK, port) if port else broker.address
+        self.address = ':'.join(map(str, self._address))
         self._id = f'muster-{name}-{secrets.token_hex(4)}'
         self._inbox: dict[str, deque[tuple[int, Publication]]] = {
             topic: deque(maxlen=DEPTH) for topic in topics
@@ -150,8 +151,7 @@ class BrokerLink:
         with self._lock:
             for queue in self._inbox.values():
                 queue.clear()
-        address = (LOOPBACK, port) if port else self._broker.address
-        client.connect(*address, keepalive=PATIENCE_S)
+        client.connect(*self._address, keepalive=PATIENCE_S)
         client.loop_start()
         reader = client._thread  # It dies without a callback if a packet is malformed.
         while not (self._ended.wait(RETRY_S) or self._closed.is_set()):

@@ -16,11 +16,10 @@ from muster.core.types import RobotId
 from muster.core.vehicles.messages import Connection, VehicleState
 from muster.runtime.files.vehicles.section import Vda5050Entry
 from muster.runtime.files.world_file import World
-from muster.vda5050.codec import DROPPED, Codec
+from muster.vda5050.codec import Codec
 from muster.vda5050.link import BrokerLink, require_paho
 
-DISCONNECTED = 'broker_disconnected'
-ALERTS = frozenset({DISCONNECTED, DROPPED})
+ALERTS = frozenset({'broker_disconnected', 'vehicle_message_dropped'})
 ALERT_AFTER_S = 3.0
 """[s] without the broker before an alert is raised."""
 
@@ -105,4 +104,4 @@ class VehicleLink:
             self._is_alerted = is_due
             trouble = f'cannot be used: {self._link.trouble or "it does not answer"}'
             text = f'the broker {self._link.address} {trouble if is_due else "is connected"}'
-            self._warn(Warn(DISCONNECTED, is_due, text))
+            self._warn(Warn('broker_disconnected', is_due, text))
