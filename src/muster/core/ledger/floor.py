@@ -41,8 +41,8 @@ def set_vehicle(state: LedgerState, command: SetVehicle) -> Applied:
     state.vehicles[name] = record
     if known is None or known.is_stopped == record.is_stopped:
         return Applied()
-    kind = 'vehicle_stopped' if record.is_stopped else 'vehicle_released'
-    return Applied((Change(kind, robot=name),))
+    change = Change('vehicle_stopped' if record.is_stopped else 'vehicle_released', robot=name)
+    return Applied((change,))
 
 
 def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
