@@ -155,8 +155,8 @@ def domain_id():
     """
     from muster.client.ros.live_runs import domains_in_use
 
-    # The DDS participants of earlier tests live until they are collected. Until then they receive
-    # messages for executors that are gone, and they would be destroyed in the middle of this test.
+    # The DDS participants of earlier tests live until they are collected. Any thread could
+    # otherwise destroy them in the middle of this test.
     gc.collect()
     in_use = domains_in_use()
     for candidate in (one for one in TEST_DOMAINS if one not in in_use):
