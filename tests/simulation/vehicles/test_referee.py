@@ -98,7 +98,9 @@ def test_a_task_that_is_taken_from_a_silent_vehicle() -> None:
 @pytest.mark.parametrize(('radius_m', 'invariant'), [(0.35, ''), (0.8, 'I9')])
 def test_a_contact_depends_on_the_radius_of_the_vehicle(radius_m: float, invariant: str) -> None:
     setup = VehicleSetup(traits=VehicleTraits(radius_m=radius_m))
-    yard = Yard(faults=[BrokerCut(1.0, 9.0, ('cart',))], robots=1, seconds=3.0, setups={'cart': setup})
+    yard = Yard(
+        faults=[BrokerCut(1.0, 9.0, ('cart',))], robots=1, seconds=3.0, setups={'cart': setup}
+    )
     yard.agenda.at(2.0, lambda: setattr(yard.vehicles['cart'], 'pose', Pose2D(2.0, -2.0)))
     assert yard.run().violation[:2] == invariant
 
