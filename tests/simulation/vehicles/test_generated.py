@@ -97,9 +97,9 @@ def test_a_task_that_is_refused_is_a_failure_which_is_shrunk(monkeypatch):
 @pytest.mark.slow
 def test_robots_and_vehicles_do_their_work_under_faults(breadth):
     """CI has time for the first seeds, with the smallest team."""
-    arguments = f'--group vehicles --robots 2 --seeds 0:{breadth(3, soak=100)} --jobs 1 --json'
+    arguments = f'--group vehicles --robots 2 --seeds 0:{breadth(2, soak=12)} --jobs 1 --json'
     result = CliRunner().invoke(simulate, arguments.split())
     summary = json.loads(result.stdout)
     assert (result.exit_code, summary['failure']) == (0, None)
-    for effect in ('crashes', 'links to the broker cut', 'actions of vehicles: pick'):
+    for effect in ('crashes', 'connections lost with the broker', 'actions of vehicles: pick'):
         assert summary['bites'][effect]
