@@ -4,6 +4,7 @@
 """Vehicles and the site: its rules and curves, watched vehicles, and vehicles that say no."""
 
 import pytest
+from msgspec.structs import replace
 
 from muster.core.types import Pose2D, TaskState, separation
 from muster.core.vehicles.messages import OrderNode, VehicleOrder
@@ -159,3 +160,13 @@ def test_robots_keep_off_the_base_of_a_watched_vehicle_even_when_it_is_silent(sq
     assert is_at(play(yard), 'ne')
     assert min(seen)[0] > 0.9
     assert yard.task('onto it').state is TaskState.DONE
+
+
+def test_a_watched_base_that_goes_on_to_another_level_blocks_no_other_floor():
+    yard = Yard({'cart': {'home': 'nw', 'control': 'watch'}}, seconds=28)
+    yard.fleet._controls.clear()
+    riding = replace(yard.vehicles['cart'].state, base=(Pose2D(0, 6, 0, 'cellar'),), nodes_left=1)
+    yard.agenda.at(4, lambda: yard.broker.report('cart', riding))
+    yard.submit(5, 'walk', 'go_to', 'sw', robot='robot_1')
+    play(yard)
+    assert yard.task('walk').state is TaskState.DONE

@@ -10,6 +10,7 @@ recorded the grant of its edge. Floor is given back only when the vehicle has re
 from __future__ import annotations
 
 import math
+from itertools import takewhile
 from typing import NamedTuple
 
 from muster.core.coordinator.vehicles.courtesy import Courtesy
@@ -87,7 +88,9 @@ class Driver:
         else:
             is_still = mover is not None and abs(at - mover.held[0]) <= STILL_M
             held = [mover.held[0] if mover is not None and is_still else at]
-            held, end = held + [graph.point(one) for one in state.base], pose
+            on_level, end = lanes.roadmap.on_level, pose
+            ahead = takewhile(lambda x: on_level(x).level == on_level(pose).level, state.base)
+            held += map(graph.point, ahead)
         if mover is None:
             mover = self._mover = self._planner.movers[self._name] = Mover(lanes, 0.0, held)
         if abs(held[-1] - mover.held[-1]) > 2 * TRACK_M or not lanes.allows(mover.route):
