@@ -103,3 +103,8 @@ def test_robots_and_vehicles_do_their_work_under_faults(breadth):
     assert (result.exit_code, summary['failure']) == (0, None)
     for effect in ('crashes', 'connections lost with the broker', 'actions of vehicles: pick'):
         assert summary['bites'][effect]
+
+
+@pytest.mark.slow
+def test_a_vehicle_does_not_make_room_for_one_robot_where_another_stands():
+    assert run_case(draw_case(48, None, 120.0)).violation == ''

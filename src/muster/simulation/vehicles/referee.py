@@ -5,7 +5,7 @@
 
 - Every order that is published has been committed, and a watched vehicle is sent nothing.
 - No action of a task's step is done twice, and a task that is done has had all its actions.
-- A vehicle refuses no order, unless it has lost its own or the order was overtaken on its way.
+- A vehicle refuses no order, unless it has lost its own or is in manual mode.
 - Nobody is granted floor that a vehicle is on or has been released.
 - An exclusive task leaves a vehicle only after the vehicle has reported the end of its order.
 
@@ -61,10 +61,6 @@ class _Seen:
 
     committed: set[VehicleOrder] = field(default_factory=set)
     published: set[VehicleOrder] = field(default_factory=set)
-    sent: list[VehicleOrder] = field(default_factory=list)
-    """One object for each publication, in their order."""
-    newest_taken: int = -1
-    """Index into `sent`."""
     attempt: _Attempt | None = None
 
 
@@ -110,7 +106,6 @@ class VehicleReferee:
         if name not in self._seen:
             self._fail(f'{sender} sends a command to {name}, which the team only watches')
         if isinstance(command, VehicleOrder):
-            self._seen[name].sent.append(command)
             # The commit that allows it is seen only after the sender's effects.
             self._agenda.after(0.0, partial(self._check_committed, sender, name, command))
 
@@ -123,15 +118,11 @@ class VehicleReferee:
         seen.published.add(order)
 
     def _ordered(self, name: RobotId, order: VehicleOrder, refusal: str) -> None:
-        seen, vehicle = self._seen[name], self._fleet.vehicles[name]
-        rank = next(n for n in reversed(range(len(seen.sent))) if seen.sent[n] is order)
-        is_overtaken, seen.newest_taken = rank < seen.newest_taken, max(seen.newest_taken, rank)
+        vehicle = self._fleet.vehicles[name]
         if not refusal:
             return
         if order.id in vehicle.lost_orders or not vehicle.is_automatic:
             self._bites['orders refused after a restart or in manual mode'] += 1
-        elif is_overtaken:
-            self._bites['orders refused because another had overtaken them'] += 1
         else:
             self._fail(f'{name} refuses {_named(order)}: {refusal}')
 

@@ -114,7 +114,10 @@ class Courtesy:
         """With a way of its own, it waits aside until the robot has left that and its way back."""
         self._stands_since = now
         self._planner.drop_route(mover)
-        for bodies in (_floor(mover, other), []):
+        walkers = self._controller.walkers
+        blocker = walkers.get(walkers[self._name].waits_for, other)
+        blocked = _floor(mover, blocker) if blocker is not other else []
+        for bodies in (blocked + _floor(mover, other), blocked):
             if self._planner.step_aside(mover, off, bodies):
                 back = mover.line(mover.route)[::-1]
                 self._yields = (other.name, back + way, now + YIELDS_S) if way else None
