@@ -41,6 +41,7 @@ from muster.simulation.network import Network
 from muster.simulation.referees.energy import EnergyReferee
 from muster.simulation.referees.referee import InvariantViolationError, Referee
 from muster.simulation.shrink import shrink_schedule
+from muster.simulation.vehicles.faults import VehicleFault
 
 # Time
 
@@ -372,7 +373,8 @@ def test_every_kind_of_fault_is_drawn_and_all_but_one_robots_are_over_in_time() 
         absences[type(last)] += last.at + last.lasts_s > 36.0
         of_squads = draw_schedule(random.Random(seed), NAMES, 36.0, 60.0, squads=3)
         kinds.update(type(fault) for fault in of_squads if isinstance(fault, Pinning))
-    assert set(kinds) == set(Fault.__args__)  # type: ignore[attr-defined]
+    # The faults of vehicles have their own generator, and their own test of this.
+    assert set(kinds) == set(Fault.__args__) - set(VehicleFault.__args__)
     assert set(+absences) == {Crash, DiskFailure, Stall, BodyFault, Partition}
 
 

@@ -57,6 +57,7 @@ def test_all_that_a_team_at_work_says_survives_the_way() -> None:
     rare |= {'swim.ask', 'swim.nack'}  # about robots that do not answer
     rare |= {kind for kind in KINDS if kind.startswith('unit.')}  # of teams of several squads
     rare |= {'floor.report', 'floor.grant', 'floor.redirect'}  # of robots with bodies
+    rare |= {'floor.vehicle_link', 'floor.vehicle_speak'}  # of teams with vehicles
     rare |= {'time.report', 'time.told'}  # of teams whose clocks show real dates
     assert seen >= set(KINDS) - rare
 

@@ -71,7 +71,8 @@ def all_fields(value: Any) -> Any:
     """As JSON has it, with all fields: programs need not know the defaults that are not sent."""
     match value:
         case msgspec.Struct():
-            return {name: all_fields(getattr(value, name)) for name in value.__struct_fields__}
+            fields = msgspec.structs.asdict(value).items()
+            return {name: all_fields(one) for name, one in fields if one is not msgspec.UNSET}
         case tuple() | list():
             return [all_fields(one) for one in value]
         case _:

@@ -133,7 +133,8 @@ class Ledger(LedgerState):
         result = _EFFECTS[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
             self.work_digests[result.response.request_id] = work_digest(command)
-        result = with_meetings(self, result, getattr(command, 'at', 0.0))
+        if self.vehicles:
+            result = with_meetings(self, result, getattr(command, 'at', 0.0))
         return missions.with_cleanups(self, result)
 
     def encode(self) -> bytes:

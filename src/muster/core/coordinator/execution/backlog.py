@@ -74,7 +74,9 @@ class Backlog:
         it there may be those whom it would wait for here.
         """
         set_out = [task for task in able if task.has_set_out]
-        set_out += (task for task in able if is_awaited(self._replica.ledger, task))
+        set_out += (
+            task for task in able if task.hand_over and is_awaited(self._replica.ledger, task)
+        )
         first = next(iter(set_out or able), None)
         if first is None or set_out:
             return first

@@ -67,8 +67,9 @@ class Lots:
                 )
             ):
                 ready[task.id] = task
-        for task_id in withheld(self._ledger, ready.values(), self._declined):
-            del ready[task_id]
+        if self._ledger.vehicles:
+            for task_id in withheld(self._ledger, ready.values(), self._declined):
+                del ready[task_id]
         whole = [
             task
             for task in ready.values()
