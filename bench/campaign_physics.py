@@ -109,7 +109,7 @@ class PhysicalParcels(Parcels):
             if name := hands.take(self._numbers[robot]):
                 self._carried[robot] = name
 
-    def release(self, robot: RobotId) -> None:
+    def release(self, robot: RobotId, is_told: bool = False) -> None:
         self._physics.hands.set_down(self._numbers[robot])
 
     def follow(self, robot: RobotId, here: Pose2D) -> None:
