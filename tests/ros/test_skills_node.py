@@ -60,6 +60,8 @@ class Walk:
 
     arrived = False
     seen: BodyView | None = None
+    stall: Callable[[], object] | None = None
+    """If set, the next step calls it, and then asks for a speed of its own."""
 
     def __init__(self, spec: TaskSpec, world: World) -> None:
         if spec.parameters == 'impossible':
@@ -70,6 +72,10 @@ class Walk:
 
     def step(self, body: BodyView) -> SkillStep:
         Walk.seen = body
+        if (stall := Walk.stall) is not None:
+            Walk.stall = None
+            stall()
+            return SkillStep(Twist2D(0.4))
         if Walk.arrived:
             return SkillStep(Twist2D(9.0), outcome=Outcome.SUCCEEDED, detail='there', progress=1.0)
         return SkillStep(Twist2D(0.5), activity='walking', progress=0.5, looks=self._looks)
@@ -293,6 +299,18 @@ def test_the_body_is_held_when_the_coordinator_goes_silent(stage: Stage) -> None
     stage.until(lambda: stage.commands[-1] == Twist())
     stage.until(lambda: stage.ends)
     assert stage.ends[0].outcome is Outcome.STOPPED
+
+
+@pytest.mark.parametrize('lease_left_s', [0.0, 60.0])
+def test_a_command_is_sent_only_if_the_lease_outlasts_its_step(
+    stage: Stage, lease_left_s: float
+) -> None:
+    stage.walk()
+    Walk.stall = lambda: stage.authority.renew(steady_now(), lease_left_s)
+    stage.until(lambda: Walk.stall is None)
+    sent = len(stage.commands)
+    stage.until(lambda: len(stage.commands) > sent + 5)
+    assert any(one.linear.x == 0.4 for one in stage.commands) == bool(lease_left_s)
 
 
 def test_an_operator_stops_the_body_until_he_lets_it_go_on(stage: Stage) -> None:

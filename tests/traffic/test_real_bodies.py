@@ -11,7 +11,7 @@ import random
 import pytest
 from msgspec.structs import replace
 
-from muster.core.types import TaskState, separation
+from muster.core.types import Cancel, TaskState, separation
 from muster.execution.skills import Twist2D
 from muster.simulation.bodies.legs import KinematicLegs
 
@@ -63,6 +63,24 @@ def test_a_robot_keeps_its_place_without_a_leader_but_not_without_its_process(tm
     assert max(watch(site, 25, lambda: separation(site.pose('r0'), starts['r0']))) < 0.2
     assert not site.run.leader
     assert separation(site.pose('r1'), starts['r1']) > 0.5
+
+
+@pytest.mark.parametrize('speed', [0.2, 0.3, 0.4, 0.6])
+def test_a_process_that_wakes_does_not_walk_back_to_where_it_froze(tmp_path, speed):
+    site = site_of(tmp_path, hall(4, 3), [(0, 0), (0, 4), (6, 4)])
+    robot, body = site.run.robots['r0'], body_of(site)
+    site.submit('p3_0', robot='r0')
+    site.until(lambda: body.pose.x > 1, 20)
+    body.top_speed = speed
+    site.until(lambda: body.pose.x > 2, 20)
+    robot.stall()
+    froze_at = body.pose
+    site.run.operators.ask(Cancel('cancel', 'task_0001'))
+    site.until(lambda: site.ended(TaskState.CANCELLED), 30)
+    rests_at = watch(site, 2, lambda: body.pose)[-1]
+    assert separation(froze_at, rests_at) > 0.1
+    robot.resume()
+    assert max(watch(site, 5, lambda: separation(body.pose, rests_at))) < 0.01
 
 
 @pytest.mark.parametrize('seed', range(3))

@@ -86,6 +86,11 @@ class Execution:
         self.last = step
         return step
 
+    @property
+    def deadline(self) -> float:
+        """[s] steady time from which no command of this attempt may be sent."""
+        return self._authority.deadline(self.spec.exclusive, self._limits.coordinator_timeout_s)
+
     def rename_places(self, names: Mapping[str, str]) -> None:
         """Report the task and its parcel by the new names of places. The skill keeps the old."""
         self.spec = renamed_spec(self.spec, names)

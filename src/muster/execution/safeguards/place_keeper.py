@@ -20,6 +20,8 @@ from muster.execution.values import Twist2D
 
 SETTLE_S = 1.5
 """[s] after its last command at which a body has come to rest."""
+FROZEN_S = 1.2
+"""[s] between two steps from which the process was frozen. The body has then gone on unseen."""
 DRIFT_M, BACK_M = 0.08, 0.03
 """[m] from its place at which a correction begins, and at which it ends."""
 DRIFT_RAD, BACK_RAD = 0.2, 0.05
@@ -38,6 +40,7 @@ class PlaceKeeper:
 
     def __init__(self) -> None:
         self._rest = Pose2D(0.0, 0.0)
+        self._stepped_at = -math.inf
         self._walked_at = self._turned_at = math.inf
         self._walks_since = self._turns_since = math.inf
 
@@ -57,7 +60,8 @@ class PlaceKeeper:
         at, rest = complex(here.x, here.y), complex(self._rest.x, self._rest.y)
         is_stuck = now - min(self._walks_since, self._turns_since) > GIVES_UP_S
         is_displaced = here.level != self._rest.level or abs(at - rest) > DISPLACED_M
-        if command.vx or command.vy or is_stuck or is_displaced:
+        was_frozen, self._stepped_at = now - self._stepped_at > FROZEN_S, now
+        if command.vx or command.vy or is_stuck or is_displaced or was_frozen:
             self.release()
         self._walked_at = min(self._walked_at, now)
         self._turned_at = now if command.wz else min(self._turned_at, now)

@@ -10,6 +10,7 @@ them.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Protocol
@@ -185,7 +186,9 @@ class SkillHost:
             self._level_change.world = self.executor.world
             body.levels = tuple(self.executor.world.levels)
             self._link_building()
-        if self._policies is not None and step.joints is not None:
+        # The process may have been frozen, or the skill may have blocked, since the step began.
+        deadline = math.inf if execution is None else execution.deadline
+        if self._policies is not None and step.joints is not None and steady_now() < deadline:
             self._policies.send(step.joints)
         if self._policies is not None and step.outcome is not None:
             self._policies.release()
@@ -197,7 +200,7 @@ class SkillHost:
         body.obstacles = self.executor.obstacles
         if self._building is not None:
             self._building.ask(output.needs, body.time())
-        self.drive.move(step.command)
+        self.drive.move(step.command, deadline)
         if execution is None:
             body.look(False)
             if not self._is_frozen:

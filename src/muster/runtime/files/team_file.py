@@ -82,8 +82,8 @@ class BodyBounds(Strict):
     pose_error_m: float = Field(default=0.05, ge=0, le=2)
     """[m] by which a robot's reported position may be wrong."""
     reaction_s: float = Field(default=0.6, ge=0, le=5)
-    """[s] from the last velocity command until the body brakes: its command timeout, and the lag
-    of its odometry."""
+    """[s] from the last velocity command until the body brakes: its command timeout, the lag of
+    its odometry, and the longest step of a skill."""
     deceleration: float = Field(default=0.8, ge=0.05)
     """[m/s^2] with which the body can always brake."""
 
