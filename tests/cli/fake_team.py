@@ -131,6 +131,18 @@ class FakeTeam:
                 ExplainTask, f'/{robot}/{names.EXPLAIN_TASK}', partial(self._explain, robot)
             )
 
+    def delay_status(self, robot: str, seconds: float) -> None:
+        """Publish a robot's status only some time after it gets a subscriber."""
+        publisher, due = self._robots.pop(robot), []
+
+        def look() -> None:
+            if publisher.get_subscription_count():
+                due.append(time.monotonic() + seconds)
+            if due and time.monotonic() > due[0]:
+                self._robots[robot] = publisher
+
+        self._node.create_timer(0.1, look)
+
     def _stop(self, request: SetBool.Request, response: SetBool.Response) -> SetBool.Response:
         response.success = True
         return response
@@ -356,12 +368,15 @@ def main() -> None:
     parser.add_argument('--explains', default=' '.join(ROBOTS), help='robots that do')
     parser.add_argument('--now', type=float, default=0.0, help="[s] the team's time, if its own")
     parser.add_argument('--second-team', action='store_true')
+    parser.add_argument('--late', help='a robot that seems to be discovered 2.5 s after the rest')
     arguments = parser.parse_args()
     with RosSession('fake_team', {}) as session:
         ends_as = TaskState[arguments.ends_as]
         team = FakeTeam(session.node, arguments.deaf, ends_as, arguments.explains, arguments.now)
         if arguments.second_team:
             SecondTeam(session.node, team)
+        if arguments.late:
+            team.delay_status(arguments.late, 2.5)
         session.spin(120.0)
 
 

@@ -337,6 +337,11 @@ def test_status_has_the_alerts_that_have_not_ended(start):
     ]
 
 
+def test_status_waits_for_a_robot_that_is_discovered_late(start):
+    team = json.loads(start('--late', 'g1_2')('status', '--json').stdout)
+    assert [robot['own']['raft_role'] for robot in team['robots']] == ['LEADER', 'FOLLOWER']
+
+
 def test_status_shows_two_teams(start):
     muster = start('--second-team')
     deadline = time.monotonic() + 60.0  # on a busy machine the others may be found late

@@ -63,7 +63,7 @@ def explain(words: tuple[str, ...], timeout: float, as_json: bool) -> None:
         elif 'task' in kinds and answer is not None and answer.found:
             _show_task(answer, as_json)
         elif 'squad' in kinds and link.session.spin_until(lambda: census.has(subject), LISTEN_S):
-            link.session.spin_until(lambda: link.has_heard_all, LISTEN_S)
+            link.session.spin_until(lambda: link.has_heard_all, link.statuses_due_s)
             _show_squad(subject, link, census, as_json)
         elif answer is None:
             found = ', '.join(inquiry.robots) or 'none was found'

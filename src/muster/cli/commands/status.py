@@ -60,7 +60,7 @@ def status(is_about_talk: bool, as_json: bool) -> None:
                 print_rich(*alert_lines(observer.alerts.values()))
             raise
         # Their own words come at 2 Hz; those of a robot that is gone never come.
-        link.session.spin_until(lambda: link.has_heard_all, 1.5)
+        link.session.spin_until(lambda: link.has_heard_all, link.statuses_due_s)
         link.session.spin(LATCHED_S)
         observer.check_alerts()
         link.session.spin_until(lambda: not observer.two_teams.is_undecided, TWO_LEADERS_S)

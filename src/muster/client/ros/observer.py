@@ -88,6 +88,8 @@ class TeamObserver:
         """[s] own steady clock of each robot's newest status."""
         self.team_heard_at = 0.0
         """[s] own steady clock of the newest team status."""
+        self.subscribed_at = 0.0
+        """[s] own steady clock at which it last began to listen to another robot."""
         self._alerts = ActiveAlerts(self._tell, self._is_running)
         self.alerts = self._alerts.active
         """That have not ended, by robot and code."""
@@ -213,6 +215,7 @@ class TeamObserver:
         if robot in self._listening:
             return
         self._listening.add(robot)
+        self.subscribed_at = time.monotonic()
         self._node.create_subscription(
             ros.RobotStatus,
             names.of_team(self._node, f'/{robot}/{names.STATUS}'),

@@ -22,7 +22,7 @@ from muster.client.ros.archive_reader import has_left_ledger, read_actions, read
 from muster.client.ros.brakes import Pull
 from muster.client.ros.files import file_client
 from muster.client.ros.inquiry import Inquiry
-from muster.client.ros.team_link import FIND_S, Job, TeamLink, until
+from muster.client.ros.team_link import FIND_S, LATCHED_S, Job, TeamLink, until
 from muster.client.transport import ANSWER_S, Alert, Closure, EventPage, Status, StopReport
 from muster.core.coordinator.base.views import Controls
 from muster.core.coordinator.status.explanation import Explanation
@@ -39,8 +39,6 @@ from muster.runtime.storage.archive import TaskFilter
 
 BRAKE_S = 2.0
 """[s] after which a robot that has not answered a stop is reported as silent."""
-LATCHED_S = 1.5
-"""[s] within which a latched message arrives from a robot that has been discovered."""
 POLL_S = 1.0
 """[s] between two reads of the archives while the leader reports nothing new."""
 
@@ -54,7 +52,7 @@ def now(link: TeamLink) -> Job[float]:
 def status(link: TeamLink) -> Job[Status]:
     """The team, with the report of every robot that is alive."""
     yield from controls(link)
-    yield from until(lambda: link.has_heard_all, LATCHED_S)
+    yield from until(lambda: link.has_heard_all, link.statuses_due_s)
     observer, told = link.observer, link.observer.controls
     assert observer.team is not None
     return Status(
@@ -143,7 +141,7 @@ def models(link: TeamLink) -> Job[Models]:
     """Empty for a team without ladders."""
     observer = link.observer.models
     yield from link.found()
-    yield from until(lambda: link.has_heard_all, LATCHED_S)
+    yield from until(lambda: link.has_heard_all, link.statuses_due_s)
     team = link.observer.team
     alive = [one.robot for one in team.robots if one.is_alive] if team is not None else []
     # A robot's publisher of models may be discovered after its others. All have one if they learn.

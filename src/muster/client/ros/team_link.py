@@ -39,6 +39,8 @@ from muster.ros.base.names import OPERATE_BODY, READ_ARCHIVE, TEAM_STATUS, of_te
 
 FIND_S = 6.0
 """[s] in which a team that is there is heard: DDS discovery, one election, one status."""
+LATCHED_S = 1.5
+"""[s] within which a latched message arrives from a robot that has been discovered."""
 LONG_LIST = 500
 """With more open tasks than this, a lean link follows the task list only while it is read."""
 UNREAD_S = 10.0
@@ -122,6 +124,11 @@ class TeamLink:
         return team is not None and all(
             one.robot in self.observer.robots for one in team.robots if one.is_alive
         )
+
+    @property
+    def statuses_due_s(self) -> float:
+        """[s] to wait for `has_heard_all`. DDS may discover a robot seconds after its leader."""
+        return max(LATCHED_S, self.observer.subscribed_at + FIND_S - time.monotonic())
 
     @property
     def now(self) -> float:
