@@ -27,7 +27,7 @@ from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.config import LAPSE_S
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport, FloorRequest
+from muster.core.floor.messages import FloorGrant, FloorRedirect, FloorReport, FloorRequest, Intent
 from muster.core.ledger.commands import SetFloor
 from muster.core.ledger.features import Feature
 from muster.core.site.rules import RouteConditions
@@ -99,6 +99,8 @@ class FloorService:
         self._vehicle_names = self.vehicles.names if self.vehicles is not None else frozenset()
         self.due = math.inf
         """Steady time at which `tick` is next needed."""
+        self.intent: Intent | None = None
+        """The coordinator's at the last tick. Another one makes a tick due."""
         self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
         self._starts, self._current = starts, current or (lambda: graph)
         self._life = rng.getrandbits(31)
@@ -145,7 +147,7 @@ class FloorService:
         ----------
         config : of the machine that keeps the team's ledger, if that is not the coordinator.
         """
-        self.due = now + STANDING_S
+        self.due, self.intent = now + STANDING_S, coordinator.departure.intent
         self._report(coordinator, now)
         for _ in range(2):  # the leader's own report and its answer
             for message in self.outbox.take_own():
@@ -213,7 +215,9 @@ class FloorService:
         if coordinator.is_making_room:
             walks = request.goals is not None
             request = replace(request, goals=None, path=None, needs_floor=walks, is_working=False)
-        report = FloorReport(self._life, now, request, coordinator.can_make_room)
+        is_answered = self._grant is not None and now < self._grant.heard_at + LAPSE_S
+        coordinator.departure.is_controlled = is_answered or not request.senses_others
+        report = FloorReport(self._life, now, request, coordinator.can_make_room, self.intent)
         contact = self._find_controller(now)
         is_busy = request.goals or request.needs_floor or len(request.held.centimetres) > 2
         period_s = MOVING_S if is_busy else STANDING_S
@@ -384,7 +388,7 @@ class FloorService:
 def _is_news(report: FloorReport, sent: FloorReport) -> bool:
     new, old = report.request, sent.request
     return (
-        report.can_make_room != sent.can_make_room
+        (report.can_make_room, report.intent) != (sent.can_make_room, sent.intent)
         or (new.number, new.goals, new.zone, new.waits, new.rules)
         != (old.number, old.goals, old.zone, old.waits, old.rules)
         or new.needs_floor > old.needs_floor
@@ -401,6 +405,7 @@ def _gist(grant: FloorGrant) -> tuple[object, ...]:
         grant.onward_deg,
         grant.is_barred,
         grant.lifts_in_use,
+        grant.turn and (grant.turn.task, grant.turn.in_s > 0),
     )
 
 

@@ -206,6 +206,7 @@ class Coordinator:
         self.file_check = FileCheck(config, self.replica.ledger, self._outbox)
         mine = self._rerouting.own_config
         self._performer = Performer(mine, self.replica, self._outbox, now.steady, self._accord)
+        self.departure = self._performer.departure
         self._name_watch = NameWatch(config.me, now.steady, self.replica, self._outbox)
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)
         parts = (config, self.replica, self._outbox)
@@ -293,8 +294,11 @@ class Coordinator:
             self._work_due = -math.inf
 
     def heed_traffic(self, grant: FloorGrant) -> None:
-        """Take note of where an idle body is to go, and whether a busy one is held up for good."""
-        room, state = self._performer.room, self._performer.state
+        """Take note of where an idle body is to go, when it may begin its next task, and whether a
+        busy one is held up for good."""
+        room, state, departure = self._performer.room, self._performer.state, self.departure
+        if departure.intent is not None and grant.turn != departure.turn:
+            departure.turn, self._work_due = grant.turn, -math.inf
         if (grant.make_room_at, grant.is_barred) != (room.spot, state.is_barred):
             room.spot, state.is_barred = grant.make_room_at, grant.is_barred
             self._work_due = -math.inf

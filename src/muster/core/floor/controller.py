@@ -20,6 +20,7 @@ import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from muster.core.floor import geometry
+from muster.core.floor.admission import Admission
 from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.dispatcher import Dispatcher
 from muster.core.floor.graph import FloorGraph
@@ -69,6 +70,7 @@ class TrafficController:
         self._graph, self._vehicles = graph, vehicles
         self._table = Timetable(graph)
         self.dispatcher = Dispatcher(graph, self._table, self.walkers)
+        self._admission = Admission(graph)
         self._settles_at = -math.inf
         self._opens_at = -math.inf
         self._now = now
@@ -102,7 +104,7 @@ class TrafficController:
         before, walker.request = walker.request, request
         was_silent, walker.is_silent = walker.is_silent, False
         walker.heard_at, walker.can_make_room = now, report.can_make_room
-        walker.was_recorded = False
+        walker.was_recorded, walker.intent = False, report.intent
         if walker.is_acknowledged:
             walker.number, walker.granted = request.number, ()
         elif not walker.granted:  # it has restarted, and the last grant is not for this process
@@ -163,6 +165,7 @@ class TrafficController:
             one.is_led and not (one.is_on_track or one.is_silent) for one in self.walkers.values()
         )
         self.dispatcher.round(now, is_settling)
+        self._admission.update(self.walkers.values(), now)
         changed: dict[RobotId, Hold] = {}
         for walker in self.walkers.values():
             if walker.was_recorded and walker.name not in recorded:
@@ -205,6 +208,7 @@ class TrafficController:
             bool(walker.goals) and awaited is not None and self._now - awaited.heard_at > BARS_S,
             self._passages.lifts_in_use(robot),
             self._passages.unheard(robot),
+            self._admission.turns.get(robot),
         )
 
     # What robots hold

@@ -201,10 +201,14 @@ class FloorGraph:
 
     # Costs
 
+    def arc_lengths(self) -> Floats:
+        """[m] by arc, in a new array."""
+        return np.repeat(np.maximum(np.abs(self._b - self._a)[: self.moves], 0.01), 2)
+
     def metres(self, closed: Collection[Lane], zone: str, speed: float) -> Floats:
         """The length of each arc; more under a speed limit, and infinite where it is forbidden."""
         rules, lengths = self._roadmap.rules, np.abs(self._b - self._a)[: self.moves]
-        metres = np.repeat(np.maximum(lengths, 0.01), 2)
+        metres = self.arc_lengths()
         is_ruled = closed or rules.one_way or rules.speed_limits
         for move, number, cosine in self._follows if is_ruled else ():
             ends = self.lanes[number]
@@ -263,14 +267,18 @@ class FloorGraph:
     @cached_property
     def to_rest_s(self) -> list[float]:
         """By spot, a lower bound on the cost of walking to a spot and waiting there."""
-        lengths = np.repeat(np.maximum(np.abs(self._b - self._a)[: self.moves], 0.01), 2)
-        return list(self.distances(lengths / 0.6, dict(enumerate(self.rest_s))).tolist())
+        seconds = self.arc_lengths() / 0.6
+        return list(self.distances(seconds, dict(enumerate(self.rest_s))).tolist())
 
     # Queries
 
     def is_on_lane(self, spot: int | None) -> bool:
         """Whether a robot on a spot blocks a lane. None stands for a point off the graph."""
         return spot is None or self.rest_s[spot] >= ON_LANE_S / 2
+
+    def nearest_spot(self, point: complex) -> int:
+        """By straight distance, so it may be behind a wall."""
+        return int(self._spot_tree.query((point.real, point.imag))[1])
 
     def _conflicts(self, a: complex, b: complex, reach_m: float) -> dict[int, bool]:
         keys = np.array(self._within(a, b, reach_m + TOLERANCE_M), dtype=np.intp)

@@ -97,6 +97,25 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     """The areas and restrictions that apply to it, as `Rulebook.packed` gives them."""
 
 
+class Intent(msgspec.Struct, frozen=True, array_like=True):
+    """A task that a robot wants to begin, and that leads into a deep dead end."""
+
+    task: int
+    """Its number."""
+    priority: int
+    stops: Strip
+    stay_s: Seconds = 0.0
+    """How long it works at the last of these stops."""
+
+
+class Turn(msgspec.Struct, frozen=True, array_like=True):
+    """The answer to an intent."""
+
+    task: int
+    in_s: Annotated[int, msgspec.Meta(ge=0, le=10**9)]
+    """[s] until the robot is expected to be let go; 0 lets it go now."""
+
+
 class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     """From a robot to the traffic controller."""
 
@@ -106,6 +125,7 @@ class FloorReport(msgspec.Struct, frozen=True, array_like=True):
     request: FloorRequest
     can_make_room: bool = False
     """It has no work, and would walk away if it were asked to."""
+    intent: Intent | None = None
 
 
 class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
@@ -132,6 +152,7 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     unheard: tuple[Strip, ...] | None = None
     """All floor of robots that have not been heard lately. Only one robot is told: the one that is
     to release the doors and lifts which teammates have abandoned."""
+    turn: Turn | None = None
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

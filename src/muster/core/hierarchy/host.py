@@ -246,7 +246,10 @@ class Host:
 
     def _with_traffic(self, effects: tuple[Effect, ...], now: Instant) -> tuple[Effect, ...]:
         """Add what is due about the floor, and what follows from its entry in the ledger."""
-        if self.traffic is None or now.steady < self.traffic.due:
+        if self.traffic is None:
+            return effects
+        is_told = self.traffic.intent is self.coordinator.departure.intent
+        if is_told and now.steady < self.traffic.due:
             return effects
         config = None
         if self.traffic.vehicles is not None:

@@ -27,6 +27,7 @@ from muster.core.coordinator.base.together import next_together
 from muster.core.coordinator.execution.backlog import Backlog
 from muster.core.coordinator.execution.bidding import Bidding
 from muster.core.coordinator.execution.charging import RAN_LOW, Prospect
+from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.evacuation import EVACUATING
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.make_room import MakeRoom
@@ -96,6 +97,7 @@ class Performer:
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
         self.room = MakeRoom(config, replica.incarnation)
+        self.departure = Departure(config, self.state)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._described_at = -1
         """The ledger's index when it was last compared with the description."""
@@ -408,6 +410,8 @@ class Performer:
         if self.state.report.is_fit and chosen is not None:
             if not self._tools.has_any_for(chosen) and self._backlog.stands_by(chosen, now):
                 return
+            if self.departure.awaits_answer(chosen):
+                return
             self._begin_or_stand_ready(chosen)
         if self.state.running is None and self.state.report.is_fit and not self._leader:
             self._start_alone(now)
@@ -450,7 +454,7 @@ class Performer:
         if not self.state.schedule:
             if self.state.is_present():
                 self._tools.equipped([], running, has_promised=False)
-            return None, NO_WORK
+            return self.departure.choose(None, ()), NO_WORK
         self._backlog.give_back_the_hopeless(now)
         willing = self._backlog.willing_to_begin(now)
         able = [task for task in willing if not self.state.charging.reason_to_wait(task)]
@@ -468,6 +472,8 @@ class Performer:
         if self.state.is_present():
             able = self._tools.equipped(able, running, has_promised)
         chosen = self._backlog.choose(able, together, has_promised)
+        has_tools = chosen is not None and self._tools.has_any_for(chosen)
+        chosen = self.departure.choose(chosen, able, is_exempt=has_tools)
         due = together or next(iter(willing), None)
         return chosen, Prospect(
             has_work=chosen is not None,

@@ -59,7 +59,7 @@ def draw_robot(
         speed_factor=report.speed_factor,
         task_id=running.task_id if running else '',
         attempt=running.attempt if running else 0,
-        activity=running.activity if running else '',
+        activity=running.activity if running else performer.departure.activity,
         progress=running.progress if running else 0.0,
         schedule=tuple(task.id for task in performer.state.schedule),
         raft_role=_role(replica),

@@ -1,0 +1,117 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A robot begins a task that leads into a deep dead end only when the traffic controller says so.
+
+Until then it does other tasks that end in time for its turn, charges, or makes room.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from muster.core.allocation.priority import HIGH_PRIORITY
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.execution.work_state import WorkState
+from muster.core.floor.admission import EARLY_S
+from muster.core.floor.dead_ends import DeadEnds
+from muster.core.floor.messages import MOST_POINTS, Intent, Strip, Turn
+from muster.core.ledger.receipts import task_number
+from muster.core.ledger.task import Task
+from muster.core.types import TaskSpec
+
+
+class Departure:
+    """One robot's, for the life of its process."""
+
+    def __init__(self, config: CoordinatorConfig, state: WorkState) -> None:
+        self.is_controlled = False
+        """The body walks only on floor that the controller grants."""
+        self.intent: Intent | None = None
+        """For the controller. The object stays the same for as long as its content does."""
+        self.turn: Turn | None = None
+        """The controller's newest answer."""
+        self._config = config
+        self._state = state
+        self._dead_ends: DeadEnds | None = None
+        self._task: Task | None = None
+
+    @property
+    def activity(self) -> str:
+        """What an idle robot waits for; empty if it is not its turn at a dead end."""
+        if self._task is None or not self._seconds_left():
+            return ''
+        spec = self._task.spec
+        stop = spec.stops[self._last_deep_stop(spec)]
+        return f'waiting for its turn at {stop.place or "a dead end"}'
+
+    def choose(
+        self, first: Task | None, able: Sequence[Task], *, is_exempt: bool = False
+    ) -> Task | None:
+        """Ask for the turn of the next task, and return the task that the robot turns to now.
+
+        Parameters
+        ----------
+        able : all that it could begin, in its order.
+        is_exempt : the robot has tools for that task, which others may wait for.
+        """
+        state, task = self._state, self._task
+        if (running := state.running) is not None and running.errand is None:
+            is_starting = task is not None and state.is_running(task) and not running.has_begun
+            is_kept = task is not None and any(one.id == task.id for one in able)
+            if not (is_starting or is_kept) or state.hold_up.reason:
+                self._ask(None)
+            return first
+        is_fit = state.report.is_fit and not (state.is_paused() or state.evacuation.is_on)
+        self._ask(first if is_fit and not is_exempt else None)
+        if not (seconds := self._seconds_left()):
+            return first
+        report = state.report
+        others = (x for x in able if not x.sets_out_together and self._intent_for(x) is None)
+        efforts = ((x, state.planner.effort(x.spec, report.pose, report)[0]) for x in others)
+        return next((x for x, takes_s in efforts if takes_s <= seconds + EARLY_S), None)
+
+    def awaits_answer(self, task: Task) -> bool:
+        """Whether the robot has asked for a task's turn, and has not been answered yet."""
+        return self._task is not None and self._task.id == task.id and self._seconds_left() is None
+
+    def _seconds_left(self) -> int | None:
+        """None without an answer to the present intent."""
+        turn, intent = self.turn, self.intent
+        return turn.in_s if turn and intent and turn.task == intent.task else None
+
+    def _ask(self, task: Task | None) -> None:
+        intent = self._intent_for(task) if task is not None else None
+        if intent != self.intent:
+            self.intent, self.turn = intent, None
+        self._task = task if intent is not None else None
+
+    def _intent_for(self, task: Task) -> Intent | None:
+        """None for a task that begins without asking: one that is urgent, that others wait for, or
+        that has no stop deep in a dead end."""
+        spec = task.spec
+        is_urgent = spec.priority >= HIGH_PRIORITY or spec.deadline_s
+        is_tied = task.sets_out_together or task.hand_over or spec.steps
+        if not self.is_controlled or is_urgent or is_tied:
+            return None
+        if (last := self._last_deep_stop(spec)) < 0:
+            return None
+        roadmap = self._config.roadmap
+        poses = [roadmap.on_level(at) for at in map(roadmap.pose_of, spec.stops[: last + 1]) if at]
+        level = poses[-1].level
+        line = [complex(at.x, at.y) for at in poses if at.level == level][-MOST_POINTS:]
+        stay_s = min(spec.duration_s, 1e9) if last == len(spec.stops) - 1 else 0.0
+        return Intent(task_number(task.id), spec.priority, Strip.of(level, line), stay_s)
+
+    def _last_deep_stop(self, spec: TaskSpec) -> int:
+        """The index of a task's last stop that is deep in a dead end; -1 if it has none."""
+        graph, roadmap = self._config.floor, self._config.roadmap
+        if graph is None:
+            return -1
+        if self._dead_ends is None or self._dead_ends.graph is not graph:
+            self._dead_ends = DeadEnds(graph)
+        for index in reversed(range(len(spec.stops))):
+            at = roadmap.pose_of(spec.stops[index])
+            if at is not None and self._dead_ends.at(graph.point(roadmap.on_level(at))):
+                return index
+        return -1

@@ -1,0 +1,129 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tells robots when to begin a task that leads into a deep dead end.
+
+Robots that set out at once would stand before the dead end for the round trips of all those ahead.
+The controller estimates each one's turn instead, and lets it begin shortly before that.
+Nothing but waiting times depends on these estimates.
+"""
+
+from __future__ import annotations
+
+import bisect
+import math
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
+
+from muster.core.floor.dead_ends import DeadEnds
+from muster.core.floor.graph import FloorGraph
+from muster.core.floor.messages import Intent, Turn
+from muster.core.floor.walker import Walker
+from muster.core.types import RobotId
+
+EARLY_S = 45.0
+"""[s] of waiting that a robot sets out for. It keeps the dead end busy if an estimate is wrong."""
+STUCK_S, STANDS_M = 120.0, 1.5
+"""[s] for which a robot may stay within so many metres before it loses its turn. A robot that is
+stuck elsewhere must not keep the others from the dead end."""
+AT_PLACE_M = 1.0
+
+
+class _Visit(NamedTuple):
+    """One robot's use of the dead end of a place. Times are seconds from now."""
+
+    place: complex
+    arrives_s: float
+    lasts_s: float
+    is_inside: bool
+
+
+class Admission:
+    """Kept by the traffic controller. A later controller works everything out again."""
+
+    def __init__(self, graph: FloorGraph) -> None:
+        self.turns: dict[RobotId, Turn] = {}
+        """The answers to the robots that have an intent."""
+        self._graph = graph
+        self._dead_ends = DeadEnds(graph)
+        self._stands: dict[RobotId, tuple[complex, float]] = {}
+
+    def update(self, walkers: Collection[Walker], now: float) -> None:
+        """Answer the intents: those with the highest priority first, and then the oldest tasks."""
+        heard = [one for one in walkers if not one.is_silent]
+        intents = {one: one.intent for one in heard if one.intent is not None}
+        before, self.turns = self.turns, {}
+        waiting: list[tuple[Walker, Intent]] = []
+        for walker, intent in intents.items():
+            if before.get(walker.name) == Turn(intent.task, 0):
+                self.turns[walker.name] = before[walker.name]
+            else:
+                waiting.append((walker, intent))
+        if not waiting:
+            self._stands.clear()
+            return
+        places = {at for _, intent in waiting for at in self._graph.line(intent.stops)}
+        busy: defaultdict[complex, list[tuple[float, float]]] = defaultdict(list)
+        under_way = sorted(heard, key=lambda x: math.inf if x in intents else x.wants_since)
+        visits = [visit for one in under_way for visit in self._under_way(one, places, now)]
+        for visit in sorted(visits, key=lambda one: not one.is_inside):
+            _book(busy[visit.place], visit)
+        for walker, intent in sorted(waiting, key=lambda x: (-x[1].priority, x[1].task)):
+            wanted = self._visits(walker, self._graph.line(intent.stops), intent.stay_s)
+            waits = (_book(busy[x.place], x) for x in wanted if not x.is_inside)
+            seconds = math.ceil(max(0.0, max(waits, default=0.0) - EARLY_S))
+            self.turns[walker.name] = Turn(intent.task, min(seconds, 10**9))
+
+    def _under_way(self, walker: Walker, places: set[complex], now: float) -> Iterator[_Visit]:
+        """The visits of a robot that has set out or may, and its walk out of a dead end."""
+        here, request, intent = self._position(walker), walker.request, walker.intent
+        at, since = self._stands.get(walker.name, (here, now))
+        self._stands[walker.name] = (at, since) if abs(here - at) < STANDS_M else (here, now)
+        is_stuck = now - self._stands[walker.name][1] > STUCK_S
+        goals, stay_s = walker.goals, request.stay_s
+        if intent is not None and walker.name in self.turns:
+            goals, stay_s = self._graph.line(intent.stops), intent.stay_s
+        if not is_stuck:
+            yield from self._visits(walker, goals, stay_s)
+        for place in places.difference(goals):
+            if (end := self._dead_ends.at(place)) is None:
+                continue
+            metres = float(end.metres[self._graph.nearest_spot(here)])
+            work_s = 0.0
+            if request.is_working and metres < AT_PLACE_M:
+                work_s = max(0.0, request.stay_s - (now - walker.wants_since))
+            is_leaving = not is_stuck and (walker.goals or walker.makes_room)
+            if metres < end.depth_m - STANDS_M and (work_s or is_leaving):
+                yield _Visit(place, 0.0, work_s + (end.depth_m - metres) / request.speed, True)
+
+    def _visits(self, walker: Walker, goals: Sequence[complex], stay_s: float) -> Iterator[_Visit]:
+        """The dead ends that a robot would use on its way through some goals, without waits."""
+        at, speed, walked_m = self._position(walker), walker.request.speed, 0.0
+        for number, goal in enumerate(goals, 1):
+            end, metres = self._dead_ends.at(goal), abs(goal - at)
+            if end is not None:
+                by_lanes = float(end.metres[self._graph.nearest_spot(at)])
+                metres = by_lanes if math.isfinite(by_lanes) else metres
+                inside_m = min(metres, end.depth_m)
+                yield _Visit(
+                    goal,
+                    (walked_m + metres - inside_m) / speed,
+                    (inside_m + end.depth_m) / speed + stay_s * (number == len(goals)),
+                    number == 1 and metres < end.depth_m / 2,
+                )
+            at, walked_m = goal, walked_m + metres
+
+    def _position(self, walker: Walker) -> complex:
+        return self._graph.line(walker.request.held)[0]
+
+
+def _book(busy: list[tuple[float, float]], visit: _Visit) -> float:
+    """Put a visit into the first gap that it fits, and return how long it waits for that [s]."""
+    begins_s = visit.arrives_s
+    for first_s, last_s in busy:
+        if begins_s + visit.lasts_s <= first_s:
+            break
+        begins_s = max(begins_s, last_s)
+    bisect.insort(busy, (begins_s, begins_s + visit.lasts_s))
+    return begins_s - visit.arrives_s
