@@ -57,18 +57,20 @@ def closet():
     return world | {'lanes': [['west', 'before'], ['before', 'east']]}
 
 
-def dead_end():
-    """Two halls with a one-lane corridor between them. A one-lane spur of 9 m leads from the
-    eastern hall to `end`."""
-    solids = [(6, 0, 12, 2.4), (6, 3.6, 12, 6), (0, 6, 13.4, 15), (14.6, 6, 18, 15)]
+def dead_end(metres=9):
+    """Two halls with a one-lane corridor between them. A one-lane spur of some length leads from
+    the eastern hall to `end`."""
+    top = 6 + metres
+    solids = [(6, 0, 12, 2.4), (6, 3.6, 12, 6), (0, 6, 13.4, top), (14.6, 6, 18, top)]
     boxes = [
         {'name': f'b{n}', 'center': [(x + u) / 2, (y + v) / 2], 'size': [u - x, v - y, 1.6]}
         for n, (x, y, u, v) in enumerate(solids)
     ]
-    places = {'west': (1, 3), 'middle': (9, 3), 'fork': (14, 3), 'east': (17, 3), 'end': (14, 14)}
+    places = {'west': (1, 3), 'middle': (9, 3), 'fork': (14, 3), 'east': (17, 3)}
+    places['end'] = (14, top - 1)
     return {
         'name': 'w',
-        'bounds': [0, 0, 18, 15],
+        'bounds': [0, 0, 18, top],
         'boxes': boxes,
         'places': {name: {'x': x, 'y': y} for name, (x, y) in places.items()},
         'lanes': [['west', 'middle'], ['middle', 'fork'], ['fork', 'east'], ['fork', 'end']],

@@ -78,12 +78,13 @@ class Admission:
     def _under_way(self, walker: Walker, places: set[complex], now: float) -> Iterator[_Visit]:
         """The visits of a robot that has set out or may, and its walk out of a dead end."""
         here, request, intent = self._position(walker), walker.request, walker.intent
-        at, since = self._stands.get(walker.name, (here, now))
-        self._stands[walker.name] = (at, since) if abs(here - at) < STANDS_M else (here, now)
-        is_stuck = now - self._stands[walker.name][1] > STUCK_S
         goals, stay_s = walker.goals, request.stay_s
         if intent is not None and walker.name in self.turns:
             goals, stay_s = self._graph.line(intent.stops), intent.stay_s
+        at, since = self._stands.get(walker.name, (here, now))
+        if abs(here - at) >= STANDS_M or not (goals or walker.makes_room):
+            at, since = here, now
+        self._stands[walker.name], is_stuck = (at, since), now - since > STUCK_S
         if not is_stuck:
             yield from self._visits(walker, goals, stay_s)
         for place in places.difference(goals):
