@@ -28,6 +28,7 @@ STUCK_S, STANDS_M = 120.0, 1.5
 """[s] for which a robot may stay within so many metres before it loses its turn. A robot that is
 stuck elsewhere must not keep the others from the dead end."""
 AT_PLACE_M = 1.0
+"""[m] from a place within which a robot works there."""
 
 
 class _Visit(NamedTuple):
@@ -91,12 +92,13 @@ class Admission:
             if (end := self._dead_ends.at(place)) is None:
                 continue
             metres = float(end.metres[self._graph.nearest_spot(here)])
-            work_s = 0.0
+            out_s = (end.depth_m - metres) / request.speed
+            is_leaving = not is_stuck and (walker.goals or walker.makes_room)
             if request.is_working and metres < AT_PLACE_M:
                 work_s = max(0.0, request.stay_s - (now - walker.wants_since))
-            is_leaving = not is_stuck and (walker.goals or walker.makes_room)
-            if metres < end.depth_m - STANDS_M and (work_s or is_leaving):
-                yield _Visit(place, 0.0, work_s + (end.depth_m - metres) / request.speed, True)
+                yield _Visit(place, 0.0, work_s + out_s, True)
+            elif is_leaving and metres < end.depth_m - STANDS_M:
+                yield _Visit(place, 0.0, out_s, True)
 
     def _visits(self, walker: Walker, goals: Sequence[complex], stay_s: float) -> Iterator[_Visit]:
         """The dead ends that a robot would use on its way through some goals, without waits."""
