@@ -11,6 +11,8 @@ import msgspec
 
 from muster.core.types import MEET, Progress, Step, TaskSpec
 
+GO_TO, CHARGE = 'go_to', 'charge'
+"""Kinds of tasks that bodies have to know to walk by themselves, and to use docks."""
 PICK, DROP = 'pick', 'drop'
 """Kinds of steps between which the robot carries a parcel."""
 CLEANUP_OF = 'cleanup_of'

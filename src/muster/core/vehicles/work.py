@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import NamedTuple
 
-from muster.core.missions import DROP, PICK, needs_hands
+from muster.core.missions import CHARGE, DROP, GO_TO, PICK, needs_hands
 from muster.core.types import WAITS, Step, Stop, TaskSpec
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import START_CHARGING, Factsheet
 
-GO_TO, CHARGE, CARRY = 'go_to', 'charge', 'carry_parcel'
+CARRY = 'carry_parcel'
 STANDARD_ACTIONS = {PICK: 'pick', DROP: 'drop', CHARGE: START_CHARGING}
 WAITING_KINDS = frozenset(WAITS)
 """Steps at which a vehicle only waits until the ledger clears them."""

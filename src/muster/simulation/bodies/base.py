@@ -25,7 +25,7 @@ from muster.core.coordinator.base.events import Event
 from muster.core.coordinator.execution.right_of_way import way_out_of
 from muster.core.coordinator.execution.way_ahead import WAY_AHEAD
 from muster.core.coordinator.execution.way_home import WAY_HOME
-from muster.core.coordinator.planning.planner import CHARGE
+from muster.core.missions import CHARGE
 from muster.core.types import Pose2D, RobotId, RobotReport, TaskId
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.battery import Battery

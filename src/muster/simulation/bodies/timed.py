@@ -17,8 +17,7 @@ from collections.abc import Mapping
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import ClearZone, StartTask
-from muster.core.coordinator.planning.planner import CHARGE
-from muster.core.missions import DROP
+from muster.core.missions import CHARGE, DROP
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation

@@ -27,7 +27,7 @@ from muster.core.floor.messages import Hold
 from muster.core.ledger.commands import ClearFloor, Command, SetFloor
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
-from muster.core.missions import DROP, PICK
+from muster.core.missions import CHARGE, DROP, PICK
 from muster.core.types import Pose2D, RobotId, TaskId, TaskState, separation
 from muster.core.vehicles.messages import (
     AT_NODE_M,
@@ -37,7 +37,7 @@ from muster.core.vehicles.messages import (
     VehicleOrder,
     VehicleState,
 )
-from muster.core.vehicles.work import CARRY, CHARGE
+from muster.core.vehicles.work import CARRY
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.crowd import TOUCH_M
 from muster.simulation.referees.referee import InvariantViolationError

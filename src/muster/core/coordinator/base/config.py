@@ -16,6 +16,7 @@ from muster.core.allocation.custom import Cost
 from muster.core.floor.graph import FloorGraph
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.membership.config import MembershipConfig
+from muster.core.missions import GO_TO
 from muster.core.model_versions import ModelFile
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
@@ -33,7 +34,7 @@ from muster.core.types import (
 )
 from muster.core.vehicles.config import VehicleConfig
 
-WALK = 'go_to'
+WALK = GO_TO
 """The kind of task by which bodies go where nobody has sent them: out of zones, home, ahead."""
 ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""

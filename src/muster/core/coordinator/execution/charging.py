@@ -37,11 +37,12 @@ from muster.core.coordinator.base.running import Errand, Running
 from muster.core.coordinator.base.sites import CHANGED
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.coordinator.planning.endurance import Endurance, Stopover, endurance
-from muster.core.coordinator.planning.planner import CHARGE, Planner
+from muster.core.coordinator.planning.planner import Planner
 from muster.core.ledger.commands import FreeResources, ReserveResources
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import DOCK, Reservation
 from muster.core.ledger.task import Task
+from muster.core.missions import CHARGE
 from muster.core.types import (
     Instant,
     Outcome,

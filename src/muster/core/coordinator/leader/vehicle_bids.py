@@ -11,8 +11,8 @@ from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.watch import Sighting
+from muster.core.missions import CHARGE
 from muster.core.types import RobotId, TaskState
-from muster.core.vehicles.work import CHARGE
 
 
 class VehicleBids:

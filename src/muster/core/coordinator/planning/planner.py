@@ -40,6 +40,7 @@ from muster.core.coordinator.planning.unknown import DECLINED, UnknownWork
 from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
+from muster.core.missions import CHARGE
 from muster.core.types import (
     Outlook,
     Pose2D,
@@ -51,8 +52,6 @@ from muster.core.types import (
     TaskState,
 )
 
-CHARGE = 'charge'
-"""The kind of task that bodies have to know to use docks."""
 REMEMBERED = 1024
 """Tasks that are kept in the form that planners read, before it is seen which of them are over."""
 

@@ -24,7 +24,6 @@ from muster.core.allocation.outline import planned_work
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.coordinator.execution.tools import tools_for
-from muster.core.coordinator.planning.planner import CHARGE
 from muster.core.coordinator.planning.site_rules import objections_of_rules
 from muster.core.coordinator.requests.company import objections_to_company
 from muster.core.coordinator.requests.hand_over_checks import is_order, meeting_flaws, order_flaws
@@ -39,7 +38,7 @@ from muster.core.learning.corrections import STATED, Corrections
 from muster.core.ledger.hand_over.parts import parts_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number
-from muster.core.missions import from_step, step_spec
+from muster.core.missions import CHARGE, from_step, step_spec
 from muster.core.time_steps import EARLIEST_DATE, LATEST_DATE
 from muster.core.transfer.messages import file_flaw
 from muster.core.types import (

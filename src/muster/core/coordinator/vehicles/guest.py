@@ -24,6 +24,7 @@ from muster.core.coordinator.vehicles.sender import Sender
 from muster.core.coordinator.vehicles.tasks import VehicleTasks
 from muster.core.ledger.commands import SetVehicle
 from muster.core.ledger.task import Task
+from muster.core.missions import CHARGE
 from muster.core.types import Instant, Outcome, Pause, Pose2D
 from muster.core.vehicles import orders
 from muster.core.vehicles.config import VehicleConfig
@@ -32,7 +33,7 @@ from muster.core.vehicles.orders import Standing
 from muster.core.vehicles.profile import described
 from muster.core.vehicles.records import Halt, Release, VehicleRecord, Work
 from muster.core.vehicles.relay import Estop
-from muster.core.vehicles.work import CHARGE, FILL, WAITING_KINDS
+from muster.core.vehicles.work import FILL, WAITING_KINDS
 
 SILENT = 'is not heard'
 GIVES_BACK_S = 10.0

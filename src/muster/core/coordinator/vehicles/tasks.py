@@ -15,17 +15,17 @@ from msgspec.structs import replace
 
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.together import next_together
+from muster.core.coordinator.leader.leader_term import MAX_DETAIL_LENGTH
 from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
 from muster.core.ledger.commands import BeginTask, EndTask, NoteStep, ReadyForTask
 from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.task import Task
-from muster.core.missions import DROP, PICK, is_same_step, timeout_in_words
+from muster.core.missions import CHARGE, DROP, PICK, is_same_step, timeout_in_words
 from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
 from muster.core.vehicles.records import Work
-from muster.core.vehicles.work import CHARGE, WAITING_KINDS, CannotDoError, Leg, is_loaded
+from muster.core.vehicles.work import WAITING_KINDS, CannotDoError, Leg, is_loaded
 
-MOST_DETAIL = 500
 """Characters of a vehicle's words that the ledger keeps."""
 
 
@@ -133,7 +133,7 @@ class VehicleTasks:
         self, task: Task, outcome: Outcome, detail: str, now: float, may_repeat: bool = True
     ) -> None:
         """Say that the vehicle does nothing more for an attempt."""
-        end = EndTask(task.id, task.attempt, self._name, outcome, detail[:MOST_DETAIL], now)
+        end = EndTask(task.id, task.attempt, self._name, outcome, detail[:MAX_DETAIL_LENGTH], now)
         self._claim(replace(end, is_impossible=not may_repeat))
 
     def _claim(self, claim: BeginTask | EndTask | NoteStep | ReadyForTask) -> None:

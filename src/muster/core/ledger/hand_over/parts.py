@@ -14,11 +14,10 @@ from typing import Annotated
 import msgspec
 from msgspec.structs import replace
 
-from muster.core.missions import DROP, PICK
+from muster.core.missions import DROP, GO_TO, PICK
 from muster.core.types import MEET, MISSION, Step, TaskSpec
 from muster.core.vehicles.config import VEHICLE
 
-GO_TO = 'go_to'
 SKILLS = (GO_TO, PICK, DROP)
 """What the team file must declare."""
 STOPS = 'where the parcel lies, where the vehicle is loaded, where it is unloaded, and the goal'
