@@ -4,6 +4,7 @@
 """Real runs on sites that are each limited by one thing."""
 
 import pytest
+from traffic.floors import dead_end
 
 from muster.scenarios.campaigns.bottleneck import bottleneck
 from muster.scenarios.campaigns.running import OK, Job, play, run_job
@@ -24,6 +25,16 @@ def test_the_bottleneck_is_named(tmp_path, kind):
     assert (found.kind, found.name) == (kind, NAMES.get(kind, ''))
     if kind == 'station':
         assert outcome.metrics['capacity_per_hour'] == pytest.approx(3600 / 15, rel=0.1)
+
+
+@pytest.mark.slow
+def test_a_deep_dead_end_is_the_bottleneck_while_robots_wait_for_their_turn(tmp_path):
+    work = rates({'kind': 'carry_parcel', 'per_hour': 600, 'places': ['end', 'east']})
+    plan = plan_of(tmp_path, robots=4, site=dead_end(22), duration_s=180, drain_s=15, **work)
+    outcome = run_job(Job(plan, next(plan.configurations()), 0))
+    assert outcome.status == OK, outcome.detail
+    found = bottleneck(dict(outcome.details.use), dict(outcome.details.waiting))
+    assert (found.kind, found.name) == ('aisle', 'near end')
 
 
 @pytest.mark.slow

@@ -16,6 +16,7 @@ from urllib.request import urlopen
 import pytest
 from msgspec.structs import replace
 
+from muster.core.coordinator.execution.departure import WAITING
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Severity, Stop, TaskSpec, TaskState
@@ -135,6 +136,13 @@ def test_tasks_say_why_they_wait_and_when_they_should_end(page, stage):
     expect(page.locator('#details .facts')).not_to_contain_text('21:40')
     page.keyboard.press('Escape')
     expect(row[4]).not_to_contain_text('closed')
+
+
+def test_a_task_says_that_it_waits_for_its_turn_at_a_dead_end(page, stage):
+    show = waiting_tasks(stage)
+    show.team.change('g1_1', task_id='', activity=f'{WAITING}pick_north')
+    show.go_on()
+    expect(page.locator('#task-row-task_0002 .outlook')).to_contain_text('turn at pick_north')
 
 
 def test_one_stop_is_one_line_and_its_events_are_a_click_away(page, stage):

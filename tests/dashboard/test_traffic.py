@@ -97,6 +97,7 @@ IDLE = {'task_id': '', 'activity': ''}
         ({'queued_for': {'zone': 'east'}}, 'lift'),
         (IDLE | {'queued_for': {'dock': 'north'}}, 'dock'),
         (IDLE | {'queued_for': {'tool': 'trolley'}}, 'tool'),
+        (IDLE | {'activity': 'waiting for its turn at end'}, 'aisle'),
         (IDLE | {'next_task': 'pair'}, 'partners'),
         (IDLE | {'next_task': 'linked'}, 'partners'),
         ({'activity': 'waiting for a mate at beam'}, 'partners'),

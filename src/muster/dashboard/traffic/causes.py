@@ -106,6 +106,8 @@ class Classifier:
             return Wait(cause, name, is_stated=True)
         if name == 'an aisle':
             return Wait(Cause.AISLE, is_stated=True)
+        if name.startswith('its turn at '):
+            return Wait(Cause.AISLE, name.removeprefix('its turn at '), is_stated=True)
         if name.startswith('floor from '):
             return Wait(Cause.BLOCKED, is_stated=True)
         if name.startswith('a mate at '):

@@ -107,6 +107,8 @@ class ActivitySampler:
             )
             if is_queued or body.battery.level < robot.config.own_motion.charge_below:
                 return _State(CHARGING, awaits=Resource(DOCKS))
+            if place := coordinator.departure.waits_for:
+                return _State(WORK, awaits=Resource(AISLE, f'near {place}'))
             return _State(WORK if robot.name in awarded else '')
         doing = CHARGING if is_charge(work) else WORK
         occupies = [Resource(DOCKS)] if doing == CHARGING else []

@@ -20,6 +20,8 @@ from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec
 
+WAITING = 'waiting for its turn at '
+
 
 class Departure:
     """One robot's, for the life of its process."""
@@ -37,13 +39,17 @@ class Departure:
         self._task: Task | None = None
 
     @property
-    def activity(self) -> str:
-        """What an idle robot waits for; empty if it is not its turn at a dead end."""
+    def waits_for(self) -> str:
+        """The place at which the robot waits for its turn; empty if it does not wait."""
         if self._task is None or not self._seconds_left():
             return ''
         spec = self._task.spec
-        stop = spec.stops[self._last_deep_stop(spec)]
-        return f'waiting for its turn at {stop.place or "a dead end"}'
+        return spec.stops[self._last_deep_stop(spec)].place or 'a dead end'
+
+    @property
+    def activity(self) -> str:
+        """What the robot shows while it has no work under way."""
+        return self.waits_for and WAITING + self.waits_for
 
     def choose(
         self, first: Task | None, able: Sequence[Task], *, is_exempt: bool = False
@@ -74,6 +80,11 @@ class Departure:
     def awaits_answer(self, task: Task) -> bool:
         """Whether the robot has asked for a task's turn, and has not been answered yet."""
         return self._task is not None and self._task.id == task.id and self._seconds_left() is None
+
+    def wait_s(self, task: Task) -> float:
+        """[s] that a task is expected to wait for its turn, here and before the dead end."""
+        seconds = self._seconds_left() if self._task and self._task.id == task.id else None
+        return seconds + EARLY_S if seconds else 0.0
 
     def _seconds_left(self) -> int | None:
         """None without an answer to the present intent."""

@@ -13,6 +13,7 @@ import math
 
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
@@ -27,7 +28,10 @@ LEAST_SHIFT_S, SHIFT_SHARE = 5.0, 0.1
 class Forecast:
     """Estimates when one robot will end its tasks."""
 
-    def __init__(self, ledger: Ledger, state: WorkState, outbox: Outbox) -> None:
+    def __init__(
+        self, ledger: Ledger, state: WorkState, departure: Departure, outbox: Outbox
+    ) -> None:
+        self._departure = departure
         self._ledger = ledger
         self._state = state
         self._outbox = outbox
@@ -74,7 +78,7 @@ class Forecast:
             if self._depends_on_others(task, ends):
                 break
             seconds, _, pose = state.planner.effort(task.spec, pose, state.report)
-            end += seconds / margin
+            end = max(end, at + self._departure.wait_s(task)) + seconds / margin
             if task.spec.earliest_start_s > at:
                 end = max(end, task.spec.earliest_start_s + self._on_site_s(task, pose) / margin)
             ends[task.id] = round(end, 1)

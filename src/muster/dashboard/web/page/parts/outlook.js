@@ -45,6 +45,8 @@ export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_o
   const ahead = Math.max((robot.queue ?? []).indexOf(id), 0) + Number(isAtTask);
   if (ahead) return `its turn: ${ahead} ahead of it on ${name}`;
   if (robot.task?.startsWith('charge@')) return `${name} to charge`;
+  const turn = /^waiting for (its turn at .+)/.exec(robot.activity ?? '');
+  if (turn) return turn[1];
   return (task.crew ?? []).length > 1 ? 'its robots to gather' : `${name} to start`;
 }
 
