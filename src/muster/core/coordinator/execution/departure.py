@@ -12,6 +12,7 @@ from collections.abc import Sequence
 
 from muster.core.allocation.priority import HIGH_PRIORITY
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.execution.tools import Tools
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.floor.admission import EARLY_S
 from muster.core.floor.dead_ends import DeadEnds
@@ -26,7 +27,7 @@ WAITING = 'waiting for its turn at '
 class Departure:
     """One robot's, for the life of its process."""
 
-    def __init__(self, config: CoordinatorConfig, state: WorkState) -> None:
+    def __init__(self, config: CoordinatorConfig, state: WorkState, tools: Tools) -> None:
         self.is_controlled = False
         """The body walks only on floor that the controller grants."""
         self.intent: Intent | None = None
@@ -35,6 +36,7 @@ class Departure:
         """The controller's newest answer."""
         self._config = config
         self._state = state
+        self._tools = tools
         self._dead_ends: DeadEnds | None = None
         self._task: Task | None = None
 
@@ -51,25 +53,24 @@ class Departure:
         """What the robot shows while it has no work under way."""
         return self.waits_for and WAITING + self.waits_for
 
-    def choose(
-        self, first: Task | None, able: Sequence[Task], *, is_exempt: bool = False
-    ) -> Task | None:
+    def choose(self, first: Task | None, able: Sequence[Task]) -> Task | None:
         """Ask for the turn of the next task, and return the task that the robot turns to now.
 
         Parameters
         ----------
         able : all that it could begin, in its order.
-        is_exempt : the robot has tools for that task, which others may wait for.
         """
         state, task = self._state, self._task
+        if task is None and (first is None or not self.is_controlled):
+            return first
         if (running := state.running) is not None and running.errand is None:
-            is_starting = task is not None and state.is_running(task) and not running.has_begun
-            is_kept = task is not None and any(one.id == task.id for one in able)
-            if not (is_starting or is_kept) or state.hold_up.reason:
-                self._ask(None)
+            if task is not None:
+                is_starting = state.is_running(task) and not running.has_begun
+                if state.hold_up.reason or not (is_starting or any(x.id == task.id for x in able)):
+                    self._ask(None)
             return first
         is_fit = state.report.is_fit and not (state.is_paused() or state.evacuation.is_on)
-        self._ask(first if is_fit and not is_exempt else None)
+        self._ask(first if is_fit else None)
         if not (seconds := self._seconds_left()):
             return first
         report = state.report
@@ -98,14 +99,14 @@ class Departure:
         self._task = task if intent is not None else None
 
     def _intent_for(self, task: Task) -> Intent | None:
-        """None for a task that begins without asking: one that is urgent, that others wait for, or
-        that has no stop deep in a dead end."""
+        """None for a task that begins without asking: one that is urgent, that has partners or
+        tools, or that has no stop deep in a dead end."""
         spec = task.spec
         is_urgent = spec.priority >= HIGH_PRIORITY or spec.deadline_s
         is_tied = task.sets_out_together or task.hand_over or spec.steps
         if not self.is_controlled or is_urgent or is_tied:
             return None
-        if (last := self._last_deep_stop(spec)) < 0:
+        if (last := self._last_deep_stop(spec)) < 0 or self._tools.has_any_for(task):
             return None
         roadmap = self._config.roadmap
         poses = [roadmap.on_level(at) for at in map(roadmap.pose_of, spec.stops[: last + 1]) if at]

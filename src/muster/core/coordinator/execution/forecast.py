@@ -78,7 +78,9 @@ class Forecast:
             if self._depends_on_others(task, ends):
                 break
             seconds, _, pose = state.planner.effort(task.spec, pose, state.report)
-            end = max(end, at + self._departure.wait_s(task)) + seconds / margin
+            if self._departure.intent is not None:
+                end = max(end, at + self._departure.wait_s(task))
+            end += seconds / margin
             if task.spec.earliest_start_s > at:
                 end = max(end, task.spec.earliest_start_s + self._on_site_s(task, pose) / margin)
             ends[task.id] = round(end, 1)

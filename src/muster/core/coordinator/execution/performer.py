@@ -97,7 +97,7 @@ class Performer:
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
         self.room = MakeRoom(config, replica.incarnation)
-        self.departure = Departure(config, self.state)
+        self.departure = Departure(config, self.state, self._tools)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._described_at = -1
         """The ledger's index when it was last compared with the description."""
@@ -471,9 +471,7 @@ class Performer:
             self._backlog.give_back(together, Outcome.ROBOT_FAILED, TOO_WEAK, now)
         if self.state.is_present():
             able = self._tools.equipped(able, running, has_promised)
-        chosen = self._backlog.choose(able, together, has_promised)
-        has_tools = chosen is not None and self._tools.has_any_for(chosen)
-        chosen = self.departure.choose(chosen, able, is_exempt=has_tools)
+        chosen = self.departure.choose(self._backlog.choose(able, together, has_promised), able)
         due = together or next(iter(willing), None)
         return chosen, Prospect(
             has_work=chosen is not None,
