@@ -67,9 +67,15 @@ def test_teams_with_only_odometry_do_all_their_work_under_faults(breadth, part):
         assert result.bites or not case.faults
 
 
-@pytest.mark.soak
-def test_a_queue_for_a_long_dead_end_holds_up_nobody_for_long():
-    case = draw_case(175, None, 60.0, False)
+@pytest.mark.parametrize(
+    'seed',
+    [
+        pytest.param(478, marks=pytest.mark.slow),
+        *(pytest.param(seed, marks=pytest.mark.soak) for seed in (175, 531, 950)),
+    ],
+)
+def test_a_queue_for_a_long_dead_end_holds_up_nobody_for_long(seed):
+    case = draw_case(seed, None, 60.0, False)
     result = run_case(case)
     assert (result.violation, result.tasks) == ('', {'DONE': len(case.tasks)})
 
