@@ -9,6 +9,7 @@ from functools import partial
 from statistics import mean
 
 from muster.core.coordinator.planning import planner
+from muster.core.floor.dead_ends import DeadEnds
 from muster.core.ledger.task import Task
 from muster.core.types import Stop, Submit, TaskSpec, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
@@ -75,7 +76,8 @@ def test_short_jobs_end_much_earlier_and_the_station_stays_busy(breadth, monkeyp
         assert max(b - a for a, b in itertools.pairwise(ends)) < LONG_S + 2.0, seed
         assert not any(task.failures for task in long), seed
         priced.append(mean_time_s(short))
-        with monkeypatch.context() as patch:
+        with monkeypatch.context() as patch:  # The baseline is a team that ignores queues.
+            patch.setattr(DeadEnds, 'at', lambda *_: None)
             patch.setattr(planner, 'visit_of', lambda *_: None)
             unpriced.append(mean_time_s(play(seed, (SHORT_S,))[1]))
         print(f'layout {seed}: {priced[-1]:.0f} s against {unpriced[-1]:.0f} s')
