@@ -5,6 +5,7 @@
 
 import pytest
 
+from muster.core.coordinator.floor_service import FloorService
 from muster.core.floor.dead_ends import DeadEnds
 from muster.core.types import Cancel, TaskState, separation
 
@@ -91,6 +92,23 @@ def test_a_robot_does_short_work_before_its_turn_and_keeps_it(tmp_path):
     site.until(lambda: state_of(site, 5) is TaskState.DONE, 30)
     site.until(lambda: state_of(site, 3) is TaskState.EXECUTING, 120)
     assert state_of(site, 4) is TaskState.AWARDED
+
+
+def test_a_robot_keeps_its_turn_until_its_body_reports_the_goal(tmp_path, monkeypatch):
+    """On ROS, the news that a task has begun can reach the coordinator a moment before that."""
+    site, sensed, first_goal_at = site_with(tmp_path), FloorService.sensed, {}
+
+    def sensed_late(service, request):
+        now = site.run.agenda.now
+        if not (request and request.goals) or now > first_goal_at.setdefault(service, now) + 1.5:
+            sensed(service, request)
+
+    monkeypatch.setattr(FloorService, 'sensed', sensed_late)
+    send_all_to_the_end(site, 4)
+    site.until(lambda: state_of(site, 2) is TaskState.EXECUTING, 60)
+    run_for(site, 10)
+    assert len(first_goal_at) >= 2
+    assert [state_of(site, number) for number in (3, 4)] == [TaskState.AWARDED] * 2
 
 
 @pytest.mark.parametrize('urgency', [{'priority': 200}, {'deadline_s': 1e12}])

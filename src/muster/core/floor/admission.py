@@ -27,6 +27,8 @@ EARLY_S = 45.0
 STUCK_S, STANDS_M = 120.0, 1.5
 """[s] for which a robot may stay within so many metres before it loses its turn. A robot that is
 stuck elsewhere must not keep the others from the dead end."""
+STARTING_S = 3.0
+"""[s] for which a robot that has begun keeps its turn, although its body reports no goal yet."""
 AT_PLACE_M = 1.0
 """[m] from a place within which a robot works there."""
 
@@ -48,17 +50,22 @@ class Admission:
         """The answers to the robots that have an intent."""
         self._graph = graph
         self._dead_ends = DeadEnds(graph)
+        self._admitted: dict[RobotId, tuple[Intent, float]] = {}
+        """The intents that may begin, and until when each counts if it is not repeated."""
         self._stands: dict[RobotId, tuple[complex, float]] = {}
 
     def update(self, walkers: Collection[Walker], now: float) -> None:
         """Answer the intents: those with the highest priority first, and then the oldest tasks."""
         heard = [one for one in walkers if not one.is_silent]
-        intents = {one: one.intent for one in heard if one.intent is not None}
-        before, self.turns = self.turns, {}
+        before, self._admitted, self.turns = self._admitted, {}, {}
         waiting: list[tuple[Walker, Intent]] = []
-        for walker, intent in intents.items():
-            if before.get(walker.name) == Turn(intent.task, 0):
-                self.turns[walker.name] = before[walker.name]
+        for walker in heard:
+            intent, (admitted, until) = walker.intent, before.get(walker.name, (None, now))
+            if intent is None:
+                if admitted is not None and now < until and not walker.goals:
+                    self._admitted[walker.name] = admitted, until
+            elif admitted is not None and admitted.task == intent.task:
+                self._answer(walker, intent, 0, now)
             else:
                 waiting.append((walker, intent))
         if not waiting:
@@ -66,7 +73,7 @@ class Admission:
             return
         places = {at for _, intent in waiting for at in self._graph.line(intent.stops)}
         busy: defaultdict[complex, list[tuple[float, float]]] = defaultdict(list)
-        under_way = sorted(heard, key=lambda x: math.inf if x in intents else x.wants_since)
+        under_way = sorted(heard, key=lambda x: x.wants_since if x.goals and not x.intent else now)
         visits = [visit for one in under_way for visit in self._under_way(one, places, now)]
         for visit in sorted(visits, key=lambda one: not one.is_inside):
             _book(busy[visit.place], visit)
@@ -74,13 +81,19 @@ class Admission:
             wanted = self._visits(walker, self._graph.line(intent.stops), intent.stay_s)
             waits = (_book(busy[x.place], x) for x in wanted if not x.is_inside)
             seconds = math.ceil(max(0.0, max(waits, default=0.0) - EARLY_S))
-            self.turns[walker.name] = Turn(intent.task, min(seconds, 10**9))
+            self._answer(walker, intent, min(seconds, 10**9), now)
+
+    def _answer(self, walker: Walker, intent: Intent, in_s: int, now: float) -> None:
+        self.turns[walker.name] = Turn(intent.task, in_s)
+        if not in_s:
+            self._admitted[walker.name] = intent, now + STARTING_S
 
     def _under_way(self, walker: Walker, places: set[complex], now: float) -> Iterator[_Visit]:
         """The visits of a robot that has set out or may, and its walk out of a dead end."""
-        here, request, intent = self._position(walker), walker.request, walker.intent
+        here, request = self._position(walker), walker.request
         goals, stay_s = walker.goals, request.stay_s
-        if intent is not None and walker.name in self.turns:
+        if walker.name in self._admitted:
+            intent, _ = self._admitted[walker.name]
             goals, stay_s = self._graph.line(intent.stops), intent.stay_s
         at, since = self._stands.get(walker.name, (here, now))
         if abs(here - at) >= STANDS_M or not (goals or walker.makes_room):
