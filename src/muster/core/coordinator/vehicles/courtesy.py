@@ -111,16 +111,18 @@ class Courtesy:
     def _step_aside(
         self, mover: Mover, other: Walker, off: list[Shape], way: list[complex], now: float
     ) -> None:
-        """With a way of its own, it waits aside until the robot has left that and its way back."""
+        """With a way of its own, it waits aside until that and its way back are clear: of the
+        robot that blocks the way if there is one, and otherwise of the one that it lets pass."""
         self._stands_since = now
         self._planner.drop_route(mover)
         walkers = self._controller.walkers
         blocker = walkers.get(walkers[self._name].waits_for, other)
         blocked = _floor(mover, blocker) if blocker is not other else []
+        awaited = other if blocker.is_vehicle or blocker.is_silent else blocker
         for bodies in (blocked + _floor(mover, other), blocked):
             if self._planner.step_aside(mover, off, bodies):
                 back = mover.line(mover.route)[::-1]
-                self._yields = (other.name, back + way, now + YIELDS_S) if way else None
+                self._yields = (awaited.name, back + way, now + YIELDS_S) if way else None
                 return
 
 
