@@ -35,6 +35,7 @@ def test_a_deep_dead_end_is_the_bottleneck_while_robots_wait_for_their_turn(tmp_
     assert outcome.status == OK, outcome.detail
     found = bottleneck(dict(outcome.details.use), dict(outcome.details.waiting))
     assert (found.kind, found.name) == ('aisle', 'near end')
+    assert found.waiting > 0.5, 'only one of the four robots can be in the dead end'
 
 
 @pytest.mark.slow

@@ -21,7 +21,7 @@ from muster.execution.values import Twist2D
 SETTLE_S = 1.5
 """[s] after its last command at which a body has come to rest."""
 FROZEN_S = 1.2
-"""[s] between two steps from which the process was frozen. The body has then gone on unseen."""
+"""[s] without a step after which the process counts as frozen. The body may have moved since."""
 DRIFT_M, BACK_M = 0.08, 0.03
 """[m] from its place at which a correction begins, and at which it ends."""
 DRIFT_RAD, BACK_RAD = 0.2, 0.05

@@ -111,8 +111,8 @@ class Courtesy:
     def _step_aside(
         self, mover: Mover, other: Walker, off: list[Shape], way: list[complex], now: float
     ) -> None:
-        """With a way of its own, it waits aside until that and its way back are clear: of the
-        robot that blocks the way if there is one, and otherwise of the one that it lets pass."""
+        """Drive out of a robot's way. A vehicle that has a route then waits until the robot that
+        blocks this route has left it, or else until the robot that it lets pass has done so."""
         self._stands_since = now
         self._planner.drop_route(mover)
         walkers = self._controller.walkers

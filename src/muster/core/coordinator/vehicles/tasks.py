@@ -26,8 +26,6 @@ from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
 from muster.core.vehicles.records import Work
 from muster.core.vehicles.work import WAITING_KINDS, CannotDoError, Leg, is_loaded
 
-"""Characters of a vehicle's words that the ledger keeps."""
-
 
 class VehicleTasks:
     """For one vehicle and one term. Times are team time."""
