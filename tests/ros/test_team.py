@@ -19,6 +19,8 @@ pytestmark = [pytest.mark.ros, pytest.mark.team]
 ALL = ('r1', 'r2', 'r3')
 LOAD_KERNELS = 'from muster.core.allocation.search import warm; warm()'
 """A robot loads them in its first seconds. On a busy host that can depose the first leader."""
+HAND_OVER_S = 1.2
+"""A leader gives a hand-over up after the longest election timeout of the `wifi` timing."""
 
 
 def start_all(robots: RobotProcesses, wire: Wire) -> str:
@@ -31,6 +33,15 @@ def start_all(robots: RobotProcesses, wire: Wire) -> str:
         lambda: wire.team is not None and all(one.is_fit for one in wire.team.robots),
         'all robots fit',
     )
+
+    # A leader that was elected before its body reported may still be handing over.
+    def has_lasting_leader() -> bool:
+        leader = agreed_leader(wire)
+        return bool(leader) and wire.stays(
+            lambda: agreed_leader(wire) == wire.team.leader == leader, HAND_OVER_S
+        )
+
+    wire.until(has_lasting_leader, 'a leader that stays')
     return agreed_leader(wire)
 
 
