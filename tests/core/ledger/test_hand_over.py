@@ -213,6 +213,39 @@ def test_another_humanoid_takes_over_while_the_vehicle_waits(
         assert (stage.may_go(part), stage.may_go(CARRY)) == (True, False)
 
 
+@pytest.mark.parametrize(
+    ('moment', 'partner', 'meeting', 'partners_meeting'),
+    [('picked', LOAD, 1, 2), ('vehicle waits', UNLOAD, 3, 1)],
+)
+def test_a_vehicle_may_leave_a_meeting_until_its_partner_has_come(
+    moment: str, partner: int, meeting: int, partners_meeting: int
+) -> None:
+    stage = until(moment)
+    stage.reach(CARRY, meeting)
+    stage.reach(CARRY, meeting - 1)
+    stage.reach(partner, partners_meeting)
+    assert not stage.may_go(partner)
+    stage.reach(CARRY, meeting)
+    assert stage.may_go(partner)
+    for step in (partners_meeting, partners_meeting + 1):
+        stage.reach(partner, step)
+        assert stage.may_go(partner) and not stage[partner].trouble
+        before = stage[CARRY]
+        stage.reach(CARRY, meeting - 1)
+        assert stage[CARRY] == before
+
+
+@pytest.mark.parametrize(
+    ('moment', 'part', 'step'),
+    [('loader waits', LOAD, 1), ('loaded', CARRY, 1), ('vehicle waits', CARRY, 1)],
+)
+def test_no_other_step_is_taken_back(moment: str, part: int, step: int) -> None:
+    stage = until(moment)
+    before = stage[part]
+    stage.reach(part, step)
+    assert stage[part] == before
+
+
 def test_nobody_meets_a_vehicle_that_an_evacuation_has_sent_away() -> None:
     stage = until('vehicle waits')
     stage.do(SetEvacuation(request_id='out', is_evacuating=True, at=36.0))

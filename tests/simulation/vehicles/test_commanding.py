@@ -129,6 +129,26 @@ def test_a_cancelled_task_stops_the_vehicle_which_then_sets_out_from_there(stops
     assert (actions(cart), yard.task('back').state) == ([], TaskState.DONE)
 
 
+@pytest.mark.parametrize('cancelled_at', [5.0, 6.3, 7.9])
+def test_a_vehicle_sets_out_from_any_point_of_a_slanting_lane(cancelled_at):
+    world = YARD.model_validate(
+        {
+            'name': 'slope',
+            'bounds': YARD.bounds,
+            'places': {'nw': {'x': 0, 'y': 6}, 'se': {'x': 12, 'y': 1.3}},
+            'lanes': [('nw', 'se')],
+        }
+    )
+    setup = VehicleSetup(traits=VehicleTraits(stops_at_once=True))
+    yard = Yard(seconds=30, robots=1, world=world, setups={'cart': setup})
+    yard.submit(3, 'job', 'go_to', 'se', robot='cart')
+    yard.ask(cancelled_at, Cancel('never mind', 'task_0001'))
+    seen = note(yard, 12, lambda: yard.vehicles['cart'].pose.x)
+    yard.submit(13, 'back', 'go_to', 'nw', robot='cart')
+    assert is_at(play(yard), 'nw')
+    assert 0.5 < seen[0] < 11.5
+
+
 @pytest.mark.parametrize('how', ['robot', 'team', 'estop'])
 def test_a_pause_holds_the_vehicle_and_its_task_goes_on_afterwards(how):
     yard = Yard(seconds=70)

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from tests.simulation.vehicles.yard import YARD, Yard
 
+from muster.core.coordinator.vehicles import guest
 from muster.core.ledger.hand_over.meetings import Parts, parts_with
 from muster.core.ledger.task import Task
 from muster.core.types import (
@@ -205,6 +206,69 @@ def test_a_vehicle_gives_up_on_an_unloader_that_does_not_come() -> None:
     assert yard.task('order').state is TaskState.FAILED
     assert yard.terrain.parcels.riding == {'box': 'cart'}
     assert yard.ledger.duty.paused == ('cart',)
+
+
+def visit_meeting_place(yard: HandOverYard) -> None:
+    """Interrupt the unloader, and have another robot work where the vehicle waits for it."""
+
+    def visit(parts: Parts) -> None:
+        yard.operators.ask(Interrupt('stop', parts.unload.id))
+        at = yard.agenda.now + 20.0
+        yard.submit(at, 'visit', 'inspect', 'n', robot=parts.load.robot, duration_s=3.0)
+
+    yard.when(MOMENTS['driving'], visit)
+
+
+def test_a_waiting_vehicle_makes_room_and_comes_back_to_its_meeting() -> None:
+    yard = HandOverYard()
+    visit_meeting_place(yard)
+
+    def go_on() -> None:
+        assert yard.task('visit').state is TaskState.DONE
+        assert is_at(yard.parts().carry, 3)
+        yard.operators.ask(Interrupt('go on', yard.parts().unload.id, False))
+
+    yard.agenda.at(130.0, go_on)
+    yard.play()
+    yard.assert_delivered()
+    assert all(yard.operators.answers[one].accepted for one in ('stop', 'go on'))
+    assert yard.parts().carry.attempt == 1
+
+
+@pytest.mark.soak
+def test_making_room_does_not_prolong_a_vehicles_patience() -> None:
+    yard = HandOverYard('{"patience_s": 100}')
+    visit_meeting_place(yard)
+    arrivals: list[float] = []
+    yard.when(lambda parts: is_at(parts.carry, 3), lambda _: arrivals.append(yard.agenda.now))
+    yard.play()
+    assert (yard.task('visit').state, yard.task('order').state) == (
+        TaskState.DONE,
+        TaskState.FAILED,
+    )
+    assert yard.agenda.now == pytest.approx(arrivals[0] + 100.0, abs=3.0)
+
+
+def test_a_vehicle_that_is_about_to_make_room_stays_when_its_partner_comes(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """The vehicle decides to leave on a ledger that does not show its partner yet."""
+    yard, decisions = HandOverYard(), []
+
+    def leave_once(*_: object) -> bool:
+        decisions.append(yard.agenda.now)
+        monkeypatch.undo()
+        return True
+
+    def outdate(_: Parts) -> None:
+        monkeypatch.setattr(guest, 'may_leave_meeting', lambda *_: True)
+        monkeypatch.setattr(guest.Driver, 'must_leave', leave_once)
+
+    yard.when(MOMENTS['loading'], outdate)
+    yard.play()
+    yard.assert_delivered()
+    assert len(decisions) == 1
+    assert [one.attempt for one in yard.parts()] == [1, 1, 1]
 
 
 @pytest.mark.parametrize('homes', only(('nw', 'ne'), [('nw',), ('nw', 'ne')]))

@@ -34,10 +34,36 @@ def is_news(state: LedgerState, note: NoteStep) -> bool:
     """Whether the ledger would record this."""
     if not state.holds(note.robot, note.task_id, note.attempt):
         return False
-    task = state.tasks[note.task_id]
-    return 0 <= note.progress.step < len(task.spec.steps) and is_later(
-        note.progress, task.progress
-    )
+    task, progress = state.tasks[note.task_id], note.progress
+    if not 0 <= progress.step < len(task.spec.steps):
+        return False
+    if is_later(progress, task.progress):
+        return True
+    following = msgspec.structs.replace(progress, step=progress.step + 1)
+    return is_same_step(following, task.progress) and may_leave_meeting(state, task)
+
+
+def may_leave_meeting(state: LedgerState, task: Task) -> bool:
+    """Whether a vehicle that waits in a hand-over may go back one step, so as to make room."""
+    return awaits_partner(task) and lacks_partner(state, task)
+
+
+def lacks_partner(state: LedgerState, task: Task) -> bool:
+    """Whether this is a vehicle's mission of a hand-over, and no humanoid waits for that vehicle
+    or reaches over it."""
+    if not task.hand_over or task.id != task.hand_over.parts[1]:
+        return False
+    partners = (state.tasks.get(one) for one in task.hand_over.parts if one != task.id)
+    return not any(one is not None and _is_meeting(one) for one in partners)
+
+
+def _is_meeting(task: Task) -> bool:
+    """The present attempt is at a `MEET` step or at the one after it."""
+    progress = task.progress
+    if progress is None or task.state is not TaskState.EXECUTING:
+        return False
+    steps = task.spec.steps[: progress.step + 1][-2:]
+    return progress.attempt == task.attempt and any(one.kind == MEET for one in steps)
 
 
 def note_step(state: LedgerState, command: NoteStep) -> Applied:

@@ -39,6 +39,9 @@ class Courtesy:
         self._avoided: tuple[list[Shape], float] = ([], -math.inf)
         self._yields: tuple[RobotId, list[complex], float] | None = None
         """The robot for which it has made room, the way that it wants itself, and until when."""
+        self._holds_up_since = math.inf
+        self._left: tuple[RobotId, complex, float] | None = None
+        """The robot for which it has left a meeting place, that place, and until when."""
 
     @property
     def is_yielding(self) -> bool:
@@ -78,6 +81,31 @@ class Courtesy:
         elif waited_s >= (YIELD_S if mover.route else ASKS_S):
             self._make_room(mover, blocker if waited_s >= BACK_OFF_S else None, now)
 
+    def must_leave(self, mover: Mover, now: float) -> bool:
+        """Whether a vehicle that waits for a partner has held a robot up for too long."""
+        walkers = self._controller.walkers.values()
+        other = next((one for one in walkers if _holds_up(mover, one)), None)
+        self._holds_up_since = math.inf if other is None else min(self._holds_up_since, now)
+        if other is None or now - self._holds_up_since < YIELD_S:
+            return False
+        self._left = (other.name, mover.held[-1], now + YIELDS_S)
+        return True
+
+    def stays_away(self, mover: Mover, has_time: bool, now: float) -> bool:
+        """Whether that robot has yet to pass the meeting place.
+
+        Parameters
+        ----------
+        has_time : no partner waits for the vehicle.
+        """
+        self._holds_up_since = math.inf
+        if self._left is not None:
+            name, place, until = self._left
+            other = self._controller.walkers.get(name)
+            if not (has_time and now < until and other and _passes(mover, other, place)):
+                self._left = None
+        return self._left is not None
+
     def _follow_yielding(self, mover: Mover, waited_s: float, now: float) -> None:
         """Go on once the robot has left the way, and back off further if it still cannot."""
         if self._yields is None:
@@ -94,13 +122,11 @@ class Courtesy:
 
     def _make_room(self, mover: Mover, blocker: Walker | None, now: float) -> None:
         way = geometry.prefix(mover.line(mover.route), LOOKS_M)
-        body_m = mover.lanes.floor.config.spacing_m / 2
         for other in self._controller.walkers.values():
-            is_stuck = other.path and (other.waits_for or other.fails_since < math.inf)
             if other.is_vehicle or other.is_silent:
                 continue
-            if is_stuck and touches(mover.held[-1:], mover.reach_m, [(other.path, body_m)]):
-                off: list[Shape] = [(other.path, body_m)]
+            if _holds_up(mover, other):
+                off = _path(mover, other)
             elif other is blocker and not other.request.is_working:
                 off = [(way, mover.reach_m)]
             else:
@@ -124,6 +150,21 @@ class Courtesy:
                 back = mover.line(mover.route)[::-1]
                 self._yields = (awaited.name, back + way, now + YIELDS_S) if way else None
                 return
+
+
+def _holds_up(mover: Mover, walker: Walker) -> bool:
+    """A robot does not get on, and its path leads over the end of the vehicle's base."""
+    is_stuck = bool(walker.waits_for) or walker.fails_since < math.inf
+    is_robot = not (walker.is_vehicle or walker.is_silent)
+    return is_robot and is_stuck and _passes(mover, walker, mover.held[-1])
+
+
+def _passes(mover: Mover, walker: Walker, point: complex) -> bool:
+    return bool(walker.path) and touches([point], mover.reach_m, _path(mover, walker))
+
+
+def _path(mover: Mover, walker: Walker) -> list[Shape]:
+    return [(walker.path, mover.lanes.floor.config.spacing_m / 2)]
 
 
 def _floor(mover: Mover, walker: Walker) -> list[Shape]:

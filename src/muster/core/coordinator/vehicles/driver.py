@@ -83,7 +83,9 @@ class Driver:
         if order is not None and not order.is_over:
             base = orders.ahead_of(order, state)
             line, end = [graph.point(node.pose) for node in base], base[-1].pose
-            line[0] = geometry.foot(at, line[0], line[min(1, len(line) - 1)])
+            foot = geometry.foot(at, line[0], line[min(1, len(line) - 1)])
+            # Grants are in whole centimetres, and `_extend` looks for this point in them.
+            line[0] = graph.point(graph.pose(self._level, foot))
             held = line if abs(at - line[0]) <= STILL_M else [at, *line]
         else:
             is_still = mover is not None and abs(at - mover.held[0]) <= STILL_M
@@ -123,6 +125,16 @@ class Driver:
         mover = self._mover
         assert mover is not None
         return any(x in aim.places and mover.lanes.is_at(mover.held[-1], x) for x in mover.entries)
+
+    def must_leave(self, now: float) -> bool:
+        """Whether it has held a robot up for too long while it waits for a partner."""
+        assert self._mover is not None
+        return self._courtesy.must_leave(self._mover, now)
+
+    def stays_away(self, has_time: bool, now: float) -> bool:
+        """Whether the robot for which it has left a meeting place has yet to pass that place."""
+        assert self._mover is not None
+        return self._courtesy.stays_away(self._mover, has_time, now)
 
     def drive(
         self,

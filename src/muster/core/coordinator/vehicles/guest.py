@@ -23,9 +23,10 @@ from muster.core.coordinator.vehicles.link import Link
 from muster.core.coordinator.vehicles.sender import Sender
 from muster.core.coordinator.vehicles.tasks import VehicleTasks
 from muster.core.ledger.commands import SetVehicle
+from muster.core.ledger.missions import lacks_partner, may_leave_meeting
 from muster.core.ledger.task import Task
 from muster.core.missions import CHARGE
-from muster.core.types import Instant, Outcome, Pause, Pose2D
+from muster.core.types import MEET, Instant, Outcome, Pause, Pose2D
 from muster.core.vehicles import orders
 from muster.core.vehicles.config import VehicleConfig
 from muster.core.vehicles.messages import START_CHARGING, ActionStatus, VehicleState
@@ -324,8 +325,15 @@ class Guest:
             return None, True, {}
         leg = legs[work.leg]
         self.activity = f'{leg.kind} {leg.place}'.strip()
+        if self.tasks.is_called_back(task, leg):
+            return None, True, {'work': replace(work, leg=work.leg + 1)}
         if not self.tasks.is_cleared(task, leg, now.node):
-            return None, True, {}
+            may_leave = leg.kind == MEET and work.leg > 0 and may_leave_meeting(self._ledger, task)
+            leaves = may_leave and self.driver.must_leave(now.steady)
+            return None, True, {'work': replace(work, leg=work.leg - 1)} if leaves else {}
+        if self.driver.stays_away(lacks_partner(self._ledger, task), now.steady):
+            self.activity = 'making room'
+            return None, False, {}
         done = {'work': replace(work, leg=work.leg + 1)} if is_idle else {}
         if leg.kind == FILL or leg.kind in WAITING_KINDS:
             return None, True, {} if leg.kind == FILL and is_filling else done

@@ -20,8 +20,9 @@ from muster.core.coordinator.planning.hopeless import is_overdue
 from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
 from muster.core.ledger.commands import BeginTask, EndTask, NoteStep, ReadyForTask
 from muster.core.ledger.hand_over.turns import loaded_with
+from muster.core.ledger.missions import may_leave_meeting
 from muster.core.ledger.task import Task
-from muster.core.missions import CHARGE, DROP, PICK, is_same_step, timeout_in_words
+from muster.core.missions import CHARGE, DROP, PICK, is_later, is_same_step, timeout_in_words
 from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
 from muster.core.vehicles.records import Work
 from muster.core.vehicles.work import WAITING_KINDS, CannotDoError, Leg, is_loaded
@@ -101,6 +102,12 @@ class VehicleTasks:
         elif not is_promised:
             self._claim(ReadyForTask(task.id, task.attempt, self._name, now))
         return None
+
+    def is_called_back(self, task: Task, leg: Leg) -> bool:
+        """The vehicle has gone back one leg, but its partner came before the ledger knew that."""
+        progress = Progress(step=leg.step, attempt=task.attempt, robot=self._name)
+        is_behind = task.progress is not None and is_later(task.progress, progress)
+        return is_behind and not may_leave_meeting(self._ledger, task)
 
     def is_cleared(self, task: Task, leg: Leg, now: float) -> bool:
         """Record that the vehicle has reached a leg, and return whether it may go ahead."""

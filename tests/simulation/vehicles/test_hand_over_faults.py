@@ -1,0 +1,47 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Hand-overs under random faults of the team, the broker and the vehicles."""
+
+import random
+
+import pytest
+from tests.simulation.vehicles.test_hand_over import HandOverYard
+
+from muster.simulation.faults import draw_schedule
+from muster.simulation.floors.run import NEMESIS, have_ended
+from muster.simulation.vehicles.generator import draw_faults
+
+ROBOTS = ('robot_1', 'robot_2', 'robot_3')
+FAULTS_UNTIL_S = 90.0
+
+
+def yard_of(seed):
+    rng = random.Random(seed)
+    vehicles = {f'cart_{home}': {'home': home} for home in ('nw', 'ne')[: rng.randint(1, 2)]}
+    of_team = draw_schedule(rng, ROBOTS, FAULTS_UNTIL_S, FAULTS_UNTIL_S + 30.0)
+    faults = [one for one in of_team if type(one) in NEMESIS]
+    faults += draw_faults(rng, ROBOTS, list(vehicles), FAULTS_UNTIL_S)
+    faults.sort(key=lambda one: one.at)
+    yard = HandOverYard(vehicles=vehicles, faults=faults, seed=seed, seconds=900.0)
+    yard.is_over = lambda: have_ended(yard, 3)
+    return yard
+
+
+def assert_delivers(seed):
+    yard = yard_of(seed)
+    result = yard.run()
+    assert result.violation == '', seed
+    assert result.bites, seed
+    yard.assert_delivered()
+
+
+@pytest.mark.slow
+def test_a_vehicle_lets_its_loader_fetch_a_parcel_that_was_dropped_beside_it():
+    assert_delivers(21)
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize('seed', range(150))
+def test_the_parcel_arrives_under_random_faults(seed):
+    assert_delivers(seed)
