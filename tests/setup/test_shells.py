@@ -113,7 +113,8 @@ def test_ci_ends_with_the_closing_line_that_counts(
     shutil.copytree(repository / '.ci', tmp_path / '.ci')
     make = f'echo "{CLOSING}" | sed "s/ 4.56s/ 4.56s $1/"; echo "more"; test "$1" != "{failing}"'
     executable(tmp_path / 'bin/make', f'#!/bin/sh\n{make}\n')
-    for tool in ('ip', 'tc', 'nft', 'chromium', 'prometheus', 'mosquitto'):  # else installed
+    # The script would install or fetch whatever is missing.
+    for tool in ('ip', 'tc', 'nft', 'chromium', 'prometheus', 'mosquitto', 'nginx', 'npm'):
         executable(tmp_path / 'bin' / tool, '#!/bin/sh\n')
     finished = subprocess.run(
         [tmp_path / '.ci/run'],
