@@ -21,10 +21,13 @@ REAL_TIME = (pytest.mark.ros, pytest.mark.team)
 NO_PEERS = "bench.peer_versions = lambda: ({}, dict.fromkeys(('etcd', 'pysyncobj'), 'left out'))"
 NO_SETTLING = 'bench.AwardTeam.settle = lambda team: None'
 CONSENSUS = '--quick --domain {domain} --folder {folder} --only'
+IN_CI = ('allocation', 'hand_over', 'scale', 'startup', 'talk', 'traffic', 'vda5050')
+"""The other short runs take nine minutes together on a slow host, and are left to `make soak`."""
 
 
 def short_run(program, arguments, prelude, figures, marks=()):
     """`prelude` is Python that shortens the run; in it, `bench` is the program's module."""
+    marks = marks if program in IN_CI else (*marks, pytest.mark.soak)
     return pytest.param(program, arguments, prelude, figures, marks=marks, id=program)
 
 

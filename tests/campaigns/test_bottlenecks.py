@@ -28,6 +28,7 @@ def test_the_bottleneck_is_named(tmp_path, kind):
 
 
 @pytest.mark.slow
+@pytest.mark.soak
 def test_a_deep_dead_end_is_the_bottleneck_while_robots_wait_for_their_turn(tmp_path):
     work = rates({'kind': 'carry_parcel', 'per_hour': 600, 'places': ['end', 'east']})
     plan = plan_of(tmp_path, robots=4, site=dead_end(22), duration_s=180, drain_s=15, **work)

@@ -220,6 +220,7 @@ def test_an_order_that_no_run_could_finish_is_refused(tmp_path, order):
 @pytest.mark.slow
 @pytest.mark.ros
 @pytest.mark.team
+@pytest.mark.soak
 def test_a_run_in_pybullet_gives_the_same_metrics(tmp_path):
     (tmp_path / 'orders.csv').write_text('kind,stops\ngo_to,pick_south\n')
     fields = {'workload': {'orders': 'orders.csv'}, 'robots': 1, 'duration_s': 1}

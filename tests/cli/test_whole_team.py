@@ -213,6 +213,7 @@ def standing(muster, tmp_path):
     assert process.returncode == 0
 
 
+@pytest.mark.soak
 def test_a_running_team_is_found_and_takes_work(muster, standing, tmp_path):
     assert standing.poll() is None
     team = json.loads(muster('status', '--json').stdout)

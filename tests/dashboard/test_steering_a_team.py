@@ -189,6 +189,7 @@ def test_an_operator_steers_a_team_whose_leader_and_server_die(
         pytest.skip(f'the page works, but {prometheus.ABSENT}')
 
 
+@pytest.mark.soak
 def test_an_operator_changes_the_site_and_helps_a_robot(serve: Serve) -> None:
     with open_browser() as browser, serve(0) as address:
         page = browser.new_page(viewport={'width': 1280, 'height': 720})

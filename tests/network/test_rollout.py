@@ -18,6 +18,7 @@ pytestmark = [
 QUICK = ('--wait', '--stage-time', '1', '--min-calls', '5')
 
 
+@pytest.mark.soak
 def test_a_version_reaches_all_through_a_failover_and_bad_ones_reach_nobody(tmp_path):
     if reason := reason_to_skip():
         pytest.skip(reason)

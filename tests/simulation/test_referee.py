@@ -61,7 +61,7 @@ ENERGY = ('energy',)
     [
         (broken.releases_too_early, EXCLUSION),
         (broken.never_releases, PROGRESS),
-        (broken.makes_claims_once, PROGRESS),
+        pytest.param(broken.makes_claims_once, PROGRESS, marks=pytest.mark.soak),
         pytest.param(broken.goes_by_its_own_clock, PROGRESS, marks=pytest.mark.soak),
         (broken.floods_the_network, ('I8',)),
         (broken.charges_out_of_turn, ENERGY),
@@ -69,7 +69,7 @@ ENERGY = ('energy',)
         (broken.trusts_its_battery, (*ENERGY, *PROGRESS)),
         (broken.makes_two_tasks_of_a_request, ('I3',)),
         (broken.forgets_its_vote, AGREEMENT),
-        (broken.elects_anybody, AGREEMENT),
+        pytest.param(broken.elects_anybody, AGREEMENT, marks=pytest.mark.soak),
         (broken.needs_only_half, AGREEMENT),
     ],
     ids=lambda one: getattr(one, '__name__', None),
@@ -112,6 +112,7 @@ def test_who_errs_about_a_former_leader_is_caught(
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
+@pytest.mark.soak
 def test_a_robot_that_speaks_at_once_after_a_restart_is_caught(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

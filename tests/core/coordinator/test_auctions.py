@@ -136,6 +136,7 @@ def test_bids_that_come_twice_late_or_to_nothing_are_counted_and_change_nothing(
 
 
 @pytest.mark.slow
+@pytest.mark.soak
 def test_a_burst_of_a_thousand_tasks_is_accepted_and_drained() -> None:
     """Bodies end at once; small schedules and calls make it quick without compiled kernels."""
     auction = AuctionConfig(trade_budget_s=0.0, schedule_capacity=3, tasks_per_call=12)
