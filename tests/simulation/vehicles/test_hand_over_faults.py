@@ -6,6 +6,7 @@
 import random
 
 import pytest
+from tests.simulation.vehicles.test_generated import EFFECTS
 from tests.simulation.vehicles.test_hand_over import HandOverYard
 
 from muster.simulation.faults import draw_schedule
@@ -14,6 +15,7 @@ from muster.simulation.vehicles.generator import draw_faults
 
 ROBOTS = ('robot_1', 'robot_2', 'robot_3')
 FAULTS_UNTIL_S = 90.0
+TEAM_EFFECTS = ('crashes', 'falls', 'stalls', 'messages cut by a partition', 'messages lost')
 
 
 def yard_of(seed):
@@ -32,13 +34,16 @@ def assert_delivers(seed):
     yard = yard_of(seed)
     result = yard.run()
     assert result.violation == '', seed
-    assert result.bites, seed
+    assert any(yard.bites[one] for one in (*TEAM_EFFECTS, *EFFECTS.values())), seed
     yard.assert_delivered()
+    return result
 
 
 @pytest.mark.slow
 def test_a_vehicle_lets_its_loader_fetch_a_parcel_that_was_dropped_beside_it():
-    assert_delivers(21)
+    result = assert_delivers(21)
+    assert result.bites['falls']
+    assert any(' parcel_left ' in line for line in result.trace)
 
 
 @pytest.mark.soak

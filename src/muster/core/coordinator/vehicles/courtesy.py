@@ -91,18 +91,18 @@ class Courtesy:
         self._left = (other.name, mover.held[-1], now + YIELDS_S)
         return True
 
-    def stays_away(self, mover: Mover, has_time: bool, now: float) -> bool:
-        """Whether that robot has yet to pass the meeting place.
+    def stays_away(self, mover: Mover, lacks_partner: bool, now: float) -> bool:
+        """Whether the robot for which the vehicle has left a meeting place has yet to pass it.
 
         Parameters
         ----------
-        has_time : no partner waits for the vehicle.
+        lacks_partner : no humanoid waits for the vehicle. Otherwise it returns at once.
         """
         self._holds_up_since = math.inf
         if self._left is not None:
             name, place, until = self._left
             other = self._controller.walkers.get(name)
-            if not (has_time and now < until and other and _passes(mover, other, place)):
+            if not (lacks_partner and now < until and other and _passes(mover, other, place)):
                 self._left = None
         return self._left is not None
 
@@ -153,7 +153,7 @@ class Courtesy:
 
 
 def _holds_up(mover: Mover, walker: Walker) -> bool:
-    """A robot does not get on, and its path leads over the end of the vehicle's base."""
+    """Whether a robot is waiting, and its path crosses the end of the vehicle's base."""
     is_stuck = bool(walker.waits_for) or walker.fails_since < math.inf
     is_robot = not (walker.is_vehicle or walker.is_silent)
     return is_robot and is_stuck and _passes(mover, walker, mover.held[-1])

@@ -131,10 +131,10 @@ class Driver:
         assert self._mover is not None
         return self._courtesy.must_leave(self._mover, now)
 
-    def stays_away(self, has_time: bool, now: float) -> bool:
+    def stays_away(self, lacks_partner: bool, now: float) -> bool:
         """Whether the robot for which it has left a meeting place has yet to pass that place."""
         assert self._mover is not None
-        return self._courtesy.stays_away(self._mover, has_time, now)
+        return self._courtesy.stays_away(self._mover, lacks_partner, now)
 
     def drive(
         self,
