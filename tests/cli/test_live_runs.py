@@ -120,3 +120,19 @@ def test_a_folder_of_somebody_else_is_refused(tmp_path, monkeypatch):
     (tmp_path / f'muster-{owner + 1}').mkdir()
     with pytest.raises(ConfigurationError, match='belongs to another user'):
         run_folder({})
+
+
+@pytest.mark.parametrize('step_s', [-3600, -1, 1, 10**9])
+def test_a_run_is_still_found_after_the_system_clock_was_set(tmp_path, monkeypatch, step_s):
+    runs = LiveRuns(tmp_path)
+    with runs.claim('warehouse', tmp_path, 'LOCALHOST', {}) as mine:
+        booted = psutil.boot_time() + step_s
+        monkeypatch.setattr('psutil._pslinux.boot_time', lambda: booted)
+        assert psutil.Process().create_time() - mine.started == pytest.approx(step_s)
+        assert runs.all() == [mine]
+
+
+def test_a_run_is_not_mistaken_for_another_process_with_its_number(tmp_path):
+    with LiveRuns(tmp_path).claim('warehouse', tmp_path, 'LOCALHOST', {}) as mine:
+        write(tmp_path, msgspec.structs.replace(mine, pid=1))
+        assert LiveRuns(tmp_path).all() == [mine]

@@ -49,6 +49,8 @@ class LiveRun(msgspec.Struct, frozen=True, kw_only=True):
     """Where its logs are."""
     team_file: str = ''
     allows_network: bool = False
+    process_start: str = ''
+    """See `_process_start`. Releases up to 0.2.0 do not write it."""
 
     @property
     def environment(self) -> dict[str, str]:
@@ -124,6 +126,7 @@ class LiveRuns:
                 folder=str(folder),
                 team_file=str(team_file or ''),
                 allows_network=allows_network,
+                process_start=_process_start(me.pid),
             )
             # Whole or not at all: another process may be reading.
             draft = path.with_suffix('.part')
@@ -227,6 +230,18 @@ def domains_in_use(
 
 def _is_alive(run: LiveRun) -> bool:
     try:
+        if run.process_start:
+            return _process_start(run.pid) == run.process_start
         return bool(abs(psutil.Process(run.pid).create_time() - run.started) < 1.0)
-    except psutil.Error:
+    except (psutil.Error, OSError):
         return False
+
+
+def _process_start(pid: int) -> str:
+    """The boot, and the clock tick of that boot, in which a process started.
+
+    psutil reports only a wall-clock time, which changes whenever the system clock is set.
+    """
+    boot = Path('/proc/sys/kernel/random/boot_id').read_text().strip()
+    fields = Path(f'/proc/{pid}/stat').read_bytes().rpartition(b')')[2].split()
+    return f'{boot}/{int(fields[19])}'  # starttime of proc_pid_stat(5)
