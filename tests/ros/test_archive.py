@@ -15,11 +15,22 @@ from pathlib import Path
 import pytest
 from wire import Body, RobotProcesses, Wire
 
+from muster.ros.base import names
+
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
 FORGETFUL = (
     'from muster.core.coordinator.leader import oblivion as o; '
     'o.KEPT, o.AGE_S, o.WORTH, o.LOOK_S = 1, 0.0, 1, 0.2'
 )
+LOSES_FIRST_ANSWERS = """
+from rclpy.service import Service
+def send(service, response, header, send=Service.send_response):
+    if getattr(header, 'request_id', header).sequence_number == 1:
+        print('lost an answer of', service.srv_name, flush=True)
+    else:
+        send(service, response, header)
+Service.send_response = send
+"""
 
 
 def test_archived_tasks_are_listed_explained_and_not_done_twice(
@@ -37,7 +48,7 @@ def test_archived_tasks_are_listed_explained_and_not_done_twice(
         return result.stdout.decode()
 
     robots.only('r1')
-    robots.start('r1', prelude=FORGETFUL)
+    robots.start('r1', prelude=FORGETFUL + LOSES_FIRST_ANSWERS)
     wire.until(lambda: wire.team is not None and wire.team.robots[0].is_fit, 'a fit robot')
     work = team_file.with_name('shift.yaml')
     work.write_text(
@@ -59,3 +70,4 @@ def test_archived_tasks_are_listed_explained_and_not_done_twice(
     actions = muster('tasks', '--actions')
     assert (actions.count('alice'), actions.count('bob')) == (2, 1)
     assert robots.stop('r1') == 0
+    assert f'lost an answer of {names.READ_ARCHIVE}' in robots.log_file('r1').read_text()

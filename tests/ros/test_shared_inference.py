@@ -57,7 +57,7 @@ class Pair:
             for robot in ('r1', 'r2')
         ]
         for client in self.clients:
-            wire.until(client.service_is_ready, 'the service')
+            wire.call(client, Infer.Request(ladder='none'))  # first answers may be lost
 
     @staticmethod
     def _start(folder: Path, robot: str, *more: str | Path) -> subprocess.Popen[bytes]:

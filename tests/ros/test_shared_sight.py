@@ -15,7 +15,7 @@ from muster_msgs.msg import BodyLimits, SensedObjects, Stop, Task, TaskRequest, 
 from std_msgs.msg import Bool
 from wire import RobotProcesses, Wire
 
-from muster.client.ros.requester import Bite, Injector
+from muster.client.ros.injector import Bite, Injector
 from muster.ros.base import qos
 from muster.runtime.faults.failures import Failure
 

@@ -33,7 +33,7 @@ class Robots:
     """r1 has the ladders `text` and `echo`; r2 has `echo`, and asks r1 for what it lacks."""
 
     def __init__(self, wire: Wire, folder: Path) -> None:
-        self.wire = wire
+        self.wire, self._connected = wire, set()
         write_encoder(folder / 'encoder.onnx')
         write_echo(folder / 'echo.onnx')
         text = write_ladder(folder, 'text', 'encoder.onnx', period_s=30.0, deadline_s=30.0)
@@ -51,7 +51,9 @@ class Robots:
         }
 
     def put(self, robot: str, ladder: str, *tensors: NamedTensor, **named: object) -> Future:
-        self.wire.until(self.clients[robot].service_is_ready, 'the service')
+        if robot not in self._connected:  # first answers may be lost
+            self.wire.call(self.clients[robot], InferTensors.Request(ladder='none'))
+            self._connected.add(robot)
         inputs = [*tensors, *(to_named(name, values) for name, values in named.items())]
         return self.clients[robot].call_async(InferTensors.Request(ladder=ladder, inputs=inputs))
 

@@ -60,6 +60,12 @@ TOPICS = {
     'is_holding': Bool,
     'objects': SensedObjects,
 }
+SERVICES = {
+    '/sim/inject_failure': InjectFailure,
+    '/simulator/set_parameters': SetParameters,
+    **dict.fromkeys(('/one/grip', '/sim/pause'), SetBool),
+    **dict.fromkeys(('/sim/save', '/sim/restore', '/sim/reset', '/sim/step'), Trigger),
+}
 
 
 class Probe:
@@ -79,8 +85,9 @@ class Probe:
         self._listen('initialpose', PoseWithCovarianceStamped, '/one/initialpose')
         self._velocity = self.node.create_publisher(Twist, '/one/cmd_vel', qos_profile_sensor_data)
         # Made early and kept: Fast DDS drops the response to a client that it has not matched yet.
-        inject = '/sim/inject_failure'
-        self._clients = {inject: self.node.create_client(InjectFailure, inject)}
+        self._clients = {
+            name: self.node.create_client(kind, name) for name, kind in SERVICES.items()
+        }
         self._command: Twist | None = None
         self.node.create_timer(0.05, self._publish)
         self._executor = ClientExecutor(self.node.context)
@@ -109,9 +116,7 @@ class Probe:
             self._executor.serve(0.1)
         return self.simulator.communicate(timeout=DEADLINE_S)[1]
 
-    def call(self, kind: type, service: str, request: object) -> Any:
-        if service not in self._clients:
-            self._clients[service] = self.node.create_client(kind, service)
+    def call(self, service: str, request: object) -> Any:
         client = self._clients[service]
         self.wait(client.service_is_ready, service)
         answer = client.call_async(request)
@@ -120,7 +125,7 @@ class Probe:
 
     def inject(self, failure: str, **fields: object) -> InjectFailure.Response:
         request = InjectFailure.Request(robot='one', failure=failure, **fields)
-        return self.call(InjectFailure, '/sim/inject_failure', request)
+        return self.call('/sim/inject_failure', request)
 
     def walk(self, vx: float | None) -> None:
         """Command a velocity from now on, or nothing at all."""
@@ -188,7 +193,7 @@ def test_the_clock_ticks_fifty_times_a_simulated_second(probe: Probe) -> None:
 @pytest.mark.slow
 def test_a_robot_walks_while_it_is_told_to_and_fetches_what_it_reaches(probe: Probe) -> None:
     probe.wait(lambda: 'odom' in probe.newest and 'clock' in probe.newest, 'odometry')
-    refused = probe.call(SetBool, '/one/grip', SetBool.Request(data=True))
+    refused = probe.call('/one/grip', SetBool.Request(data=True))
     assert not refused.success
     assert 'no parcel' in refused.message
     probe.walk(0.5)
@@ -199,7 +204,7 @@ def test_a_robot_walks_while_it_is_told_to_and_fetches_what_it_reaches(probe: Pr
     at = probe.x
     probe.wait(lambda: probe.time_s > stopping_s + 4.0, 'time to pass')
     assert abs(probe.x - at) < 0.1
-    taken = probe.call(SetBool, '/one/grip', SetBool.Request(data=True))
+    taken = probe.call('/one/grip', SetBool.Request(data=True))
     assert taken.success
     assert taken.message == 'holds parcel_3'
     probe.wait(lambda: probe.newest['is_holding'].data, 'the hands to hold')
@@ -235,7 +240,7 @@ def test_a_robot_tells_by_which_network_it_walks(probe: Probe) -> None:
 
 def test_nobody_is_pushed_who_is_not_there(probe: Probe) -> None:
     request = InjectFailure.Request(robot='three', failure='push', severity=20.0)
-    answer = probe.call(InjectFailure, '/sim/inject_failure', request)
+    answer = probe.call('/sim/inject_failure', request)
     assert not answer.accepted
     assert "no robot 'three'; there are one, two" in answer.detail
 
@@ -264,19 +269,19 @@ def test_a_robots_process_is_killed_by_what_its_status_says(probe: Probe) -> Non
 
 def test_a_saved_moment_is_restored_and_the_clock_goes_on(probe: Probe) -> None:
     probe.wait(lambda: 'odom' in probe.newest and 'clock' in probe.newest, 'odometry')
-    refused = probe.call(Trigger, '/sim/restore', Trigger.Request())
+    refused = probe.call('/sim/restore', Trigger.Request())
     assert not refused.success
     assert refused.message == 'nothing has been saved yet: call /sim/save first'
-    probe.call(SetBool, '/sim/pause', SetBool.Request(data=True))
-    saved = probe.call(Trigger, '/sim/save', Trigger.Request())
+    probe.call('/sim/pause', SetBool.Request(data=True))
+    saved = probe.call('/sim/save', Trigger.Request())
     assert saved.success, saved.message
-    probe.call(SetBool, '/sim/pause', SetBool.Request(data=False))
+    probe.call('/sim/pause', SetBool.Request(data=False))
     began = probe.x
     probe.walk(0.5)
     probe.wait(lambda: probe.x > began + 0.5, 'the robot to walk')
     probe.walk(None)
     walked_s = probe.time_s
-    restored = probe.call(Trigger, '/sim/restore', Trigger.Request())
+    restored = probe.call('/sim/restore', Trigger.Request())
     assert restored.success, restored.message
     probe.wait(lambda: probe.x < began + 0.2, 'the robot to be back')
     ticks = probe.counts['clock']
@@ -292,13 +297,13 @@ def test_a_paused_world_is_reset_and_goes_on_step_by_step(probe: Probe) -> None:
     probe.walk(0.5)
     probe.wait(lambda: probe.x > 4.5, 'the robot to walk')
     probe.walk(None)
-    probe.call(SetBool, '/sim/pause', SetBool.Request(data=True))
-    assert probe.call(Trigger, '/sim/reset', Trigger.Request()).success
-    probe.call(Trigger, '/sim/step', Trigger.Request())
+    probe.call('/sim/pause', SetBool.Request(data=True))
+    assert probe.call('/sim/reset', Trigger.Request()).success
+    probe.call('/sim/step', Trigger.Request())
     probe.wait(lambda: probe.x < 4.1, 'the robot to be at its start')
     began_s = seconds(probe.newest['odom'].header.stamp)
     for _ in range(5):
-        probe.call(Trigger, '/sim/step', Trigger.Request())
+        probe.call('/sim/step', Trigger.Request())
     probe.wait(lambda: probe.time_s > began_s + 0.09, 'five steps')
     assert probe.time_s == pytest.approx(began_s + 0.1)
 
@@ -334,12 +339,12 @@ def test_parameters_take_effect_while_running(probe: Probe) -> None:
     assert probe.newest['neighbours'].poses
     value = ParameterValue(type=ParameterType.PARAMETER_DOUBLE, double_value=1.0)
     request = SetParameters.Request(parameters=[Parameter(name='sensing_range_m', value=value)])
-    answer = probe.call(SetParameters, '/simulator/set_parameters', request)
+    answer = probe.call('/simulator/set_parameters', request)
     assert answer.results[0].successful
     probe.wait(lambda: not probe.newest['neighbours'].poses, 'the other to be out of range')
     beyond = ParameterValue(type=ParameterType.PARAMETER_DOUBLE, double_value=-1.0)
     request = SetParameters.Request(parameters=[Parameter(name='sensing_range_m', value=beyond)])
-    answer = probe.call(SetParameters, '/simulator/set_parameters', request)
+    answer = probe.call('/simulator/set_parameters', request)
     assert not answer.results[0].successful
 
 

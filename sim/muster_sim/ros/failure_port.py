@@ -89,7 +89,7 @@ class FailurePort:
         what = f'{request.failure} on {request.robot}: {verdict.detail}'
         if verdict.has_bitten:
             self._log.info(what)
-        else:
+        elif request.robot or request.failure:  # clients test the connection with empty requests
             self._log.warning(f'has not bitten: {what}')
         return response
 

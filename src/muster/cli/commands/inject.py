@@ -147,7 +147,7 @@ def inject(
 
 
 def _inject(wanted: Failure, timeout: float, as_json: bool) -> None:
-    from muster.client.ros.requester import Bite
+    from muster.client.ros.injector import Bite
     from muster.client.ros.team_link import TeamLink, team_environment
 
     answers: list[Bite] = []

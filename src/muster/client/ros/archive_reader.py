@@ -26,6 +26,8 @@ from muster.runtime.storage.archive import BUSY, MOST_ROWS, Found, Query, TaskFi
 DISCOVERY_S = 3.0
 """[s] to wait for the services of all living robots; those of release 0.1 have none."""
 ANSWER_S = 5.0
+REPEAT_S = 1.0
+"""[s] between copies of a query. A service drops answers to clients it has not discovered."""
 HEDGE_S = 0.25
 """[s] after which the next robot is asked for events too."""
 NO_ANSWER = f'no answer within {ANSWER_S:g} s'
@@ -174,12 +176,23 @@ def _reasons(errors: dict[RobotId, str]) -> str:
 
 
 def _ask(link: TeamLink, clients: dict[RobotId, Any], query: Query) -> Job[dict[RobotId, Found]]:
-    calls = {robot: _call(link, client, query) for robot, client in clients.items()}
+    calls: list[tuple[RobotId, Any]] = []
+
+    def silent() -> set[RobotId]:
+        return clients.keys() - {robot for robot, call in calls if call.done()}
+
     try:
-        yield from until(lambda: all(call.done() for call in calls.values()), ANSWER_S)
-        return {robot: _found(call) for robot, call in calls.items()}
+        for _ in range(round(ANSWER_S / REPEAT_S)):
+            calls.extend((robot, _call(link, clients[robot], query)) for robot in silent())
+            if (yield from until(lambda: not silent(), REPEAT_S)):
+                break
+        answers = {robot: call for robot, call in calls if call.done()}
+        return {
+            robot: _found(answers[robot]) if robot in answers else Found(error=NO_ANSWER)
+            for robot in clients
+        }
     finally:
-        for robot, call in calls.items():
+        for robot, call in calls:
             clients[robot].remove_pending_request(call)
 
 
@@ -190,8 +203,6 @@ def _call(link: TeamLink, client: Any, query: Query) -> Any:
 
 
 def _found(call: Any) -> Found:
-    if not call.done():
-        return Found(error=NO_ANSWER)
     text = ''.join(value.string_value for value in call.result().values)
     try:
         return msgspec.json.decode(text, type=Found)

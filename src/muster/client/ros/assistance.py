@@ -54,9 +54,15 @@ def drive(link: TeamLink, robot: RobotId, command: DriveCommand, by: str) -> Job
 def picture(link: TeamLink, robot: RobotId) -> Job[CameraPicture]:
     """The newest picture of a robot that asks for help."""
     client = yield from _client(link, robot)
+    request = OperateBody.Request(operation='picture')
     deadline = time.monotonic() + PICTURE_S
     while time.monotonic() < deadline:
-        response = yield from _call(link, client, robot, OperateBody.Request(operation='picture'))
+        try:
+            response = yield from _call(link, client, robot, request)
+        except NoTeamError:
+            if time.monotonic() < deadline:
+                continue  # a service drops answers to clients it has not discovered
+            raise
         if not response.success:
             raise NotFoundError(f'{robot} has no picture: {response.message}')
         if not response.is_pending:

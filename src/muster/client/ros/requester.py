@@ -1,23 +1,22 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Puts requests to the team, and failures to the simulator, over ROS."""
+"""Puts requests to the team over ROS."""
 
 from __future__ import annotations
 
 import time
 from array import array
 from collections.abc import Callable
-from dataclasses import dataclass
-from typing import Any
 
 import msgspec
 from muster_msgs import msg as ros
-from muster_msgs.srv import InjectFailure
 from rclpy.node import Node
 from rclpy.serialization import serialize_message
 
 from muster.client.identity import account
+from muster.client.ros.injector import Bite as Bite  # programs import these two from here
+from muster.client.ros.injector import Injector as Injector
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
 from muster.core.types import ConfigurationError, Request, RequestId, Response, SetEvacuation
@@ -25,7 +24,6 @@ from muster.ros.base import qos
 from muster.ros.base.conversions import request_to_msg
 from muster.ros.base.names import COORDINATOR_NODE, SIGNED_REQUESTS, TASK_REQUESTS, of_team
 from muster.runtime.access.signing_key import own_key, request_content
-from muster.runtime.faults.failures import Failure, parameters_of
 
 _UNKNOWN_NODE = '_NODE_NAME_UNKNOWN_'
 """The name of a node in the ROS graph until its discovery is complete."""
@@ -124,43 +122,3 @@ class Requester:
             ),
         )
         return request
-
-
-@dataclass(frozen=True)
-class Bite:
-    """What became of an injected failure."""
-
-    accepted: bool
-    has_bitten: bool
-    detail: str
-
-
-class Injector:
-    """Client of the simulator's service; answers come in through callbacks, while the node is
-    spun."""
-
-    def __init__(self, node: Node) -> None:
-        self._client: Any = node.create_client(InjectFailure, of_team(node, '/sim/inject_failure'))
-
-    @property
-    def is_ready(self) -> bool:
-        """Whether a simulator offers the service."""
-        return bool(self._client.service_is_ready())
-
-    def inject(self, failure: Failure, on_answer: Callable[[Bite], None]) -> None:
-        """Ask for a failure; `on_answer` is called once, unless the simulator dies."""
-        request = InjectFailure.Request(
-            robot=failure.robot,
-            failure=failure.failure,
-            severity=float(failure.severity),
-            direction=float(failure.direction),
-            duration_s=float(failure.duration_s),
-            joints=list(failure.joints),
-            parameters=parameters_of(failure),
-        )
-        future = self._client.call_async(request)
-        future.add_done_callback(lambda done: on_answer(_bite_of(done.result())))
-
-
-def _bite_of(answer: InjectFailure.Response) -> Bite:
-    return Bite(bool(answer.accepted), bool(answer.has_bitten), str(answer.detail))

@@ -26,10 +26,11 @@ from muster.client.errors import (
     RefusedError,
 )
 from muster.client.ros.brakes import Brakes
+from muster.client.ros.injector import Injector
 from muster.client.ros.live_runs import team_environment as team_environment
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
-from muster.client.ros.requester import Injector, Requester
+from muster.client.ros.requester import Requester
 from muster.client.ros.ros_session import RosSession
 from muster.core.coordinator.base.views import TeamView
 from muster.core.ledger.receipts import task_number

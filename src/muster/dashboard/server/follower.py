@@ -18,7 +18,7 @@ from visualization_msgs.msg import MarkerArray
 from muster.client.asynchronous import AsyncClient
 from muster.client.errors import FailedError, OutcomeUnknownError, RefusedError
 from muster.client.ros.body_operations import operate
-from muster.client.ros.requester import Bite, Injector
+from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.team_link import Job, TeamLink, until
 from muster.client.ros.transport import RosTransport
 from muster.client.transport import ANSWER_S

@@ -15,7 +15,7 @@ from functools import partial
 
 from muster.client.exits import FailedError, NoTeamError
 from muster.client.ros.archive_reader import archived_tasks, has_left_ledger
-from muster.client.ros.requester import Bite
+from muster.client.ros.injector import Bite
 from muster.client.ros.team_link import TeamLink
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task

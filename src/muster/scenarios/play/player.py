@@ -11,8 +11,9 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.request_desk import RequestDesk
-from muster.client.ros.requester import Bite, Injector, Requester
+from muster.client.ros.requester import Requester
 from muster.core.types import Request, RequestId, Response, RobotId, Submit, TaskState
 from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_SENT
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
