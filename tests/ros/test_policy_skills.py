@@ -67,6 +67,25 @@ def frozen(self, now, left):
     renew(self, now, left)
 Authority.renew = frozen
 """
+STALE = -1.0
+STALL = """
+from dataclasses import replace
+from muster.execution.executor import SkillExecutor
+from muster.ros.base.steady import steady_now
+step, stall = SkillExecutor.step, flag.with_name('stall')
+def stalled(*arguments):
+    output = step(*arguments)
+    if output.step.joints is None or not stall.exists():
+        return output
+    flag.touch()
+    while steady_now() <= output.execution.deadline:
+        Event().wait(0.02)
+    stall.unlink()
+    joints = replace(output.step.joints, positions=(-1.0, -1.0))
+    return replace(output, step=replace(output.step, joints=joints))
+SkillExecutor.step = stalled
+"""
+"""Stops renewals, holds one step back until its deadline, and marks its command as STALE."""
 
 
 class Arm:
@@ -125,7 +144,7 @@ def start_arm(robots, wire, bodies, tmp_path):
         skills = SKILLS.format(message=kind.__name__)
         robots.team_file.write_text(robots.team_file.read_text() + skills)
         arm = Arm(wire, kind)
-        robots.start('r1', prelude=FREEZE.format(flag=str(tmp_path / 'frozen')))
+        robots.start('r1', prelude=FREEZE.format(flag=str(tmp_path / 'frozen')) + STALL)
         wire.until(lambda: 'r1' in wire.status and wire.status['r1'].is_fit, 'a fit robot')
         wire.until(lambda: 'r1: act' in wire.diagnostics, 'the ladder')
         return arm
@@ -165,6 +184,13 @@ def test_the_joint_topic_stops_mid_chunk_whenever_authority_ends(start_arm, robo
     robots.signal('r1', signal.SIGCONT)
     arm.until_playing()
     assert RED not in {one.data[0] for one in arm.heard[before:]}
+
+    (robots.data / 'stall').touch()
+    wire.until(lambda: not (robots.data / 'stall').exists(), 'a step that is too late')
+    arm.until_stopped()
+    (robots.data / 'frozen').unlink()
+    arm.until_playing()
+    assert STALE not in {one.data[0] for one in arm.heard}
 
     wire.repeat(
         lambda: arm.done.publish(Bool(data=True)),
