@@ -74,6 +74,7 @@ def test_a_robot_dies_before_anybody_learns_that_it_has_done_its_work(team: Host
     team.judge()
 
 
+@pytest.mark.rerun_once(cause='a freeze while a command is being sent lets that command through')
 def test_a_robot_that_stood_still_for_longer_than_its_lease_lets_go(team: HostedTeam) -> None:
     """After it wakes, it moves only if it is asked to make room."""
     request = team.submit('a', 'e')

@@ -11,6 +11,8 @@ import pytest
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
 from wire import Body, RobotProcesses, Wire
 
+from muster.core.floor.config import TRACK_M
+
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 SQUADS = {'r1': 'alpha', 'r2': 'beta', 'r3': 'gamma'}
 
@@ -58,7 +60,9 @@ def test_a_killed_squads_work_goes_to_another(
     first = the_task(wire).robot
     doomed = next(robot for robot, squad in SQUADS.items() if squad == first)
     assert (tmp_path / doomed / 'groups' / 'trio').is_dir(), 'the team has a log of its own'
-    wire.until(lambda: bodies[doomed].is_moving, 'its robot on the way')
+    body, start_x = bodies[doomed], float(list(bodies).index(doomed))
+    # Within the room of a standing body, it moves before the ledger has recorded any floor.
+    wire.until(lambda: abs(body.pose.x - start_x) > 2 * TRACK_M, 'its robot on granted floor')
     robots.kill(doomed)
     wire.until(lambda: squads_alive(wire) == set(SQUADS.values()) - {first}, 'the loss is seen')
     # The dead robot still holds the floor up to the goal, until an operator has taken it away.
