@@ -26,6 +26,8 @@ def ailing(descriptor, sync=os.fdatasync):
     sync(descriptor)
 os.fdatasync = ailing
 """
+BRIEF_WARNINGS = 'from muster.ros.base import diagnostics; diagnostics.RECENT_S = 3.0'
+"""Otherwise one slow sync on a busy computer is a warning for as long as a test waits."""
 
 
 def told(wire: Wire, robot: str) -> tuple[bytes, str]:
@@ -71,12 +73,12 @@ def test_numbers_of_a_team_are_alive(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body]
 ) -> None:
     robots.be_patient()
-    robots.start('r1')
+    robots.start('r1', prelude=BRIEF_WARNINGS)
     wire.until(lambda: told(wire, 'r1')[0] == WARN, 'a robot alone that warns')
     assert told(wire, 'r1')[1].startswith('no leader is known in term ')
 
     for robot in ('r2', 'r3'):
-        robots.start(robot)
+        robots.start(robot, prelude=BRIEF_WARNINGS)
     wire.until(lambda: all(told(wire, robot)[0] == OK for robot in ALL), 'a team that is well')
     wire.until(lambda: set(ALL) <= set(wire.status), 'the status of each')
     wire.until(lambda: leader_beyond(wire, 0), 'a leader')
