@@ -81,6 +81,21 @@ def test_a_complete_python_with_wheels_for_all_is_preferred(tmp_path: Path) -> N
     assert interpreter.find_complete(str(tmp_path / 'broken'), interpreter.WHEELS_FOR_ALL) is None
 
 
+@pytest.mark.parametrize(
+    ('options', 'status', 'is_replaced'),
+    [('', 0, True), ('', 1, False), ("'--enable-optimizations'", 0, False)],
+)
+def test_an_unoptimised_python_gives_way_to_a_complete_one_of_the_distribution(
+    tmp_path, monkeypatch, options, status, is_replaced
+):
+    name = 'bin/python{}.{}'.format(*sys.version_info)
+    system = executable(tmp_path / name, f'#!/bin/sh\nexit {status}\n')
+    monkeypatch.setattr(interpreter, 'WHEELS_FOR_ALL', [sys.version_info[:2]])
+    monkeypatch.setattr(interpreter, 'SYSTEM_PREFIX', str(tmp_path))
+    monkeypatch.setattr(interpreter.sysconfig, 'get_config_var', lambda name: options)
+    assert (interpreter.choose(str(tmp_path), '') == str(system)) == is_replaced
+
+
 def test_an_environment_that_exists_keeps_its_python(tmp_path: Path) -> None:
     python = executable(tmp_path / 'python3.12', '')
     (tmp_path / '.venv/bin').mkdir(parents=True)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import dataclass, field
 
 import pytest
@@ -153,3 +154,31 @@ def test_the_stages_of_muster_come_after_those_they_build_on() -> None:
     assert len(set(names)) == len(names)
     for index, stage in enumerate(STAGES):
         assert set(stage.after) <= set(names[:index])
+
+
+def shell_stage(name, program, **options):
+    def act(clone, runner):
+        runner.run(['sh', '-c', program], clone.root)
+
+    return Stage(name=name, doing=name, act=act, inputs=lambda clone: '', **options)
+
+
+def test_a_background_stage_runs_beside_earlier_ones_once_its_own_inputs_are_ready(clone):
+    stages = (
+        shell_stage('a', 'mkfifo pipe'),
+        shell_stage('b', 'read line < pipe'),
+        shell_stage('c', 'test -p pipe && echo > pipe', after=('a',), in_background=True),
+    )
+    assert set_up(str(clone.root), stages) == 0
+
+
+def test_a_failure_ends_the_stage_in_the_background(clone):
+    os.mkfifo(clone.root / 'pipe')
+    stages = (
+        shell_stage('a', 'cat pipe > pid; false'),
+        shell_stage('b', 'echo $$ > pipe; exec tail -f /dev/null', in_background=True),
+    )
+    assert set_up(str(clone.root), stages) == 1
+    with pytest.raises(ProcessLookupError):
+        os.kill(int((clone.root / 'pid').read_text()), 0)
+    assert not list(clone.state.glob('*.stamp'))

@@ -21,7 +21,6 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from bootstrap.interrupt import Interrupted, Interruption
-from bootstrap.progress import Progress
 
 WATCHED = str(Path(__file__).with_name('watched.py'))
 COLOUR = re.compile(r'\x1b\[[0-9;]*m')
@@ -49,13 +48,11 @@ class Runner:
         log: Path,
         variables: dict[str, str],
         interruption: Interruption,
-        progress: Progress,
         turn: int | None = None,
     ) -> None:
         self.log = log
         self.variables = variables
         self._interruption = interruption
-        self._progress = progress
         self._turn = () if turn is None else (turn,)
         log.parent.mkdir(parents=True, exist_ok=True)
         log.write_bytes(b'')
@@ -99,7 +96,6 @@ class Runner:
         try:
             while process.poll() is None:
                 self._interruption.check()
-                self._progress.tick(self.last_line())
                 wait(process, POLL_S)
         except Interrupted:
             end_with_children(process)

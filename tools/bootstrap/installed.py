@@ -13,10 +13,11 @@ import os
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
+from importlib import resources
 from importlib.util import find_spec
 from pathlib import Path
 
-from bootstrap import exports, interfaces, kernels, robot_models
+from bootstrap import cache, exports, interfaces, kernels, robot_models
 from bootstrap.clone import Clone
 from bootstrap.command import Runner
 from bootstrap.setup import bring_up
@@ -40,14 +41,14 @@ class SharedInstallation(Installation):
 
     @property
     def state(self) -> Path:
-        cache = Path(os.environ.get('XDG_CACHE_HOME') or Path.home() / '.cache')
-        return cache / 'muster' / hashlib.sha256(os.fsencode(self.root)).hexdigest()[:16]
+        return cache.folder() / hashlib.sha256(os.fsencode(self.root)).hexdigest()[:16]
 
 
 def compile_kernels(clone: Clone, runner: Runner) -> None:
     """In a colcon workspace, muster is found by PYTHONPATH."""
     path = os.environ.get('PYTHONPATH', '')
-    runner.run([sys.executable, '-c', kernels.PROGRAM], clone.root, PYTHONPATH=path)
+    sources = Path(str(resources.files('muster')), 'core', 'allocation')
+    kernels.compile_cached(clone, runner, sources, Path(sys.executable), PYTHONPATH=path)
 
 
 def installed_at(*modules: str) -> str:

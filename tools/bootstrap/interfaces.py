@@ -1,37 +1,70 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The project's own messages, built by colcon right into the environment.
+"""The project's own messages, built by colcon and copied into the environment.
 
 There they need no overlay: activating the environment is enough to import them.
 """
 
 from __future__ import annotations
 
+import os
 import shutil
 
+from bootstrap import cache
 from bootstrap.clone import Clone
 from bootstrap.command import Runner
 from bootstrap.stage import Stage
 
 SOURCES = 'ros2_ws/src/muster_msgs'
+CMAKE_OPTIONS = (
+    '-DBUILD_TESTING=OFF',
+    '-Wno-dev',
+    # Most of the time goes into headers, which a unity build reads once for each library.
+    '-DCMAKE_UNITY_BUILD=ON',
+    '-DCMAKE_UNITY_BUILD_BATCH_SIZE=0',
+)
+PREFIX = b'@MUSTER_ENVIRONMENT@'
+"""Stands for the environment's path in cached text files."""
 
 
-def build(clone: Clone, runner: Runner) -> None:
+def install(clone: Clone, runner: Runner) -> None:
+    versions = cache.installed_versions(clone, 'ros_*', 'numpy')
+    entry = cache.Entry('interfaces', inputs(clone), versions, *CMAKE_OPTIONS)
+    files = entry.load(runner)
+    if not files:
+        files = build(clone, runner)
+        entry.store(files, runner)
+    cache.write_files(clone.environment, replaced(files, PREFIX, os.fsencode(clone.environment)))
+
+
+def build(clone: Clone, runner: Runner) -> dict[str, bytes]:
     """Build from nothing: after a kill, make would take half an object file for a whole one."""
     folder = clone.state / 'build'
+    staging = folder / 'install'
     shutil.rmtree(folder, ignore_errors=True)
     runner.run(
         [
             *(clone.program('colcon'), '--log-base', clone.state / 'colcon', 'build'),
             *('--base-paths', clone.root / SOURCES, '--build-base', folder),
-            *('--install-base', clone.environment, '--merge-install'),
+            *('--install-base', staging, '--merge-install'),
             *('--event-handlers', 'console_direct+', 'console_cohesion-'),
-            *('--cmake-args', f'-DPython3_EXECUTABLE={clone.program("python")}'),
-            *('-DBUILD_TESTING=OFF', '-Wno-dev'),
+            *('--cmake-args', f'-DPython3_EXECUTABLE={clone.program("python")}', *CMAKE_OPTIONS),
         ],
         clone.root,
     )
+    files = cache.read_files(staging, '*')
+    for prefix in (staging, clone.environment):
+        files = replaced(files, os.fsencode(prefix), PREFIX)
+    return files
+
+
+def replaced(files: dict[str, bytes], old: bytes, new: bytes) -> dict[str, bytes]:
+    """Replace a path in text files. Libraries are found through LD_LIBRARY_PATH instead."""
+    return {
+        name: content if b'\0' in content else content.replace(old, new)
+        for name, content in files.items()
+    }
 
 
 def inputs(clone: Clone) -> str:
@@ -45,7 +78,7 @@ def is_intact(clone: Clone) -> bool:
 STAGE = Stage(
     name='interfaces',
     doing='Building muster_msgs',
-    act=build,
+    act=install,
     inputs=inputs,
     after=('exports',),
     checks=('cmake', 'compiler', 'headers'),

@@ -8,18 +8,23 @@ later Python has to compile it, which takes minutes, so an older one on the PATH
 long as nothing is built. An environment that exists decides for itself: whichever `python3` is
 first on the PATH today, it stays.
 
+A Python built without profile-guided optimisation, which is pyenv's default, is much slower. The
+distribution's build of the same version is preferred to it.
+
 Runs on Python 3.6 (see `__main__`).
 """
 
 import os
 import subprocess
 import sys
+import sysconfig
 from typing import Optional, Sequence, Tuple
 
 OLDEST = (3, 10)
 NEWEST = (3, 14)
 WHEELS_FOR_ALL = ((3, 11), (3, 10))
 """Versions for which every dependency comes as a wheel, best first."""
+SYSTEM_PREFIX = '/usr'
 
 COMPLETE = (
     'import ensurepip, os, sys, sysconfig, venv; '
@@ -32,6 +37,11 @@ COMPLETE = (
 
 def is_supported(version: Sequence[int]) -> bool:
     return OLDEST <= tuple(version[:2]) <= NEWEST
+
+
+def is_optimised(prefix: str, configure_arguments: str) -> bool:
+    """Distributions optimise their Python by their own build rules, without this option."""
+    return prefix == SYSTEM_PREFIX or '--enable-optimizations' in configure_arguments
 
 
 def is_same(one: str, other: str) -> bool:
@@ -48,7 +58,9 @@ def choose(root: str, path: str) -> Optional[str]:
         return os.path.realpath(environment)
     here = base_executable()
     if sys.version_info[:2] in WHEELS_FOR_ALL:
-        return here
+        if is_optimised(sys.base_prefix, sysconfig.get_config_var('CONFIG_ARGS') or ''):
+            return here
+        return find_complete(SYSTEM_PREFIX + '/bin', [sys.version_info[:2]]) or here
     found = find_complete(path, WHEELS_FOR_ALL)
     if found is None and is_supported(sys.version_info[:2]):
         return here

@@ -43,6 +43,10 @@ class Interruption:
         for number, handler in self._before.items():
             signal.signal(number, handler)
 
+    def cancel(self) -> None:
+        """End the stages that still run, as a signal would."""
+        self._number = self._number or signal.SIGTERM
+
     def check(self) -> None:
         """Raise Interrupted if a signal came since entering."""
         if self._number is not None:

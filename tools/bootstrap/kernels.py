@@ -10,6 +10,9 @@ them.
 
 from __future__ import annotations
 
+from pathlib import Path
+
+from bootstrap import cache
 from bootstrap.clone import Clone
 from bootstrap.command import Runner
 from bootstrap.stage import Stage
@@ -19,8 +22,27 @@ PROGRAM = 'from muster.core.allocation.search import warm; warm()'
 
 
 def compile_all(clone: Clone, runner: Runner) -> None:
-    """Kernels that are in the cache already are only looked at."""
-    runner.run([clone.program('python'), '-c', PROGRAM], clone.root)
+    compile_cached(clone, runner, clone.root / SOURCES, clone.program('python'))
+
+
+def compile_cached(
+    clone: Clone, runner: Runner, sources: Path, python: Path, **variables: str
+) -> None:
+    """Start from the user's cached build of these sources.
+
+    numba checks those files against the source and the processor, and compiles what is missing.
+    """
+    versions = cache.installed_versions(clone, 'numba', 'llvmlite', 'numpy')
+    entry = cache.Entry('kernels', Clone(sources).digest('.'), versions)
+    cached = entry.load(runner)
+    try:
+        cache.write_files(sources, cached)
+    except OSError as error:
+        runner.note(f'The cached build cannot be installed: {error}')
+    runner.run([python, '-c', PROGRAM], clone.root, **variables)
+    compiled = cache.read_files(sources, '*.nb[ic]')
+    if compiled != cached:
+        entry.store(compiled, runner)
 
 
 def inputs(clone: Clone) -> str:
@@ -33,4 +55,5 @@ STAGE = Stage(
     act=compile_all,
     inputs=inputs,
     after=('sources',),
+    in_background=True,
 )

@@ -28,8 +28,7 @@ MODULES = (
 
 
 def check(clone: Clone, runner: Runner) -> None:
-    for module in MODULES:
-        runner.run([clone.program('python'), '-c', f'import {module}'], clone.root)
+    runner.run([clone.program('python'), '-c', f'import {", ".join(MODULES)}'], clone.root)
 
 
 def inputs(clone: Clone) -> str:

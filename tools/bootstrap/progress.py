@@ -52,9 +52,7 @@ class Progress:
         else:
             self._write(f'{self._break_line()}      {text[:99]}\n')
 
-    def end(self, verdict: str = '') -> None:
-        seconds = f'{time.monotonic() - self._began:.1f} s'
-        outcome = f'{verdict} after {seconds}' if verdict else seconds
+    def end(self, outcome: str) -> None:
         if self._is_terminal:
             self._write(f'\r\x1b[K{self._title}: {outcome}\n')
         elif self._is_line_open:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Sequence
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from pathlib import Path
 
 from bootstrap import (
@@ -21,7 +22,7 @@ from bootstrap import (
     sources,
 )
 from bootstrap.clone import Clone
-from bootstrap.command import CommandFailedError, Runner
+from bootstrap.command import POLL_S, CommandFailedError, Runner
 from bootstrap.interrupt import Interrupted, Interruption
 from bootstrap.machine import Machine
 from bootstrap.progress import Progress
@@ -32,11 +33,11 @@ from bootstrap.turn import taken
 STAGES = (
     environment.STAGE,
     packages.STAGE,
+    sources.STAGE,
     exports.STAGE,
     interfaces.STAGE,
-    sources.STAGE,
-    kernels.STAGE,
     outcome.STAGE,
+    kernels.STAGE,
 )
 TAIL_LINES = 15
 
@@ -70,24 +71,54 @@ def run_stale(clone: Clone, stages: Sequence[Stage], interruption: Interruption,
     if problems:
         print(prerequisites.report(problems, machine), file=sys.stderr)
         return 1
-    progress = Progress(len(todo), sys.stdout)
     remove_stamps(clone, todo)
-    for stage in todo:
-        interruption.check()
-        progress.begin(stage.doing)
-        runner = Runner(
-            clone.state / f'{stage.name}.log', variables(clone), interruption, progress, turn
-        )
+    runners = {
+        stage.name: Runner(clone.state / f'{stage.name}.log', variables(clone), interruption, turn)
+        for stage in todo
+    }
+    with ThreadPoolExecutor() as pool:
         try:
-            stage.act(clone, runner)
-        except (CommandFailedError, OSError) as error:
-            progress.end('failed')
-            print(failure(error, runner, clone), file=sys.stderr)
-            return 1
-        write_stamp(clone, stage, wanted[stage.name])
-        progress.end()
+            if not run_in_order(clone, todo, wanted, runners, pool):
+                return 1
+        finally:
+            interruption.cancel()  # A stage in the background must not outlast a failure.
     print(f'Set up in {time.monotonic() - began:.0f} s.')
     return 0
+
+
+def run_in_order(
+    clone: Clone,
+    todo: Sequence[Stage],
+    wanted: dict[str, str],
+    runners: dict[str, Runner],
+    pool: ThreadPoolExecutor,
+) -> bool:
+    """Report on each stage in turn, while later ones may run; whether all succeeded."""
+
+    def run(stage: Stage) -> float:
+        began = time.monotonic()
+        stage.act(clone, runners[stage.name])
+        write_stamp(clone, stage, wanted[stage.name])
+        return time.monotonic() - began
+
+    progress = Progress(len(todo), sys.stdout)
+    started: dict[str, Future[float]] = {}
+    for index, stage in enumerate(todo):
+        unfinished = {one.name for one in todo[index:]}
+        for one in todo[index:]:
+            is_due = one is stage or (one.in_background and unfinished.isdisjoint(one.after))
+            if is_due and one.name not in started:
+                started[one.name] = pool.submit(run, one)
+        progress.begin(stage.doing)
+        while wait([started[stage.name]], POLL_S).not_done:
+            progress.tick(runners[stage.name].last_line())
+        try:
+            progress.end(f'{started[stage.name].result():.1f} s')
+        except (CommandFailedError, OSError) as error:
+            progress.end('failed')
+            print(failure(error, runners[stage.name], clone), file=sys.stderr)
+            return False
+    return True
 
 
 def failure(error: Exception, runner: Runner, clone: Clone) -> str:

@@ -43,6 +43,8 @@ class Stage:
     """Whether what it made is still there, as far as is cheap to see."""
     revision: int = 1
     """To be raised when the stage is to do its work differently."""
+    in_background: bool = False
+    """Start it as soon as the stages that it builds on are done, beside those before it."""
 
 
 def digests(stages: Sequence[Stage], clone: Clone) -> dict[str, str]:

@@ -6,8 +6,8 @@ find_package(action_msgs REQUIRED)
 find_package(builtin_interfaces REQUIRED)
 find_package(rosidl_default_generators REQUIRED)
 
+# For unity builds, each interface must come after the messages that it contains.
 rosidl_generate_interfaces(${PROJECT_NAME}
-  action/ExecuteTask.action
   msg/Alert.msg
   msg/BodyLimits.msg
   msg/BuildingRequest.msg
@@ -17,25 +17,25 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   msg/EstopRequest.msg
   msg/EstopResponse.msg
   msg/Event.msg
+  msg/Offer.msg
+  msg/Refusal.msg
   msg/Explanation.msg
   msg/GroupStatus.msg
   msg/NamedTensor.msg
-  msg/Offer.msg
   msg/Quantity.msg
-  msg/Refusal.msg
+  msg/TalkStatus.msg
   msg/RobotStatus.msg
   msg/RobotSummary.msg
   msg/SensedObject.msg
   msg/SensedObjects.msg
   msg/SignedRequest.msg
   msg/Stop.msg
-  msg/TalkStatus.msg
+  msg/TaskRole.msg
+  msg/TaskSpec.msg
   msg/Task.msg
   msg/TaskArray.msg
   msg/TaskRequest.msg
   msg/TaskResponse.msg
-  msg/TaskRole.msg
-  msg/TaskSpec.msg
   msg/TeamStatus.msg
   msg/Tensor.msg
   srv/ExplainTask.srv
@@ -43,8 +43,16 @@ rosidl_generate_interfaces(${PROJECT_NAME}
   srv/InferTensors.srv
   srv/InjectFailure.srv
   srv/OperateBody.srv
+  action/ExecuteTask.action
   DEPENDENCIES action_msgs builtin_interfaces
 )
+
+if(CMAKE_UNITY_BUILD)
+  # The generated type descriptions all define the same static names.
+  get_target_property(descriptions ${PROJECT_NAME}__rosidl_generator_c SOURCES)
+  list(FILTER descriptions INCLUDE REGEX "__description\\.c$")
+  set_source_files_properties(${descriptions} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endif()
 
 ament_export_dependencies(rosidl_default_runtime)
 ament_package()
