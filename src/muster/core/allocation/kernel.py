@@ -18,6 +18,7 @@ import zlib
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from functools import cached_property
 from types import CodeType, FunctionType
 from typing import Any, Generic, ParamSpec, TypeVar
 
@@ -45,7 +46,6 @@ class Kernel(Generic[P, T]):
         # Without numba's reference counts, which cost more than the arithmetic that they would
         # guard; so a kernel cannot allocate, and its callers hand it all the arrays it needs.
         self._options = {'nogil': True, 'forceinline': is_inlined, '_nrt': False}
-        self._twin: Callable[P, T] | None = None
         self.__doc__ = plain.__doc__
         self.__name__ = plain.__name__
         self.__module__ = plain.__module__
@@ -55,12 +55,18 @@ class Kernel(Generic[P, T]):
             return self.compiled(*args, **kwargs)
         return self.plain(*args, **kwargs)
 
-    @property
+    @cached_property
     def compiled(self) -> Callable[P, T]:
         """The compiled twin, made when it is first asked for; numba must be installed."""
-        if self._twin is None:
-            self._twin = self._compile()
-        return self._twin
+        return self._compile(is_inner=False)
+
+    @cached_property
+    def _inner(self) -> Callable[P, T]:
+        """The twin that other kernels call. Calling it from Python would crash.
+
+        It lacks the wrapper that unpacks Python's arguments, which is slow to compile.
+        """
+        return self._compile(is_inner=True)
 
     @property
     def digest(self) -> int:
@@ -80,18 +86,20 @@ class Kernel(Generic[P, T]):
         names = _code(self.plain).co_names
         return {name: known[name] for name in names if isinstance(known.get(name), Kernel)}
 
-    def _compile(self) -> Callable[P, T]:
+    def _compile(self, is_inner: bool) -> Callable[P, T]:
         import numba
 
         reachable = dict(self.plain.__globals__)
-        reachable.update({name: one.compiled for name, one in self._callees().items()})
+        reachable.update({name: one._inner for name, one in self._callees().items()})
         twin = FunctionType(_code(self.plain), reachable, self.__name__)
         twin.__module__ = self.__module__
         twin.__qualname__ = f'{self.__name__}_{self.digest:08x}'
+        twin.__qualname__ += '_inner' if is_inner else ''
+        options = {**self._options, 'no_cfunc_wrapper': True, 'no_cpython_wrapper': is_inner}
         try:
-            made: Callable[P, T] = numba.njit(cache=True, **self._options)(twin)
+            made: Callable[P, T] = numba.njit(cache=not is_inner, **options)(twin)
         except RuntimeError:  # No directory for the cache can be written: compile each time.
-            made = numba.njit(**self._options)(twin)
+            made = numba.njit(**options)(twin)
         return made
 
 

@@ -273,9 +273,12 @@ def test_all_problems_reach_the_kernels_in_the_same_types(kind: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.skipif(not can_compile(), reason='numba is not installed')
-def test_nothing_is_left_to_be_compiled_once_kernels_are_warm() -> None:
-    with running(compiled=True):
+def test_nothing_is_left_to_be_compiled_once_kernels_are_warm(monkeypatch) -> None:
+    for one in kernels():  # Forget what earlier tests have loaded.
+        monkeypatch.delitem(vars(one), 'compiled', raising=False)
+    with running(compiled=False):  # As in a process that has just started.
         assert warm()
+    with running(compiled=True):
         before = signatures()
         for kind in KINDS:
             problem = problem_of(kind, 3, 9, seed=2)
@@ -283,13 +286,14 @@ def test_nothing_is_left_to_be_compiled_once_kernels_are_warm() -> None:
             improve(problem, plan, seed=1, is_over=after(6), progress=lambda: 0.5)
             cheapest_insertion(problem, 0, (), 0)
         assert signatures() == before
-    assert before['anneal'] == before['auction'] == before['descend'] == 1
+    assert before['anneal'] == before['auction'] == before['descend'] == before['sharpen'] == 1
+
+
+def kernels():
+    modules = [one for name, one in sys.modules.items() if name.startswith('muster.core.alloc')]
+    return {one for module in modules for one in vars(module).values() if isinstance(one, Kernel)}
 
 
 def signatures() -> dict[str, int]:
     """Types that each kernel has been compiled for, by its name."""
-    modules = [one for name, one in sys.modules.items() if name.startswith('muster.core.alloc')]
-    kernels = {
-        one for module in modules for one in vars(module).values() if isinstance(one, Kernel)
-    }
-    return {one.__name__: len(one.compiled.signatures) for one in kernels}  # type: ignore[attr-defined]
+    return {one.__name__: len(one.compiled.signatures) for one in kernels()}  # type: ignore[attr-defined]

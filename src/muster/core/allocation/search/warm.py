@@ -33,8 +33,8 @@ def warm() -> bool:
         construct(problem._replace(max_tasks=np.ones(2, np.int64)), empty_plan(problem), range(2))
         quotes(problem, 0, (), range(2))
         improve(problem, plan, seed=0, is_over=lambda: False, iterations=1)
-    asked = iter((False, False, False))
-    improve(problem, plan, seed=0, is_over=lambda: next(asked, True), progress=lambda: 1.0)
-    evaluate_path(problem, 0, plan.routes[0])
+        asked = iter((False, False, False))
+        improve(problem, plan, seed=0, is_over=lambda: next(asked, True), progress=lambda: 1.0)
+        evaluate_path(problem, 0, plan.routes[0])
     use_compiled(True)
     return True
