@@ -70,11 +70,20 @@ def test_programs_can_read_what_any_command_tells():
     assert mute - writers == {'completion', 'open-rmf'}
 
 
+def test_help_gives_each_command_its_own_first_sentence():
+    shown = ''.join(CliRunner().invoke(cli, ['--help']).stdout.split())
+    for name in cli.list_commands(None):
+        sentence = cli.get_command(None, name).get_short_help_str(limit=1000)
+        assert sentence
+        assert name + ''.join(sentence.split()) in shown
+
+
 def test_help_needs_no_heavy_import():
     code = (
         'import sys; from click.testing import CliRunner; from muster.cli.main import cli;'
         "assert CliRunner().invoke(cli, ['--help']).exit_code == 0;"
         "heavy = {'rclpy', 'pydantic', 'rich', 'matplotlib', 'networkx', 'scipy'};"
+        "heavy |= {one for one in sys.modules if one.startswith('muster.cli.commands.')};"
         'print(sorted(heavy & set(sys.modules)))'
     )
     finished = subprocess.run([sys.executable, '-c', code], capture_output=True, text=True)

@@ -10,15 +10,17 @@ command, so that `--help` and completion answer at once. No error reaches a user
 
 from __future__ import annotations
 
+import ast
 import importlib
 import keyword
 import os
 import sys
 import warnings
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from difflib import get_close_matches
 from importlib.metadata import EntryPoint, entry_points
+from pathlib import Path
 from typing import Any
 
 import click
@@ -111,7 +113,7 @@ class Commands(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in COMMANDS:
             return _load(cmd_name)
-        name = cmd_name.replace('-', '_') + ('_' if keyword.iskeyword(cmd_name) else '')
+        name = _identifier(cmd_name)
         command: click.Command = getattr(
             importlib.import_module(f'muster.cli.commands.{name}'), name
         )
@@ -122,7 +124,7 @@ class Commands(click.Group):
         others = tuple(name for name in self.list_commands(ctx) if name not in COMMANDS)
         width = max(map(len, (*COMMANDS, *others)))
         for title, names in {**GROUPS, 'From other packages': others}.items():
-            commands = ((name, self.get_command(ctx, name)) for name in names)
+            commands = ((name, _outline(name) or self.get_command(ctx, name)) for name in names)
             rows = [
                 (name.ljust(width), command.get_short_help_str(limit=sys.maxsize))
                 for name, command in commands
@@ -187,6 +189,21 @@ def _plain_warnings() -> Iterator[None]:
 
         warnings.showwarning = show
         yield
+
+
+def _identifier(command: str) -> str:
+    return command.replace('-', '_') + ('_' if keyword.iskeyword(command) else '')
+
+
+def _outline(command: str) -> click.Command | None:
+    """One of muster's commands with only its help, read from the source without importing it."""
+    name = _identifier(command)
+    with suppress(OSError):
+        source = Path(__file__).with_name('commands').joinpath(f'{name}.py').read_bytes()
+        for node in ast.parse(source).body:
+            if isinstance(node, ast.FunctionDef) and node.name == name:
+                return click.Command(command, help=ast.get_docstring(node))
+    return None
 
 
 def _of_other_packages() -> Iterable[EntryPoint]:
