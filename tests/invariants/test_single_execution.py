@@ -99,3 +99,11 @@ def test_a_coalition_does_not_begin_an_attempt_while_another_is_at_an_earlier_on
     story.ledger(9.0, 't1', 'q', 'DONE', robots_needed=2)
     verdict = check_single_execution(story.history)
     assert 'attempt 2' in verdict.offences[0].text
+
+
+@pytest.mark.parametrize(('taken_over_at', 'holds'), [(9, True), (5.4, False)])
+def test_a_start_that_is_heard_after_the_death_ends_with_that_death(taken_over_at, holds):
+    story = (
+        Story().exited(5, 'a').began(4.99, 't1', 'a').began(taken_over_at, 't1', 'b', attempt=2)
+    )
+    assert check_single_execution(story.history).holds == holds

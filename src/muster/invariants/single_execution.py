@@ -67,13 +67,20 @@ def executions(history: History, command_timeout_s: float) -> list[Execution]:
 def stream_executions(history: History, command_timeout_s: float) -> Iterator[Execution]:
     """As `executions`, one at a time as they end."""
     opened: dict[tuple[RobotId, int, TaskId, int], Record] = {}
+    exits: dict[RobotId, Record] = {}
     for record in history:
         key = (record.robot, record.incarnation, record.task_id, record.attempt)
         if record.kind == 'execution_started':
-            opened.setdefault(key, record)
+            last_exit = exits.get(record.robot)
+            if last_exit is not None and record.at <= last_exit.at:
+                # The event was still on its way when its process died.
+                yield _execution(record, last_exit.at + command_timeout_s, last_exit)
+            else:
+                opened.setdefault(key, record)
         elif record.kind == 'execution_ended' and key in opened:
             yield _execution(opened.pop(key), record.at, record)
         elif record.kind == PROCESS_EXITED:
+            exits[record.subject] = record
             # The last words of a dying process may be heard after its exit: an execution that
             # began later belongs to its next life.
             died = [
