@@ -20,6 +20,7 @@ IS_PIP = 'setuptools.build_meta' in sys.modules
 HAS_SIM = IS_PIP and 'MUSTER_SEPARATE_SIM' not in os.environ
 """colcon and `make setup` install sim/ by its own setup.py."""
 SIM_SCRIPTS = ['muster_sim = muster_sim.main:main', 'gazebo_bodies = muster_sim.gazebo.main:main']
+SIM_READERS = ['true_positions = muster_sim.film.reel:true_positions']
 
 
 def requirements(name: str) -> list[str]:
@@ -52,7 +53,7 @@ def page() -> list[str]:
 
 setup(
     name='muster-ros' if IS_PIP else PACKAGE,
-    version='0.3.0',
+    version='0.4.0',
     description='Coordination for teams of humanoid robots, with no server',
     license='Apache-2.0',
     package_dir={'': 'src', **({'muster_sim': 'sim/muster_sim'} if HAS_SIM else {})},
@@ -87,6 +88,7 @@ setup(
             *(SIM_SCRIPTS if HAS_SIM else []),
         ],
         'muster.commands': ['sim = muster_sim.commands:sim'] if HAS_SIM else [],
+        'muster.simulator': SIM_READERS if HAS_SIM else [],
         'muster.skills': [
             'go_to = muster.skills.go_to:GoTo',
             'inspect = muster.skills.inspect:Inspect',

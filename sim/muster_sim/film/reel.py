@@ -125,3 +125,12 @@ def read_reel(path: Path) -> tuple[Scene, NDArray[np.void]]:
     if not len(frames):
         raise ConfigurationError(f'{path} holds no frame: the run ended before it began')
     return scene, frames
+
+
+def true_positions(path: Path) -> tuple[list[str], NDArray[np.float64], NDArray[np.float32]]:
+    """The robots' names, the time of each frame, and x and y of each robot in each frame.
+
+    Levels lie side by side, so robots on different levels are far apart.
+    """
+    scene, frames = read_reel(path)
+    return [name for name, _ in scene.robots], frames['time_s'], frames['position'][:, :, :2]

@@ -26,13 +26,26 @@ from muster.core.types import Severity
 from muster.dashboard.console import PlainConsole
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.tables import event_line, robots_table, tasks_table, team_line
-from muster.invariants.record import LEDGER_TASK, REQUEST_ANSWERED, REQUEST_SENT, Record
+from muster.invariants.record import (
+    LEDGER_TASK,
+    REQUEST_ANSWERED,
+    REQUEST_SENT,
+    SEPARATION_MEASURED,
+    Record,
+)
 from muster.invariants.retelling import Retelling
 
 if TYPE_CHECKING:
     from muster.client.ros.observer import TeamObserver
 
-QUIET_KINDS = {ROBOT_POSE, LEDGER_TASK, REQUEST_SENT, REQUEST_ANSWERED, 'auction_closed'}
+QUIET_KINDS = {
+    ROBOT_POSE,
+    SEPARATION_MEASURED,
+    LEDGER_TASK,
+    REQUEST_SENT,
+    REQUEST_ANSWERED,
+    'auction_closed',
+}
 """Records that say nothing new to somebody who watches."""
 
 REFRESH_S = 0.25

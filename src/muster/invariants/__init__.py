@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The promises that muster makes (I1 to I4), judged from what a run recorded.
+"""The promises that muster makes (I1 to I4, and I9), judged from what a run recorded.
 
 Pure functions from a history to verdicts with evidence. They rest on the words in
 `muster.core.types` alone, so that a run on ROS 2 and one in the deterministic team simulation are

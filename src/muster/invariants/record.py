@@ -69,6 +69,8 @@ FAULT_INJECTED = 'fault_injected'
 """subject = robot, detail = what was measured; data: failure, accepted, has_bitten."""
 ALERT_RAISED = 'alert_raised'
 ALERT_CLEARED = 'alert_cleared'
+SEPARATION_MEASURED = 'separation_measured'
+"""How near the simulated bodies came; data holds the fields of `Separation`."""
 LEDGER_TASK = 'ledger_task'
 """A task as the ledger has it at the end of the run; data holds the fields of `LedgerTask`."""
 

@@ -26,12 +26,12 @@ from muster.dashboard.report.traffic import draw_heat, draw_throughput, has_acti
 from muster.dashboard.timeline import draw_timeline
 from muster.dashboard.traffic.summary import Waited
 from muster.invariants import History, Record
-from muster.invariants.record import ALERT_RAISED, LEDGER_TASK
+from muster.invariants.record import ALERT_RAISED, LEDGER_TASK, SEPARATION_MEASURED
 from muster.invariants.retelling import Retelling
 from muster.runtime.files.world_file import World
 
 STYLE = Path(__file__).with_name('style.css')
-UNTOLD = {ROBOT_POSE, LEDGER_TASK, MODEL_CHANGED}
+UNTOLD = {ROBOT_POSE, SEPARATION_MEASURED, LEDGER_TASK, MODEL_CHANGED}
 """Kinds of records that are charts and tables, not news."""
 
 

@@ -25,9 +25,11 @@ from muster.invariants.record import (
     RUN_ENDED,
     RUN_READY,
     RUN_STARTED,
+    SEPARATION_MEASURED,
     LedgerTask,
     ledger_of,
 )
+from muster.invariants.separation import check_separation
 from muster.runtime.files.team_file import Coordination
 from muster.simulation.vehicles.vehicle import TOUCHED
 
@@ -173,6 +175,7 @@ def summarise(history: History) -> RunSummary:
     failovers = tuple(_failovers(history, start))
     returns = tuple(_returns(history))
     verdicts = check_all(history, facts.bounds)
+    verdicts += tuple(check_separation(one) for one in history if one.kind == SEPARATION_MEASURED)
     return RunSummary(
         facts=facts,
         lasted_s=end - start,

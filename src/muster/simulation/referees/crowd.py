@@ -20,11 +20,10 @@ from muster.core.ledger.state import AISLE
 from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.slots import conflict
 from muster.core.types import Pose2D, RobotId, separation
+from muster.invariants.separation import TOUCH_M as TOUCH_M
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.referee import InvariantViolationError
 
-TOUCH_M = 0.5
-"""[m] between the centres of two bodies that touch."""
 APART_M = 0.7
 """[m] at which a contact has ended."""
 STILL_M = 1.5
