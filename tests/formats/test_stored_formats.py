@@ -8,8 +8,9 @@
 
 import json
 import math
+import re
 import sqlite3
-import tarfile
+import subprocess
 from contextlib import closing
 from pathlib import Path
 
@@ -52,8 +53,7 @@ NEWER = 'newer release'
 @pytest.fixture(params=sorted(one.name for one in SAMPLES.iterdir()))
 def stored(request, tmp_path):
     for archive in (SAMPLES / request.param).glob('*.tar.gz'):
-        with tarfile.open(archive) as tar:
-            tar.extractall(tmp_path, filter='data')
+        subprocess.run(['tar', '-xf', archive, '-C', tmp_path, '--no-same-owner'], check=True)
     return tmp_path
 
 
@@ -167,6 +167,21 @@ def test_campaign_results_of_an_earlier_release_are_still_reported(stored):
     told = json.loads(CliRunner().invoke(cli, [*command, '--report-only', '--json']).stdout)
     assert (told['statuses'], told['smallest_teams'][0]['team']) == ({'ok': 4}, {'robots': 2})
     assert '0.2.0' in told['warnings'][0]
+
+
+def test_campaign_results_of_release_0_3_are_still_reported(tmp_path):
+    subprocess.run(['tar', '-xf', SAMPLES.parent / 'study_0.3.0.tar.gz'], cwd=tmp_path, check=True)
+    study = tmp_path / 'study'
+    command = ['campaign', str(study / 'study.yaml'), '--out', str(study / 'results')]
+    told = json.loads(CliRunner().invoke(cli, [*command, '--report-only', '--json']).stdout)
+    assert told['statuses'] == {'ok': 4}
+    assert '0.3.0' in told['warnings'][0]
+
+
+def test_campaigns_know_every_earlier_release_that_had_them():
+    changelog = (Path(__file__).parents[2] / 'CHANGELOG.md').read_text()
+    released = set(re.findall(r'^## (\d\S+)', changelog, re.MULTILINE))
+    assert set(campaign_file.EARLIER_RELEASES) == released - {'0.1.0', campaign_file.__version__}
 
 
 @pytest.mark.parametrize(

@@ -44,7 +44,7 @@ OF_QUEUE = frozenset({'wait_p50_s', 'wait_p95_s', 'wait_mean_s', 'missed_deadlin
 """Metrics that grow with the length of the run under overload."""
 HOPELESS_BACKLOG = 150
 """Tasks that must wait before a search ends a run early."""
-EARLIER_RELEASES = ('0.2.0',)
+EARLIER_RELEASES = ('0.3.0', '0.2.0')
 """Whose results can still be reported."""
 WARMUP = 0.2
 """Share of `duration_s` that is not measured, unless the file says otherwise."""
@@ -295,9 +295,15 @@ class Plan:
             if not (isinstance(robots, int) and isinstance(squads, int) and squads > robots):
                 yield one
 
+    @property
+    def judges_steady_state(self) -> bool:
+        """The runs discard a warm-up and test for overload, unlike those of release 0.2.0."""
+        return self.release != '0.2.0'
+
     def key(self, configuration: Configuration) -> str:
         """A digest of all that decides a run's result, but its seed."""
-        early = ['may end early'] if self.may_end_early(configuration) and not self.release else []
+        may_end_early = self.may_end_early(configuration) and self.judges_steady_state
+        early = ['may end early'] if may_end_early else []
         return _digest([self._inputs, configuration, *early])
 
     @cached_property
@@ -310,7 +316,7 @@ class Plan:
         del fields['workload']['orders'], fields['learned']
         fields |= {'learned': self.learned.content()} if self.learned else {}
         release = self.release or __version__
-        if self.slows_heartbeats and release not in EARLIER_RELEASES:
+        if self.slows_heartbeats and release != '0.2.0':
             fields['heartbeats'] = 'slow'
         return _digest([release, fields, self.world, self.team, self.health, self.orders])
 

@@ -191,7 +191,7 @@ def _summary(plan: Plan, store: Store, notes: Sequence[str]) -> Iterator[str]:
     if campaign.search:
         state = 'is not finished' if size > sum(counts.values()) else 'chose the teams to try'
         yield f'The search {state}. Each gets {campaign.seeds} to {plan.most_seeds} seeds.'
-    if plan.warmup_s and not plan.release:
+    if plan.warmup_s and plan.judges_steady_state:
         yield f'The first {plan.warmup_s:g} s of each run are a warm-up, and are not measured.'
     yield (
         'Figures stand above their 95 % confidence intervals over the seeds.'
@@ -224,7 +224,7 @@ def _by_axis(plan: Plan, store: Store, axis: str) -> Iterator[str]:
     goal = plan.campaign.goal
     if plan.campaign.search and lines:
         values = [one for one in values if any(line.get(one) for line in lines.values())]
-    if goal and THROUGHPUT in goal.at_least and not (plan.orders or plan.release):
+    if goal and THROUGHPUT in goal.at_least and not plan.orders and plan.judges_steady_state:
         judged = {CAPACITY if name == THROUGHPUT else name: x for name, x in goal.at_least.items()}
         goal = goal.model_copy(update={'at_least': judged})
     picture = chart(axis, values, lines, goal)

@@ -198,11 +198,13 @@ def _evidence(found: Bottleneck) -> str:
 
 def caveats(plan: Plan, answers: Iterable[Answer]) -> Iterator[str]:
     """What a planner must know before relying on the smallest teams."""
-    if plan.release:
+    if not plan.judges_steady_state:
         yield (
             f'These results are of muster {plan.release}, which discarded no warm-up and did not '
             'test for overload. Run the campaign again before you rely on them.'
         )
+    elif plan.release:
+        yield f'These results are of muster {plan.release}. Run the campaign again to update them.'
     goal = plan.campaign.goal
     wanted = goal.at_least.get(THROUGHPUT, 0.0) if goal and not plan.orders else 0.0
     never_charges = is_extrapolated = False
