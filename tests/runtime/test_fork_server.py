@@ -12,7 +12,8 @@ import textwrap
 
 import psutil
 import pytest
-from tests.runtime.test_supervisor import NEVER, changes_until, eventually, is_gone
+from tests.runtime.test_supervisor import NEVER, PATIENCE_S, changes_until, is_gone
+from tests.waiting import wait_until
 
 from muster.runtime.processes.fork_server import TEAM_MODULES, ForkServer
 from muster.runtime.processes.process_specs import ProcessSpec, RestartPolicy
@@ -50,7 +51,7 @@ def spec(program, name, *arguments, restart=NEVER):
 
 def printed(supervisor, name, count=1):
     log = supervisor.log_file(name)
-    eventually(lambda: log.read_text().count('\n') >= count)
+    wait_until(lambda: log.read_text().count('\n') >= count, within_s=PATIENCE_S)
     return json.loads(log.read_text().splitlines()[count - 1])
 
 
@@ -103,7 +104,7 @@ def test_nothing_outlives_a_killed_owner(program):
         pids = [int(word) for word in owner.stdout.readline().split()]
         assert [is_gone(pid) for pid in pids] == [False, False]
         owner.kill()
-    eventually(lambda: all(map(is_gone, pids)))
+    wait_until(lambda: all(map(is_gone, pids)), within_s=PATIENCE_S)
 
 
 @pytest.mark.ros
@@ -117,3 +118,23 @@ def test_a_process_with_the_modules_of_a_team_runs_a_node_and_ends(tmp_path, dom
     with ForkServer(TEAM_MODULES) as server, (tmp_path / 'log').open('w') as log:
         process = server.spawn([str(check)], os.environ, log.fileno())
         assert process.wait(20.0) == 5
+
+
+RECYCLES_STACKS = """#!/usr/bin/env python
+import atexit, sys, threading
+all_started = threading.Barrier(32)
+for _ in range(32):
+    threading.Thread(target=all_started.wait).start()
+atexit.register(print, 'cleaned up')
+sys.exit(3)
+"""
+
+
+def test_a_child_ends_cleanly_although_a_library_had_threads_in_the_server(tmp_path):
+    """ROS loads LTTng, which cancels its threads at exit. The child has freed their stacks."""
+    script, log = tmp_path / 'threads', tmp_path / 'log'
+    script.write_text(RECYCLES_STACKS)
+    with ForkServer(['rclpy.node']) as server, log.open('w') as output:
+        statuses = [server.spawn([str(script)], {}, output.fileno()).wait(60) for _ in range(3)]
+    assert statuses == [3] * 3
+    assert log.read_text() == 'cleaned up\n' * 3

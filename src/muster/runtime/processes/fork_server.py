@@ -177,12 +177,22 @@ def _show_command(command: Sequence[str]) -> None:
     ctypes.memmove(start, words[: end - start - 1].ljust(end - start, b'\0'), end - start)
 
 
+def _skip_inherited_destructors() -> None:
+    """End this process after its own clean-up, before that of the server's native libraries.
+
+    ROS loads LTTng, which would crash as it cancels threads that exist only in the server.
+    """
+    if hasattr(_libc, 'on_exit'):
+        _libc.on_exit(_libc._exit, None)
+
+
 def main() -> None:
     gc.disable()
     if sys.path[0] == str(Path.cwd()):  # `-m` put it there; a script does not import from it
         del sys.path[0]
     _preload(sys.argv[2:-1])
     sys.argv = _serve(socket.socket(fileno=int(sys.argv[1])))
+    _skip_inherited_destructors()
     gc.enable()
     signal.signal(signal.SIGINT, signal.default_int_handler)
     runpy.run_path(sys.argv[0], run_name='__main__')
