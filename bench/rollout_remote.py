@@ -13,7 +13,7 @@ from collections.abc import Callable
 from contextlib import ExitStack
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).parents[1] / 'tests'))
+sys.path.extend(str(Path(__file__).parents[1] / folder) for folder in ('.', 'tests'))
 
 from policy_server import running
 from runtime.inference.test_remote import write_remote

@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-import time
-from collections.abc import Callable
 from pathlib import Path
 
 import numpy as np
@@ -15,6 +13,7 @@ import onnx.parser
 import yaml
 
 PATIENCE_S = 60.0
+
 VOCABULARY, POSITIONS = 10, 16
 SLEEPER = """
 import time
@@ -70,10 +69,3 @@ def write_ladder(folder: Path, name: str, *rungs: str | dict, **fields: object) 
     path = folder / f'{name}.yaml'
     path.write_text(yaml.safe_dump(ladder), encoding='utf-8')
     return path
-
-
-def wait_until(is_true: Callable[[], object]) -> None:
-    deadline = time.monotonic() + PATIENCE_S
-    while not is_true():
-        assert time.monotonic() < deadline
-        time.sleep(0.01)

@@ -4,9 +4,11 @@
 """Real teams with their servers, and a server in front of a ledger."""
 
 import contextlib
+from functools import partial
 
 import pytest
 import requests
+from tests import forking
 
 from .ledger_team import LedgerTeam, Server
 from .served_team import ServedTeam
@@ -15,7 +17,7 @@ from .served_team import ServedTeam
 @pytest.fixture
 def serve(tmp_path, domain, domain_id):
     """Makes a team in the test's domain, to be entered by the test."""
-    return lambda *arguments, **options: ServedTeam(tmp_path, domain_id, *arguments, **options)
+    return partial(ServedTeam, tmp_path, domain_id, popen=forking.Popen)
 
 
 @pytest.fixture

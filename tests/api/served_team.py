@@ -1,10 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Real robot processes on DDS, each with its own HTTP server; for the tests and the benchmark.
-
-As a program, it plays the bodies of the robots that it is given.
-"""
+"""Real robot processes on DDS, each with its own HTTP server; for the tests and the benchmark."""
 
 from __future__ import annotations
 
@@ -17,9 +14,13 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
+
+from tests.forking import MUSTER
+from tests.waiting import wait_until
 
 from muster import Client
 from muster.client import NoTeamError
@@ -27,7 +28,6 @@ from muster.runtime.access.operators import OperatorsFile, Right
 from muster.runtime.processes.isolation import simulation_environment
 
 PATIENCE_S = 90.0
-MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
 WORLD = """
 name: hall
 bounds: [-1, -2, 8, 2]
@@ -39,8 +39,12 @@ places:
   shelf_a_north: {x: 0.0, y: 0.6}
 lanes: [[west, middle], [middle, east], [east, far], [west, shelf_a_north]]
 """
-
-
+BODIES = f"""
+import sys
+sys.path.insert(0, {str(Path(__file__).parents[2])!r})
+from tests.api.served_team import play_bodies
+play_bodies(sys.argv[1:])
+"""
 ASKS_FOR_HELP = """
 from muster.execution.skills import ask_for_help
 from muster.skills.inspect import Inspect
@@ -50,15 +54,9 @@ Inspect.step = lambda self, body: ends.pop() if ends else inspect(self, body)
 """A prelude with which each robot asks for a person at its first `inspect`."""
 
 
-def wait_for(condition: Callable[[], Any], what: str) -> Any:
-    """The first true value of a condition."""
-    deadline = time.monotonic() + PATIENCE_S
-    while time.monotonic() < deadline:
-        with contextlib.suppress(NoTeamError):
-            if value := condition():
-                return value
-        time.sleep(0.1)
-    raise TimeoutError(f'not within {PATIENCE_S:g} s: {what}')
+wait_for = partial(
+    wait_until, within_s=PATIENCE_S, step=partial(time.sleep, 0.1), ignoring=[NoTeamError]
+)
 
 
 class ServedTeam:
@@ -80,6 +78,7 @@ class ServedTeam:
         served: int | None = None,
         prelude: str = '',
         timing: str = 'wifi',
+        popen: type[subprocess.Popen] = subprocess.Popen,
     ) -> None:
         self.folder = folder
         self.names = [f'r{number + 1}' for number in range(len(squads))]
@@ -89,11 +88,13 @@ class ServedTeam:
             'ROS_DOMAIN_ID': str(domain),
             'XDG_CONFIG_HOME': str(folder),
         }
-        self.ports = {name: _free_port() for name in self.names[:served]}
+        self._reserved = {name: _reserve_port() for name in self.names[:served]}
+        self.ports = {name: one.getsockname()[1] for name, one in self._reserved.items()}
         self.urls = [f'http://127.0.0.1:{port}' for port in self.ports.values()]
         self.operators = OperatorsFile(folder / 'muster' / 'operators.json')
         self.token = self.operators.add('wms', Right.OPERATOR, 0.0)
         self._prelude = prelude
+        self._popen = popen
         self._processes: dict[str, subprocess.Popen[bytes]] = {}
         robots = [
             {'name': name, 'squad': squad, 'start': [2 * n, 0, 0], 'capabilities': ['walk']}
@@ -110,7 +111,7 @@ class ServedTeam:
 
     def __enter__(self) -> ServedTeam:
         try:
-            self._start('bodies', sys.executable, __file__, *self.names)
+            self._start('bodies', sys.executable, '-c', BODIES, *self.names)
             for name in self.names:
                 self.start(name)
             self.wait_until_whole()
@@ -123,6 +124,8 @@ class ServedTeam:
         for process in self._processes.values():
             process.kill()
             process.wait()
+        for reservation in self._reserved.values():
+            reservation.close()
 
     def start(self, robot: str) -> None:
         """Start a robot, and its server."""
@@ -157,6 +160,8 @@ class ServedTeam:
                 wait_for(lambda team=team: self._is_whole(team), f'a whole team at {url}')
 
     def _is_whole(self, team: Client) -> bool:
+        for name, process in self._processes.items():
+            assert process.poll() is None, (self.folder / f'{name}.log').read_text()
         status = team.status()
         fit = {one.robot for one in status.team.robots if one.is_alive and one.is_fit}
         return fit == {*self.names} and all(
@@ -165,7 +170,7 @@ class ServedTeam:
 
     def _start(self, name: str, *command: str) -> None:
         with (self.folder / f'{name}.log').open('ab') as log:
-            self._processes[name] = subprocess.Popen(
+            self._processes[name] = self._popen(
                 command, env=self.environment, stdout=log, stderr=subprocess.STDOUT
             )
 
@@ -219,15 +224,16 @@ class StreamReader:
                 fields = {}
 
 
-def _free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(('127.0.0.1', 0))
-        return int(probe.getsockname()[1])
+def _reserve_port() -> socket.socket:
+    """The system gives its port to nobody else, but a server may still listen there."""
+    reservation = socket.socket()
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind(('127.0.0.1', 0))
+    return reservation
 
 
-def _play_bodies(names: Sequence[str]) -> None:
-    sys.path.insert(0, str(Path(__file__).parents[1] / 'ros'))
-    from wire import Body
+def play_bodies(names: Sequence[str]) -> None:
+    from tests.ros.lone_body import Body
 
     from muster.client.ros.ros_session import RosSession
     from muster.core.types import Pose2D
@@ -237,7 +243,3 @@ def _play_bodies(names: Sequence[str]) -> None:
         for number, name in enumerate(names):
             Body(session.node, name, Pose2D(2.0 * number, 0.0))
         session.spin_until(lambda: os.getppid() != parent, float('inf'))
-
-
-if __name__ == '__main__':
-    _play_bodies(sys.argv[1:])

@@ -5,11 +5,11 @@
 
 import contextlib
 import json
-import subprocess
 
 import pytest
 import requests
 from std_msgs.msg import Bool
+from tests import forking
 
 from muster import Client
 from muster.client.ros.ros_session import RosSession
@@ -24,7 +24,7 @@ pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 
 
 def muster(served, *arguments):
-    run = subprocess.run(
+    run = forking.run(
         [*MUSTER, *arguments], env=served.environment, capture_output=True, text=True, timeout=90
     )
     assert run.returncode == 0, run.stderr

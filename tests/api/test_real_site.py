@@ -5,11 +5,11 @@
 
 import io
 import json
-import subprocess
 
 import PIL.Image
 import pytest
 from sensor_msgs.msg import Image
+from tests import forking
 
 from muster import Client
 from muster.client import NotFoundError, RefusedError
@@ -26,7 +26,7 @@ LARGER = RENAMED.replace('lanes: [', '  annex: {x: 6.0, y: 1.5}\nlanes: [[gate, 
 
 
 def muster(served, *arguments, status=0):
-    run = subprocess.run(
+    run = forking.run(
         [*MUSTER, *arguments], env=served.environment, capture_output=True, text=True, timeout=120
     )
     assert run.returncode == status, run.stderr

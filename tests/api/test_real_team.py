@@ -161,7 +161,6 @@ def check_against_the_document(served):
 @pytest.mark.parametrize(
     'squads', [['alpha'] * 3, pytest.param(['alpha', 'beta', 'gamma'], marks=pytest.mark.soak)]
 )
-@pytest.mark.rerun_once(cause='on a busy computer, a server may never see the whole team')
 def test_requests_and_events_survive_the_loss_of_the_leader_with_its_server(serve, squads):
     count = 300
     spec = TaskSpec(kind='go_to', stops=(Stop(place='far'),), earliest_start_s=1e11)

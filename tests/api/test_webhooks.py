@@ -8,10 +8,10 @@ import contextlib
 import json
 import random
 import stat
-import time
 
 import pytest
 from click.testing import CliRunner
+from tests.waiting import wait_until
 
 from muster.api import webhooks
 from muster.cli.main import cli
@@ -52,10 +52,7 @@ class Site:
 
 
 async def until(is_true):
-    deadline = time.monotonic() + 30.0
-    while not is_true():
-        assert time.monotonic() < deadline
-        await asyncio.sleep(0.005)
+    await asyncio.to_thread(wait_until, is_true, within_s=30.0)
 
 
 @pytest.fixture

@@ -10,10 +10,11 @@ import sys
 from pathlib import Path
 
 import pytest
+from tests import forking
+from tests.forking import MUSTER
 
 from muster.client.ros.live_runs import LiveRuns
 
-MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
 FAKE = Path(__file__).with_name('fake_team.py')
 
 
@@ -27,7 +28,7 @@ class Shell:
         self.environment.pop('ROS_DOMAIN_ID', None)
 
     def __call__(self, *arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(
+        return forking.run(
             [*MUSTER, *arguments],
             env={**self.environment, **variables},
             capture_output=True,
@@ -37,7 +38,7 @@ class Shell:
 
     def begin(self, *arguments: str, **streams: int) -> subprocess.Popen[str]:
         """A command that goes on until it is stopped."""
-        return subprocess.Popen(
+        return forking.Popen(
             [*MUSTER, *arguments],
             env=self.environment,
             text=True,
@@ -47,7 +48,7 @@ class Shell:
     def on_terminal(self, *arguments: str) -> tuple[subprocess.Popen[bytes], int]:
         """A command with a terminal of 120 columns and 40 lines; its other end is a file."""
         ours, theirs = pty.openpty()
-        process = subprocess.Popen(
+        process = forking.Popen(
             [*MUSTER, *arguments],
             env={**self.environment, 'TERM': 'xterm', 'COLUMNS': '120', 'LINES': '40'},
             stdin=theirs,
@@ -68,7 +69,7 @@ def start(tmp_path, domain_id):
 
         def begin(*arguments: str) -> Shell:
             children.append(
-                subprocess.Popen(
+                forking.Popen(
                     [sys.executable, str(FAKE), *arguments],
                     env={**os.environ, **run.environment},
                     stdout=subprocess.PIPE,

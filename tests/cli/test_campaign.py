@@ -15,7 +15,6 @@ import socket
 import sqlite3
 import subprocess
 import sys
-import time
 import tracemalloc
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -23,6 +22,7 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
+from tests.waiting import wait_until
 
 from muster.cli.main import cli as program
 from muster.core.raft.timing import LAN
@@ -373,13 +373,6 @@ def start(tmp_path):
         process.wait()
 
 
-def until(condition):
-    deadline = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
-
-
 @pytest.mark.slow
 def test_on_dask_a_killed_worker_and_client_lose_nothing(tmp_path, start):
     from distributed import Client
@@ -396,14 +389,14 @@ def test_on_dask_a_killed_worker_and_client_lose_nothing(tmp_path, start):
 
     def one_more_result():
         size = log.stat().st_size
-        until(lambda: log.stat().st_size > size)
+        wait_until(lambda: log.stat().st_size > size, within_s=120)
 
     with Client(address, timeout=60) as cluster:
         cluster.wait_for_workers(2, timeout=60)
         client = start(*MUSTER, *command)
-        until(lambda: all(cluster.processing().values()))
+        wait_until(lambda: all(cluster.processing().values()), within_s=120)
         victim.kill()
-        until(lambda: len(cluster.nthreads()) == 1)
+        wait_until(lambda: len(cluster.nthreads()) == 1, within_s=120)
         one_more_result()
         one_more_result()
         client.kill()

@@ -12,6 +12,7 @@ import uuid
 
 import psutil
 import pytest
+from tests.waiting import wait_until
 
 from muster.client.ros.live_runs import LiveRuns
 
@@ -60,21 +61,12 @@ def demo(tmp_path):
         process.kill()
 
 
-def wait_until(condition, deadline_s: float) -> bool:
-    deadline = time.monotonic() + deadline_s
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.02)
-    return True
-
-
 @pytest.mark.parametrize('number', [signal.SIGINT, signal.SIGTERM])
 @pytest.mark.parametrize('processes', [2, pytest.param(4, marks=pytest.mark.soak), 7])
 def test_nothing_is_left(demo, tmp_path, processes, number):
     process = demo('demo', '--no-view')
     # As soon as so many processes are there, however far they have got.
-    assert wait_until(lambda: len(marked(demo.mark)) >= processes, START_S)
+    wait_until(lambda: len(marked(demo.mark)) >= processes, within_s=START_S)
     process.send_signal(number)
     _, complaint = process.communicate(timeout=GONE_S)
     assert process.returncode == 130, complaint
@@ -91,7 +83,7 @@ def test_nothing_is_left_after_work_has_begun(demo, tmp_path):
         records = list(tmp_path.glob('runs/*/events.jsonl'))
         return bool(records) and b'execution_started' in records[0].read_bytes()
 
-    assert wait_until(has_begun, 2 * START_S)
+    wait_until(has_begun, within_s=2 * START_S)
     # The impatient press it more than once.
     for _ in range(3):
         process.send_signal(signal.SIGINT)
@@ -103,15 +95,15 @@ def test_nothing_is_left_after_work_has_begun(demo, tmp_path):
 
 def test_a_demo_that_is_killed_outright_takes_its_processes_with_it(demo):
     process = demo('demo', '--no-view')
-    assert wait_until(lambda: len(marked(demo.mark)) >= 7, START_S)
+    wait_until(lambda: len(marked(demo.mark)) >= 7, within_s=START_S)
     process.kill()
     process.communicate(timeout=GONE_S)
-    assert wait_until(lambda: marked(demo.mark) == [], GONE_S), marked(demo.mark)
+    wait_until(lambda: marked(demo.mark) == [], lambda: marked(demo.mark), GONE_S)
 
 
 def test_up_is_meant_to_be_stopped(demo):
     process = demo('up', '--quiet')
-    assert wait_until(lambda: len(marked(demo.mark)) >= 7, START_S)
+    wait_until(lambda: len(marked(demo.mark)) >= 7, within_s=START_S)
     process.send_signal(signal.SIGINT)
     _, complaint = process.communicate(timeout=GONE_S)
     assert process.returncode == 0, complaint

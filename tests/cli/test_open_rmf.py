@@ -11,7 +11,6 @@ from __future__ import annotations
 import asyncio
 import json
 import os
-import subprocess
 import sys
 import threading
 import time
@@ -26,6 +25,8 @@ from typing import Any, ClassVar
 import pytest
 from aiohttp import web
 from click.testing import CliRunner
+from tests import forking
+from tests.waiting import wait_until
 
 from muster.cli.main import cli
 from muster.client.ros.live_runs import LiveRuns
@@ -120,11 +121,11 @@ def adapter(environment: dict[str, str]) -> Iterator[Stage]:
     work = relay(environment, side, tools.listen, Terms(), Nobody(), is_over.is_set)
 
     def until(condition: Callable[[], object]) -> None:
-        deadline = time.monotonic() + PATIENCE_S
-        while not condition():
-            assert time.monotonic() < deadline, 'did not happen in time'
+        def step():
             tools.turned.clear()
             tools.turned.wait(1.0)
+
+        wait_until(condition, within_s=PATIENCE_S, step=step)
 
     with ThreadPoolExecutor(1) as thread:
         running = thread.submit(asyncio.run, work)
@@ -137,7 +138,7 @@ def adapter(environment: dict[str, str]) -> Iterator[Stage]:
 
 @pytest.fixture
 def stage(domain: dict[str, str]) -> Iterator[Stage]:
-    team = subprocess.Popen([sys.executable, str(FAKE)], env={**os.environ, **domain})
+    team = forking.Popen([sys.executable, str(FAKE)], env={**os.environ, **domain})
     try:
         with adapter(domain) as one:
             yield one

@@ -4,10 +4,10 @@
 """A team is recorded, its recorder killed, and the recording played as if it were the team."""
 
 import json
-import time
 
 import pytest
 from rosbags.highlevel import AnyReader
+from tests.waiting import wait_until
 
 from muster.client.ros.live_runs import LiveRuns
 from muster.dashboard.recording.folder import files_in, said_in
@@ -15,13 +15,6 @@ from muster.dashboard.recording.folder import files_in, said_in
 pytestmark = pytest.mark.ros
 
 DEADLINE_S = 60.0
-
-
-def until(condition):
-    deadline = time.monotonic() + DEADLINE_S
-    while not condition():
-        assert time.monotonic() < deadline, 'it did not come about'
-        time.sleep(0.1)
 
 
 def has_heard(folder, topic):
@@ -34,9 +27,9 @@ def test_a_killed_recording_is_mended_and_played(start, elsewhere, tmp_path):
     muster = start()
     folder = tmp_path / 'recording'
     with muster.begin('record', str(folder)) as recorder:
-        until(lambda: has_heard(folder, '/team/status') and has_heard(folder, '/g1_2/status'))
+        wait_until(lambda: has_heard(folder, '/team/status') and has_heard(folder, '/g1_2/status'))
         muster('submit', 'inspect', 'shelf_a_north')
-        until(lambda: has_heard(folder, '/team/events'))
+        wait_until(lambda: has_heard(folder, '/team/events'))
         recorder.kill()
     mended = muster('record', str(folder), '--mend', '--json')
     assert json.loads(mended.stdout) == {'mended': list(map(str, files_in(folder)))}
@@ -52,7 +45,9 @@ def test_a_killed_recording_is_mended_and_played(start, elsewhere, tmp_path):
 
     answers = []
     with elsewhere.begin('replay', str(folder), '--speed', '0.2') as player:
-        until(lambda: answers.append(elsewhere('status', '--json')) or not answers[-1].returncode)
+        wait_until(
+            lambda: answers.append(elsewhere('status', '--json')) or not answers[-1].returncode
+        )
         status = json.loads(answers[-1].stdout)
         assert (status['team'], status['leader'], status['term']) == ('fake', 'g1_1', 3)
         player.terminate()
@@ -63,7 +58,7 @@ def test_a_recording_ends_with_the_signal_and_is_not_played_into_a_team(start, t
     muster = start()
     folder = tmp_path / 'recording'
     with muster.begin('record', str(folder), '--json') as recorder:
-        until(lambda: has_heard(folder, '/team/status'))
+        wait_until(lambda: has_heard(folder, '/team/status'))
         recorder.terminate()
         told = json.loads(recorder.stdout.read())
         assert recorder.wait(DEADLINE_S) == 0

@@ -11,7 +11,6 @@ import resource
 import signal
 import socket
 import subprocess
-import time
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -19,6 +18,7 @@ import msgspec
 import pytest
 from dashboard.certificates import certificate_for
 from muster_msgs.msg import Event
+from tests.waiting import wait_until
 
 from muster.cli.arguments.options import account
 from muster.client.exits import ExitCode
@@ -326,12 +326,10 @@ def test_status_has_the_alerts_that_have_not_ended(start):
     def told(*options):
         return muster('status', *options).stdout
 
-    deadline = time.monotonic() + 60.0  # on a busy machine they may arrive late
-    while 'g1_2 storage_failed  storage_failed of g1_2' not in (shown := told()):
-        assert time.monotonic() < deadline, shown
+    alert = 'g1_2 storage_failed  storage_failed of g1_2'  # On a busy machine it arrives late.
+    shown = wait_until(lambda: alert in (text := told()) and text, told)
     assert 'no_leader' not in shown, 'it has ended'
-    while not (alerts := json.loads(told('--json'))['alerts']):
-        assert time.monotonic() < deadline
+    alerts = wait_until(lambda: json.loads(told('--json'))['alerts'])
     assert [(one['robot'], one['code'], one['level']) for one in alerts] == [
         ('g1_2', 'storage_failed', 2)
     ]
@@ -344,9 +342,8 @@ def test_status_waits_for_a_robot_that_is_discovered_late(start):
 
 def test_status_shows_two_teams(start):
     muster = start('--second-team')
-    deadline = time.monotonic() + 60.0  # on a busy machine the others may be found late
-    while 'two_teams' not in (shown := ' '.join(muster('status').stdout.split())):
-        assert time.monotonic() < deadline, shown
+    told = wait_until(lambda: 'two_teams' in (text := muster('status').stdout) and text)
+    shown = ' '.join(told.split())
     assert 'g1_1 leads g1_1, g1_2; g1_3 leads g1_3, g1_4' in shown
     assert 'given up by `muster recover`, and start them with `--join`' in shown
 

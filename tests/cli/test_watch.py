@@ -8,9 +8,9 @@ import select
 import shlex
 import shutil
 import subprocess
-import time
 
 import pytest
+from tests.waiting import wait_until
 
 from .conftest import MUSTER
 
@@ -21,13 +21,14 @@ DEADLINE_S = 60.0
 
 def read_until(terminal, expected):
     """What appears on a terminal until it holds `expected`."""
-    deadline = time.monotonic() + DEADLINE_S
-    shown = b''
-    while expected not in shown:
-        assert time.monotonic() < deadline, shown.decode(errors='replace')
+    shown = bytearray()
+
+    def read():
         if select.select([terminal], [], [], 1.0)[0]:
-            shown += os.read(terminal, 65536)
-    return shown
+            shown.extend(os.read(terminal, 65536))
+
+    wait_until(lambda: expected in shown, lambda: shown, DEADLINE_S, step=read)
+    return bytes(shown)
 
 
 def test_the_whole_terminal_shows_the_team_until_q_gives_it_back(start):
@@ -51,10 +52,7 @@ def test_under_tmux_it_fits_the_window_and_gives_the_shell_back(start, tmp_path)
         return subprocess.check_output([*tmux, 'capture-pane', '-p', '-t', 'team'], text=True)
 
     def until(condition):
-        deadline = time.monotonic() + DEADLINE_S
-        while not condition(shown()):
-            assert time.monotonic() < deadline, shown()
-            time.sleep(0.1)
+        wait_until(lambda: condition(shown()), shown, DEADLINE_S)
 
     size = ('-x', '110', '-y', '32')
     subprocess.check_call(

@@ -10,12 +10,14 @@ import shlex
 import shutil
 import signal
 import subprocess
-import sys
 import time
 from pathlib import Path
 
 import pytest
 from docs.pages import DOCS, blocks, conversation
+from tests import forking
+from tests.forking import MUSTER
+from tests.waiting import wait_until
 
 pytestmark = [
     pytest.mark.ros,
@@ -25,7 +27,6 @@ pytestmark = [
     pytest.mark.timeout(400),
 ]
 
-MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
 SHORT = """
 title: two looks and the death of the leader
 team: warehouse
@@ -85,7 +86,7 @@ def muster(tmp_path):
     environment.pop('ROS_DOMAIN_ID', None)
 
     def run(*arguments: str, timeout: float = 300) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(
+        return forking.run(
             [*MUSTER, *arguments],
             env=environment,
             cwd=tmp_path,
@@ -108,6 +109,7 @@ def test_a_robot_walks_by_its_own_process_through_real_faults(muster):
     assert [task['state'] for task in summary['tasks']] == ['DONE', 'DONE']
 
 
+@pytest.mark.soak
 @pytest.mark.skipif(not shutil.which('mosquitto'), reason='Mosquitto is not installed')
 def test_humanoids_load_and_unload_a_vehicle_that_is_driven_over_mqtt(muster, tmp_path):
     from muster_sim.film.reel import read_reel
@@ -154,6 +156,7 @@ def test_a_demo_passes_and_leaves_its_record(muster, tmp_path):
     assert 0 < failover['took_s'] < 10
     assert all(not verdict['offences'] for verdict in summary['verdicts'])
     assert all(verdict['checked'] for verdict in summary['verdicts'])
+    assert 'I9' in [verdict['invariant'] for verdict in summary['verdicts']]
     folder = tmp_path / summary['folder']
     for name in (
         'events.jsonl',
@@ -194,7 +197,7 @@ def test_robots_pass_an_aisle_with_room_for_one_one_after_the_other(muster, tmp_
 @pytest.fixture
 def standing(muster, tmp_path):
     """A team that `muster up` keeps running."""
-    process = subprocess.Popen(
+    process = forking.Popen(
         [*MUSTER, 'up', '--quiet'],
         env=muster.environment,
         cwd=tmp_path,
@@ -247,13 +250,13 @@ def test_a_robot_that_dies_under_up_is_started_again(muster, standing):
     kill = muster('inject', 'g1_3', 'process_kill', '--json')
     assert kill.returncode == 0, kill.stderr
     assert json.loads(kill.stdout)['has_bitten'] is True
-    deadline = time.monotonic() + 60
-    while time.monotonic() < deadline:
+
+    def is_back():
         team = json.loads(muster('status', '--json').stdout)
         (robot,) = (one for one in team['robots'] if one['robot'] == 'g1_3')
-        if robot['is_alive'] and (robot['own'] or {}).get('incarnation', 0) > 1:
-            return
-    pytest.fail(f'g1_3 did not come back: {team}')
+        return robot['is_alive'] and (robot['own'] or {}).get('incarnation', 0) > 1
+
+    wait_until(is_back, 'the return of g1_3')
 
 
 def test_the_tutorial_goes_as_it_says(muster, standing):
@@ -277,7 +280,6 @@ def test_the_tutorial_goes_as_it_says(muster, standing):
     assert {'submit', 'tasks', 'status', 'cancel', 'inject'} <= set(asked)
 
 
-@pytest.mark.rerun_once(cause="on rare occasions, one robot's lift requests have no effect")
 def test_a_team_made_for_a_site_rides_its_lift_and_takes_over_a_task(muster, tmp_path):
     site = Path(__file__).with_name('two_floors.yaml')
     options = '--robots', '3', '--tasks', '3', '--rate', '3', '--json'

@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-import time
 from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
@@ -17,6 +16,7 @@ from typing import Any
 import pytest
 import yaml
 from rmw_test_fixture_implementation import RMWTestIsolator
+from tests.waiting import wait_until
 
 from .pages import DOCS, blocks
 
@@ -96,9 +96,10 @@ def test_the_robot_works_and_stops_when_muster_dies(start: Any) -> None:
     body = start(sys.executable, 'body.py', '--ros-args', '-r', '__ns:=/g1_1')
     robot = ('muster_robot', '--team', 'my_team.yaml', '--robot', 'g1_1', '--data', 'data')
     muster = start(*robot)
-    deadline = time.monotonic() + 120
-    while start('muster', 'status').wait():
-        assert time.monotonic() < deadline and muster.poll() is None
+    wait_until(
+        lambda: muster.poll() is not None or not start('muster', 'status').wait(), within_s=120
+    )
+    assert muster.poll() is None
     asked = start('muster', 'submit', 'go_to', 'bench_north', '--wait')
     assert asked.wait() == 0
     assert start('muster', 'submit', 'go_to', 'door').wait() == 0

@@ -8,17 +8,17 @@ import shutil
 import socket
 import subprocess
 import sys
-import time
 import urllib.request
 from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 from docs.test_own_robot import folder  # noqa: F401
+from tests.waiting import wait_until
 
 ROOT = Path(__file__).parents[2]
 pytestmark = [
-    pytest.mark.slow,
+    pytest.mark.soak,
     pytest.mark.ros,
     pytest.mark.timeout(2400),
     pytest.mark.skipif(sys.version_info >= (3, 13), reason='the lower bounds have no wheels'),
@@ -29,8 +29,10 @@ source venv/bin/activate
 "$PYTHON" -m uv pip install -q -p venv --no-deps --require-hashes -r repo/requirements/jazzy.txt
 PYTHONPATH=repo/tools python -c "$REPAIR"
 export CMAKE_PREFIX_PATH=$VIRTUAL_ENV
+export MAKEFLAGS=-j1  # Other tests have deadlines.
 cd repo/ros2_ws
-python -m colcon build --cmake-args -DBUILD_TESTING=OFF
+python -m colcon build --cmake-args -DBUILD_TESTING=OFF -DCMAKE_UNITY_BUILD=ON \
+    -DCMAKE_UNITY_BUILD_BATCH_SIZE=0
 """
 REPAIR = """
 from bootstrap import installed
@@ -69,7 +71,7 @@ def workspace(tmp_path_factory):
             (place / 'repo' / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, place / 'repo' / name)
     built = subprocess.run(
-        ['nice', '-n', '19', 'bash', '-ec', BUILD],  # tests of real teams run meanwhile
+        ['bash', '-ec', BUILD],
         cwd=place,
         env={**variables(place), 'PYTHON': sys.executable, 'REPAIR': REPAIR},
         capture_output=True,
@@ -99,9 +101,11 @@ def test_a_robot_does_a_task_with_and_without_the_events_executor(workspace, fol
             return process
 
         def work(process, place):
-            deadline = time.monotonic() + 120
-            while start('muster status').wait():
-                assert time.monotonic() < deadline and process.poll() is None
+            wait_until(
+                lambda: process.poll() is not None or not start('muster status').wait(),
+                within_s=120,
+            )
+            assert process.poll() is None
             assert start(f'muster submit go_to {place} --wait').wait(120) == 0
 
         assert start(f'{python} import_all.py').wait() == 0
@@ -129,12 +133,11 @@ def test_a_robot_does_a_task_with_and_without_the_events_executor(workspace, fol
 
 
 def page(port, server):
-    deadline = time.monotonic() + 60
     direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    while True:
-        try:
-            with direct.open(f'http://127.0.0.1:{port}/', timeout=10) as answer:
-                return answer.read()
-        except OSError:
-            assert time.monotonic() < deadline and server.poll() is None
-            time.sleep(0.1)
+
+    def read():
+        assert server.poll() is None
+        with direct.open(f'http://127.0.0.1:{port}/', timeout=10) as answer:
+            return answer.read()
+
+    return wait_until(read, 'the page', ignoring=[OSError])

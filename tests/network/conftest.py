@@ -49,3 +49,13 @@ def team(stage: Stage) -> HostedTeam:
     """Five robots that are ready; a scenario that does not end with `judge` costs the next one a
     new team."""
     return stage.team()
+
+
+def pytest_collection_modifyitems(items):
+    """Start the shared team after the tests that have their own, so that no two run at once."""
+    places = [index for index, item in enumerate(items) if item.get_closest_marker('network')]
+    ordered = sorted(
+        (items[index] for index in places), key=lambda one: 'stage' in one.fixturenames
+    )
+    for index, item in zip(places, ordered, strict=True):
+        items[index] = item

@@ -7,6 +7,7 @@ the operator, who hears everything and records it for the judges of `muster.inva
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import math
 import os
 import signal
@@ -20,6 +21,8 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 from types import TracebackType
 
+from tests.waiting import wait_until
+
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
 from muster.core.types import Cancel, Pose2D, Stop, Submit, TaskSpec, TaskState
@@ -28,7 +31,7 @@ from muster.invariants import ProgressBounds, Record, check_all
 from muster.invariants.record import ALERT_RAISED, PROCESS_EXITED, PROCESS_STARTED
 from muster.runtime.files.team_file import read_team
 from muster.runtime.processes.process_specs import ProcessSpec, RestartPolicy
-from muster.runtime.processes.supervisor import Exited, Started, Supervisor, find_executable
+from muster.runtime.processes.supervisor import Exited, Started, Supervisor
 from muster.scenarios.play.summary import progress_bounds
 
 from .hosts import DIES_WITH_US, Host, Switch
@@ -142,9 +145,17 @@ class HostedTeam:
         The record has it as dead meanwhile: nobody commands its body, which stops by itself.
         """
         pid = self._supervisor.pids[name]
-        os.kill(pid, signal.SIGSTOP)
-        status = Path(f'/proc/{pid}/stat')
-        self.until(lambda: status.read_text().rpartition(')')[2].split()[0] == 'T', 'a pause')
+        threads = Path(f'/proc/{pid}/task')
+
+        def is_stopped() -> bool:
+            states = (one.read_text().rpartition(')')[2] for one in threads.glob('*/stat'))
+            return all(state.startswith(' T') for state in states)
+
+        with (self.folder / f'{name}.lock').open() as lock:  # See robot_process.py.
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.last(0.1)  # It now waits for the lock, with a command that will be stale.
+            os.kill(pid, signal.SIGSTOP)
+            self.until(is_stopped, 'a pause')
         self._note(Exited(name, pid, -signal.SIGSTOP, None))
         yield
         os.kill(pid, signal.SIGCONT)
@@ -183,12 +194,7 @@ class HostedTeam:
         self, condition: Callable[[], object], what: str, patience_s: float = PATIENCE_S
     ) -> None:
         """Wait; fails the test when the condition does not come to hold."""
-        deadline = time.monotonic() + patience_s
-        while not condition():
-            assert time.monotonic() < deadline, (
-                f'not within {patience_s:.0f} s: {what}\n{self._portrait()}'
-            )
-            self._work()
+        wait_until(condition, lambda: f'{what}\n{self._portrait()}', patience_s, step=self._work)
 
     def last(self, seconds: float) -> None:
         """Let a fault last for a while."""
@@ -377,13 +383,14 @@ class HostedTeam:
         self._cleanup.callback(_end, process)
 
     def _robot_spec(self, name: str) -> ProcessSpec:
-        program = find_executable('muster', 'muster_robot')
+        script = Path(__file__).with_name('robot_process.py')
+        program = sys.executable, str(script), str(self.folder / f'{name}.lock')
         arguments = ('--team', str(self.team_file), '--robot', name, '--data', str(self.data))
         return ProcessSpec(
             name=name,
             package='util-linux',
             executable='nsenter',
-            arguments=(*self.hosts[name].inside[1:], program, *arguments),
+            arguments=(*self.hosts[name].inside[1:], *program, *arguments),
             environment=NETWORK,
             robot=name,
             restart=RestartPolicy(delay_s=1.0, limit=100),

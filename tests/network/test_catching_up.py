@@ -75,7 +75,6 @@ def history(voters: tuple[str, ...]) -> tuple[bytes, ...]:
     return encode_records((Boot(1), snapshot, HardState(1, ''), *entries))
 
 
-@pytest.mark.rerun_once(cause='suspected: the leader stalls long enough for an election')
 def test_a_robot_catches_up_on_five_megabytes_while_a_tenth_of_its_packets_is_lost(
     tmp_path: Path,
 ) -> None:

@@ -25,6 +25,7 @@ pytestmark = [
 LONG_NAME = 'x' * 12_000
 
 
+@pytest.mark.soak
 def test_a_robot_dies_before_it_has_begun(team: HostedTeam) -> None:
     request = team.submit('c', earliest_start_s=time.time() + 5.0)
     robot = team.performer(request, TaskState.AWARDED)
@@ -34,6 +35,7 @@ def test_a_robot_dies_before_it_has_begun(team: HostedTeam) -> None:
     team.judge()
 
 
+@pytest.mark.soak
 def test_a_leader_dies_between_accepting_work_and_giving_it_out(team: HostedTeam) -> None:
     """All schedules are full of work that cannot begin yet, so what comes on top waits."""
     capacity = read_team(team.team_file)[0].coordination.schedule_capacity
@@ -60,6 +62,7 @@ def test_a_robot_dies_at_work(team: HostedTeam) -> None:
     team.judge()
 
 
+@pytest.mark.soak
 def test_a_robot_dies_before_anybody_learns_that_it_has_done_its_work(team: HostedTeam) -> None:
     """The work is done twice, one after the other: nobody can know."""
     request = team.submit('b', 'c')
@@ -74,7 +77,6 @@ def test_a_robot_dies_before_anybody_learns_that_it_has_done_its_work(team: Host
     team.judge()
 
 
-@pytest.mark.rerun_once(cause='a freeze while a command is being sent lets that command through')
 def test_a_robot_that_stood_still_for_longer_than_its_lease_lets_go(team: HostedTeam) -> None:
     """After it wakes, it moves only if it is asked to make room."""
     request = team.submit('a', 'e')
@@ -109,7 +111,6 @@ def test_a_computer_goes_down_and_comes_back(team: HostedTeam) -> None:
     team.judge()
 
 
-@pytest.mark.rerun_once(cause='suspected: events that are on their way are lost in the cut')
 def test_a_power_cut_of_all_loses_nothing(team: HostedTeam) -> None:
     """Work goes on where it stood: what was asked for, what was under way, what was done."""
     done, under_way = team.submit('c'), team.submit('b', 'd')

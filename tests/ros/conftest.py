@@ -14,7 +14,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from wire import Body, RobotProcesses, Wire
+from lone_body import Body
+from tests import forking
+from wire import RobotProcesses, Wire
 
 from muster.core.types import Pose2D
 
@@ -41,7 +43,10 @@ def bodies(wire: Wire) -> dict[str, Body]:
 
 @pytest.fixture
 def team_file(tmp_path: Path) -> Path:
-    """Three robots in an empty hall with three places in a row."""
+    """Three robots in an empty hall with three places in a row.
+
+    With `lan` timing, a stall of 0.16 s on a busy host would cost the leader.
+    """
     (tmp_path / 'hall.yaml').write_text(
         textwrap.dedent("""
             name: hall
@@ -60,6 +65,7 @@ def team_file(tmp_path: Path) -> Path:
         textwrap.dedent("""
             team: trio
             world: hall.yaml
+            coordination: {timing: wifi}
             robots:
               - {name: r1, squad: alpha, start: [0, 0, 0], capabilities: [walk]}
               - {name: r2, squad: alpha, start: [1, 0, 0], capabilities: [walk]}
@@ -82,9 +88,11 @@ def start(domain: None) -> Iterator[Start]:
     """Starts a program of muster, with options for `Popen`; it is killed when the test ends."""
     with ExitStack() as stack:
 
-        def started(program: str, *arguments: str | Path, **options: Any) -> subprocess.Popen[str]:
+        def started(
+            program: str, *arguments: str | Path, popen=forking.Popen, **options: Any
+        ) -> subprocess.Popen[str]:
             command = [Path(sys.executable).with_name(program), *arguments]
-            process = stack.enter_context(subprocess.Popen(command, text=True, **options))
+            process = stack.enter_context(popen(command, text=True, **options))
             stack.callback(process.kill)
             return process
 

@@ -6,14 +6,64 @@ nothing more. Prints the steady time of each change between standing (0) and mov
 
 from __future__ import annotations
 
+import math
 import sys
 import time
 
 import rclpy
+from geometry_msgs.msg import Twist
+from nav_msgs.msg import Odometry
 from rclpy.experimental import EventsExecutor
-from wire import BODY_PERIOD_S, Body
+from rclpy.node import Node
 
 from muster.core.types import Pose2D
+from muster.ros.base import names, qos
+
+BODY_PERIOD_S = 0.05
+COMMAND_TIMEOUT_S = 0.5
+"""[s] after which a body stops that is told nothing more."""
+
+
+class Body:
+    """A body without dynamics: it does at once what it is told, and says where it is."""
+
+    def __init__(self, node: Node, robot: str, start: Pose2D) -> None:
+        self.pose = start
+        self.is_moving = False
+        self.commands: list[Twist] = []
+        self._obeyed = 0
+        self._commanded_at = 0.0
+        self._odometry = node.create_publisher(
+            Odometry, names.of_team(node, f'/{robot}/{names.ODOMETRY}'), qos.SENSORS
+        )
+        command = names.of_team(node, f'/{robot}/{names.COMMAND}')
+        node.create_subscription(Twist, command, self.commands.append, qos.COMMANDS)
+        self._timer = node.create_timer(BODY_PERIOD_S, self._move)
+
+    def cut_sensors(self) -> None:
+        self._timer.cancel()
+
+    def _move(self) -> None:
+        if len(self.commands) > self._obeyed:
+            self._obeyed = len(self.commands)
+            self._commanded_at = time.monotonic()
+        self.is_moving = False
+        if time.monotonic() - self._commanded_at < COMMAND_TIMEOUT_S:
+            twist, pose = self.commands[-1], self.pose
+            self.is_moving = any((twist.linear.x, twist.linear.y, twist.angular.z))
+            cos, sin = math.cos(pose.yaw), math.sin(pose.yaw)
+            vx, vy = twist.linear.x, twist.linear.y
+            self.pose = Pose2D(
+                pose.x + BODY_PERIOD_S * (vx * cos - vy * sin),
+                pose.y + BODY_PERIOD_S * (vx * sin + vy * cos),
+                pose.yaw + BODY_PERIOD_S * twist.angular.z,
+            )
+        message = Odometry()
+        message.pose.pose.position.x = self.pose.x
+        message.pose.pose.position.y = self.pose.y
+        message.pose.pose.orientation.z = math.sin(self.pose.yaw / 2)
+        message.pose.pose.orientation.w = math.cos(self.pose.yaw / 2)
+        self._odometry.publish(message)
 
 
 def main(robot: str, *start: str) -> None:

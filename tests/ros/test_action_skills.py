@@ -8,16 +8,17 @@ from __future__ import annotations
 
 import json
 import signal
-import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
 from std_srvs.srv import SetBool
-from wire import Body, RobotProcesses, Wire
+from tests import forking
+from wire import RobotProcesses, Wire
 
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
 
@@ -41,7 +42,6 @@ SKILLS = """
   light:
     stops: [0, 0]
     ros: {service: lamp, type: std_srvs/SetBool, goal: {data: $parameters.lit}}
-coordination: {timing: wifi}
 """
 
 
@@ -53,7 +53,7 @@ class Site:
 
     def start_server(self) -> None:
         program = Path(__file__).with_name('arm_server.py')
-        self.server = subprocess.Popen([sys.executable, program, self.log])
+        self.server = forking.Popen([sys.executable, program, self.log])
 
     def kill_server(self) -> None:
         self.server.kill()

@@ -11,8 +11,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
-from wire import Body, RobotProcesses, Wire
+from tests import forking
+from wire import RobotProcesses, Wire
 
 from muster.core.types import Pose2D
 
@@ -34,7 +36,7 @@ def team_file(team_file: Path) -> Path:
     text = text.replace('capabilities: [walk]', 'capabilities: [walk, camera]', 1)
     fourth = '  - {name: r4, squad: beta, start: [3, 0, 0], capabilities: [walk]}\nskills:'
     text = text.replace('skills:', fourth)
-    patience = 'coordination: {timing: wifi}\nbetween_squads: {dissolve_after_s: 3.0}\n'
+    patience = 'between_squads: {dissolve_after_s: 3.0}\n'
     team_file.write_text(text + patience)
     return team_file
 
@@ -49,7 +51,7 @@ def squad_of(wire: Wire, robot: str) -> str:
 
 def muster(*arguments: object) -> subprocess.CompletedProcess[str]:
     command = [sys.executable, '-c', 'from muster.cli.main import main; main()']
-    return subprocess.run([*command, *map(str, arguments)], capture_output=True, text=True)
+    return forking.run([*command, *map(str, arguments)], capture_output=True, text=True)
 
 
 def test_a_team_whose_ledger_is_lost_goes_on_when_somebody_decides_so(

@@ -8,8 +8,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Alert, RobotStatus
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 from muster.client.errors import NoTeamError
 from muster.client.ros import observer as observer_module

@@ -6,14 +6,15 @@
 from __future__ import annotations
 
 import json
-import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
 import pytest
-from wire import Body, RobotProcesses, Wire
+from lone_body import Body
+from tests import forking
+from wire import RobotProcesses, Wire
 
 from muster.ros.base import names
 
@@ -40,7 +41,7 @@ def test_archived_tasks_are_listed_explained_and_not_done_twice(
         """Run a command while the wire keeps the body alive; returns its output."""
         command = [str(Path(sys.executable).with_name('muster')), *arguments]
         with ThreadPoolExecutor(1) as pool:
-            run = pool.submit(partial(subprocess.run, command, capture_output=True, timeout=55))
+            run = pool.submit(partial(forking.run, command, capture_output=True, timeout=55))
             wire.until(run.done, f'the end of muster {arguments[0]}')
         result = run.result()
         assert result.returncode == 0, result.stderr

@@ -15,6 +15,7 @@ from rclpy.lifecycle import LifecycleNode
 from rclpy.logging import get_logger
 from rclpy.qos import DurabilityPolicy, QoSProfile
 from rclpy.signals import SignalHandlerOptions
+from tests.waiting import wait_until
 
 from muster.core.coordinator.base.effects import GrantFloor
 from muster.core.floor.messages import FloorGrant, Strip
@@ -67,14 +68,14 @@ class Bench:
         return heard
 
     def until(self, condition, needs=Needs(), telling=()):
-        deadline = time.monotonic() + 30.0
-        while not condition():
-            assert time.monotonic() < deadline, 'did not happen in time'
+        def step():
             self.link.ask(needs, time.monotonic())
             for publisher, message in telling:
                 publisher.publish(message)
             for _ in range(5):
                 self.executor.spin_once(timeout_sec=0.01)
+
+        wait_until(condition, within_s=30.0, step=step)
 
     def live(self, condition, supervisors, x, step=SkillStep(), grant=None):
         """Step a body that stands at `x`, one second of its time in each round."""

@@ -42,8 +42,8 @@ def test_a_busy_leader_stays_and_one_that_hangs_is_replaced(
     def leaders() -> set[tuple[str, int]]:
         return {(one.leader, one.term) for one in wire.status.values()}
 
-    with robots.team_file.open('a') as file:
-        file.write('coordination: {timing: wifi, election_min_s: 0.55, election_max_s: 0.65}\n')
+    timing = 'wifi, election_min_s: 0.55, election_max_s: 0.65'
+    robots.team_file.write_text(robots.team_file.read_text().replace('wifi', timing))
     for robot in ALL:
         robots.start(robot, prelude=COMPUTES.format(order=str(orders[robot])))
     wire.until(

@@ -10,8 +10,9 @@ from pathlib import Path
 
 import pytest
 from diagnostic_msgs.msg import DiagnosticStatus
+from lone_body import Body
 from muster_msgs.msg import GroupStatus, Stop, TaskRequest, TaskSpec
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 pytestmark = [pytest.mark.ros]
 ALL = ('r1', 'r2', 'r3')
@@ -72,7 +73,6 @@ def submit(wire: Wire, request_id: str) -> None:
 def test_numbers_of_a_team_are_alive(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body]
 ) -> None:
-    robots.be_patient()
     robots.start('r1', prelude=BRIEF_WARNINGS)
     wire.until(lambda: told(wire, 'r1')[0] == WARN, 'a robot alone that warns')
     assert told(wire, 'r1')[1].startswith('no leader is known in term ')

@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 from nav_msgs.msg import Odometry
+from tests import forking
 from wire import RobotProcesses, Wire
 
 from muster.cli.main import cli
@@ -83,7 +84,7 @@ class Drivers:
 
 @pytest.fixture
 def drivers(wire: Wire) -> Iterator[Drivers]:
-    with subprocess.Popen([sys.executable, '-c', DRIVERS]) as process:
+    with forking.Popen([sys.executable, '-c', DRIVERS]) as process:
         try:
             running = Drivers(wire)
             running.odometry('bad')
@@ -106,7 +107,7 @@ def doctor(robot: str, *options: str) -> tuple[dict[str, str], set[str]]:
         *options,
     ]
     muster = Path(sys.executable).with_name('muster')
-    result = subprocess.run([muster, *arguments], stdout=subprocess.PIPE, check=False)
+    result = forking.run([muster, *arguments], stdout=subprocess.PIPE)
     checks = json.loads(result.stdout)['checks']
     failed = {one['name']: one['detail'] for one in checks if not one['is_well']}
     assert all(bool(one['remedy']) != one['is_well'] for one in checks)
@@ -139,7 +140,7 @@ def test_neither_a_bad_driver_nor_a_running_robot_is_moved(
 def test_the_stop_test_tells_a_body_that_stops_from_one_that_does_not(
     drivers: Drivers, team_file: Path
 ) -> None:
-    team_file.write_text(team_file.read_text() + '\ncoordination: {lease_grace_s: 1.2}\n')
+    team_file.write_text(team_file.read_text().replace('wifi}', 'wifi, lease_grace_s: 1.2}'))
     failed, passed = doctor('r1', '--stop-test', '--team', str(team_file))
     assert not failed
     assert 'stop' in passed

@@ -18,6 +18,7 @@ from geometry_msgs.msg import TransformStamped, Twist, TwistStamped
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
 from nav_msgs.msg import Odometry
 from sensor_msgs.msg import BatteryState
+from tests import forking
 from wire import RobotProcesses, Wire
 
 from muster.ros.base import qos
@@ -49,7 +50,7 @@ def unfit(wire: Wire, reason: str) -> None:
 @contextmanager
 def driver(profile: str) -> Iterator[None]:
     """Another process that subscribes to `Twist` with one of muster's QoS profiles."""
-    with subprocess.Popen([sys.executable, '-c', DRIVER, profile], stdin=subprocess.PIPE):
+    with forking.Popen([sys.executable, '-c', DRIVER, profile], stdin=subprocess.PIPE):
         yield
 
 

@@ -10,9 +10,10 @@ from array import array
 from pathlib import Path
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Envelope, Stop, TaskRequest, TaskSpec
 from rosgraph_msgs.msg import Clock
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 from muster.core.coordinator.base.wire import VERSION
 from muster.ros.base import names

@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 from muster_msgs.msg import Envelope, TaskRequest
 from rclpy.serialization import serialize_message
+from tests import forking
 from wire import RobotProcesses, Wire
 
 from muster.ros.base import names, qos
@@ -21,7 +22,7 @@ pytestmark = [pytest.mark.ros]
 FLOOD = """
 import signal, sys
 from muster_msgs.msg import Envelope
-from wire import Wire
+from tests.ros.wire import Wire
 
 is_over = []
 signal.signal(signal.SIGTERM, lambda *_: is_over.append(True))
@@ -39,8 +40,11 @@ def test_a_flood_does_not_stop_the_time_of_a_robot(robots: RobotProcesses, wire:
     robots.only('r1')
     robots.start('r1')
     wire.until(lambda: 'r1' in wire.status, 'the robot')
-    with subprocess.Popen(
-        [sys.executable, '-c', FLOOD], cwd=Path(__file__).parent, stdout=subprocess.PIPE, text=True
+    with forking.Popen(
+        [sys.executable, '-c', FLOOD],
+        cwd=Path(__file__).parents[2],
+        stdout=subprocess.PIPE,
+        text=True,
     ) as flood:
         try:
             for _ in range(10):

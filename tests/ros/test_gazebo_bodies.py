@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -16,6 +15,7 @@ from nav_msgs.msg import Odometry
 from rclpy.executors import SingleThreadedExecutor
 from rclpy.node import Node
 from rclpy.qos import qos_profile_sensor_data
+from tests.waiting import wait_until
 
 from muster.runtime.files.team_file import read_team
 from muster_sim.gazebo.bodies import GazeboBodies
@@ -66,10 +66,12 @@ def spin(
         executor.add_node(node)
 
     def until(condition: Callable[[], bool]) -> None:
-        deadline = time.monotonic() + PATIENCE_S
-        while not condition():
-            assert time.monotonic() < deadline, (peer.moves, peer.near)
-            executor.spin_once(timeout_sec=0.1)
+        wait_until(
+            condition,
+            lambda: (peer.moves, peer.near),
+            PATIENCE_S,
+            step=lambda: executor.spin_once(timeout_sec=0.1),
+        )
 
     yield peer, until
     executor.shutdown()

@@ -20,6 +20,7 @@ import pytest
 from diagnostic_msgs.msg import DiagnosticStatus
 from muster_msgs.msg import BodyLimits, Event, Tensor
 from muster_msgs.srv import Infer
+from tests import forking
 from wire import PATIENCE_S, Wire
 
 from muster.models.serving.ladder_file import read_ladder, read_trainings
@@ -84,7 +85,7 @@ def models(wire: Wire, tmp_path: Path) -> Iterator[Models]:
         assert changes == 1
     (tmp_path / 'slow.yaml').write_text(text, encoding='utf-8')
     command = [sys.executable, '-m', 'muster.ros.inference_process']
-    process = subprocess.Popen([*command, '--robot', 'r1', '--ladder', tmp_path / 'slow.yaml'])
+    process = forking.Popen([*command, '--robot', 'r1', '--ladder', tmp_path / 'slow.yaml'])
     try:
         yield Models(wire, process)
         process.send_signal(signal.SIGTERM)
@@ -140,7 +141,7 @@ def test_questions_that_make_no_sense_get_a_reason(models: Models) -> None:
 
 def test_a_ladder_that_is_not_there_ends_the_process_with_a_reason() -> None:
     command = [sys.executable, '-m', 'muster.ros.inference_process', '--robot', 'r1']
-    done = subprocess.run([*command, '--ladder', 'swim'], capture_output=True, text=True)
+    done = forking.run([*command, '--ladder', 'swim'], capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (os.EX_CONFIG, '')
     assert done.stderr.startswith("ladders: no file 'swim'; shipped with muster: g1_walk")
 
@@ -164,7 +165,7 @@ def test_what_programs_ask_of_one_picture_has_its_features_and_models_once(
             encoding='utf-8',
         )
         command += ['--ladder', str(path)]
-    process = subprocess.Popen(command)
+    process = forking.Popen(command)
     try:
         models = Models(wire, process)
         assert len(psutil.Process(process.pid).children()) == 3, 'for four ladders'

@@ -8,14 +8,15 @@ from __future__ import annotations
 import itertools
 import json
 import subprocess
-import time
 from pathlib import Path
 
 import numpy as np
 import pytest
+from lone_body import Body
 from muster_msgs.srv import InferTensors
+from tests.waiting import wait_until
 from tiny_models import write_ladder, write_onnx
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 from muster.ros.base import names, qos
 from muster.ros.inference.tensors import from_named, to_named
@@ -37,8 +38,6 @@ def test_callers_get_a_good_version_without_a_gap_and_never_a_bad_one(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], start, tmp_path: Path
 ) -> None:
     own, clients = version(tmp_path / 'own', 10), {}
-    with robots.team_file.open('a') as file:
-        file.write('coordination: {timing: wifi}\n')
     for robot in bodies:
         robots.start(robot)
     for robot in ROBOTS:
@@ -63,10 +62,9 @@ def test_callers_get_a_good_version_without_a_gap_and_never_a_bad_one(
 
     def muster_model(*words: str | Path) -> tuple[int, dict]:
         process = start('muster', 'model', *words, '--json', stdout=subprocess.PIPE)
-        deadline = time.monotonic() + 120.0
-        while wire.stays(lambda: process.poll() is None, 0.05):
-            assert time.monotonic() < deadline, words
-            work()
+        wait_until(
+            lambda: not wire.stays(lambda: process.poll() is None, 0.05), words, 120.0, step=work
+        )
         work()
         return process.returncode, json.loads(process.stdout.read())
 

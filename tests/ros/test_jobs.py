@@ -6,7 +6,6 @@
 import csv
 import io
 import json
-import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
@@ -14,6 +13,7 @@ from pathlib import Path
 
 import pytest
 from muster_msgs.msg import Task
+from tests import forking
 
 pytestmark = [pytest.mark.ros, pytest.mark.slow]
 MISSION = """
@@ -33,7 +33,7 @@ def muster(robots, wire, bodies, tmp_path):
         command = [str(Path(sys.executable).with_name('muster')), *arguments]
         options = {'capture_output': True, 'text': True, 'timeout': 55, 'cwd': tmp_path}
         with ThreadPoolExecutor(1) as pool:
-            running = pool.submit(partial(subprocess.run, command, **options))
+            running = pool.submit(partial(forking.run, command, **options))
             wire.until(running.done, f'the end of muster {arguments[0]}')
         result = running.result()
         assert bool(result.returncode) == bool(status), result.stderr

@@ -22,7 +22,7 @@ def without(team_file: Path, *robots: str) -> Path:
     kept = [line for line in lines if not any(f'name: {robot},' in line for robot in robots)]
     path = team_file.with_name(f'without_{"_".join(robots)}.yaml')
     # Patient robots: on a busy machine others would be at elections most of the time.
-    path.write_text('\n'.join((*kept, 'coordination: {timing: wifi}')))
+    path.write_text('\n'.join(kept))
     return path
 
 
@@ -41,6 +41,7 @@ def dismiss(wire: Wire, robot: str) -> None:
     wire.until(lambda: wire.team is not None and len(wire.team.robots) == 2, 'nobody counts on it')
 
 
+@pytest.mark.soak
 @pytest.mark.slow
 def test_a_robot_that_no_file_names_comes_and_goes(robots: RobotProcesses, wire: Wire) -> None:
     connected = TeamObserver(wire.node)

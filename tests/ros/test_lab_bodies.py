@@ -14,11 +14,11 @@ from pathlib import Path
 import numpy as np
 import pytest
 from geometry_msgs.msg import PoseWithCovarianceStamped, Twist
+from lone_body import Body
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
 from muster_msgs.srv import OperateBody
 from sensor_msgs.msg import LaserScan, PointCloud2, PointField
 from test_signed_requests import key_file  # noqa: F401
-from wire import Body
 
 from muster.core.types import Pose2D
 from muster.ros.base import qos

@@ -14,10 +14,11 @@ from pathlib import Path
 import numpy as np
 import onnx
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Stop, Task
 from test_team import ALL, LOAD_KERNELS, request, submit, tasks
 from tests.runtime.rollout.test_trainer import install_learner
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow, pytest.mark.timeout(300)]
 SHORT_ROUNDS = f'import muster.core.learning.rounds as r; r.ROUND_S = 3.0; {LOAD_KERNELS}'
@@ -60,7 +61,7 @@ def learned_speeds(learning: dict) -> dict[str, float]:
     return {x['robot']: x['learned'] for x in learning['values'] if x['quantity'] == 'speed'}
 
 
-@pytest.mark.rerun_once(cause='suspected: a round of learning ends while the model is frozen')
+@pytest.mark.soak
 def test_a_team_learns_trains_is_frozen_and_rolls_out(
     robots: RobotProcesses,
     wire: Wire,
@@ -96,7 +97,6 @@ def test_a_team_learns_trains_is_frozen_and_rolls_out(
     robots.team_file.write_text(f'{text}motion: {{speed: {STATED}}}\ntrains: [grip]\n')
     (damaged := tmp_path / 'r3/learning/records.json').parent.mkdir(parents=True)
     damaged.write_text('{"kind"')
-    robots.be_patient()
     for robot in ALL:
         robots.start(robot, prelude=SHORT_ROUNDS)
     wire.until(lambda: wire.team and sum(one.is_fit for one in wire.team.robots) == 3, 'all fit')

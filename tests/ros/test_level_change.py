@@ -3,7 +3,6 @@
 
 """After a lift ride a robot loads the level's map, and stands until it is localised on it."""
 
-import time
 from pathlib import Path
 
 import numpy as np
@@ -18,6 +17,7 @@ from rclpy.executors import SingleThreadedExecutor
 from rclpy.lifecycle import LifecycleNode
 from rclpy.logging import get_logger
 from rclpy.signals import SignalHandlerOptions
+from tests.waiting import wait_until
 
 from muster.core.types import Pose2D
 from muster.ros.base.fuse import Fuse
@@ -81,11 +81,11 @@ class Ride:
         return heard
 
     def until(self, condition):
-        deadline = time.monotonic() + 30
-        while not condition():
-            assert time.monotonic() < deadline
+        def step():
             self.executor.spin_once(timeout_sec=0.02)
             self.change.step()
+
+        wait_until(condition, within_s=30, step=step)
 
 
 @pytest.fixture

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import click
 import pytest
-from wire import Body, Wire
+from lone_body import Body
+from wire import Wire
 
 from muster.cli.main import cli
 from muster.core.types import Pose2D

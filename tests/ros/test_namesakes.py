@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import pytest
 from conftest import ROBOTS
-from wire import Body, RobotProcesses, Wire
+from lone_body import Body
+from wire import RobotProcesses, Wire
 
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.runtime.access.key_file import write_keys

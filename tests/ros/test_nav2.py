@@ -10,7 +10,6 @@ and the robot's own skill server are real.
 from __future__ import annotations
 
 import sys
-import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -30,6 +29,7 @@ from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 from rclpy.task import Future
 from std_srvs.srv import Trigger
+from tests.waiting import wait_until
 
 from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
@@ -118,10 +118,7 @@ class Stage:
     commands: list[Twist] = field(default_factory=list)
 
     def until(self, condition: Callable[[], object]) -> None:
-        deadline = time.monotonic() + PATIENCE_S
-        while not condition():
-            assert time.monotonic() < deadline, 'did not happen in time'
-            self.spin()
+        wait_until(condition, within_s=PATIENCE_S, step=self.spin)
 
     def start(self, attempt: int = 1, spec: TaskSpec = GOAL) -> None:
         self.client.start(StartTask('t', attempt, spec))

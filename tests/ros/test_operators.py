@@ -9,10 +9,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Explanation, Task, TaskRequest
 from muster_msgs.srv import ExplainTask
 from test_team import ALL, agreed_leader, request, start_all, submit, tasks
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 from muster.dashboard.resources import ResourceObserver
 from muster.ros.base import names

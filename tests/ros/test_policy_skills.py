@@ -54,7 +54,6 @@ SKILLS = """
     duration_s: 1
     policy: {{ladder: act, joints: [shoulder, elbow], rate_hz: 50, topic: arm/commands,
               message: {message}}}
-coordination: {{timing: wifi}}
 """
 FREEZE = """
 from pathlib import Path

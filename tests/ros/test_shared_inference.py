@@ -18,6 +18,7 @@ import pytest
 from muster_msgs.msg import Tensor
 from muster_msgs.srv import Infer
 from rclpy.task import Future
+from tests import forking
 from wire import PATIENCE_S, Wire
 
 from muster.ros.base import names, qos
@@ -64,7 +65,7 @@ class Pair:
         ladder = folder / f'{robot}.yaml'
         ladder.write_text(LADDER.format(robot=robot), encoding='utf-8')
         command = [sys.executable, '-m', 'muster.ros.inference_process', '--robot', robot]
-        return subprocess.Popen([*command, '--ladder', ladder, *more])
+        return forking.Popen([*command, '--ladder', ladder, *more])
 
     def put(self, *values: float, within_s: float = 20.0, ladder: str = 'sums') -> Future:
         tensor = Tensor(shape=[1, 3], values=values)

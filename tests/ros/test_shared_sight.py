@@ -32,6 +32,7 @@ parcels: [{name: crate, place: shelf, size: [0.4, 0.4, 0.4]}]
     'trio.yaml': """
 team: trio
 world: studio.yaml
+coordination: {timing: wifi}
 robots:
   - {name: r1, squad: alpha, start: [0, 0, 0], capabilities: [walk, camera]}
   - {name: r2, squad: alpha, start: [-2, 2, 0], capabilities: [walk]}
@@ -67,7 +68,6 @@ def team_file(tmp_path: Path) -> Path:
 @pytest.fixture
 def models(robots: RobotProcesses, team_file: Path, start: Start) -> Models:
     """The inference nodes of a simulated team at work. The detector of r1 is of no use."""
-    robots.be_patient()
     start('muster_sim', '--team', team_file, '--ros-args', '-p', 'robots_detect:=true')
     started = {}
     for robot in ROBOTS:

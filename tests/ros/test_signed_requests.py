@@ -9,10 +9,11 @@ import json
 from pathlib import Path
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import EstopRequest, EstopResponse, SignedRequest, Stop, TaskRequest, TaskSpec
 from std_srvs.srv import SetBool
 from test_trust import has_keys
-from wire import PATIENCE_S, Body, RobotProcesses, Wire
+from wire import PATIENCE_S, RobotProcesses, Wire
 
 from muster.cli.arguments.options import account
 from muster.client.exits import RefusedError

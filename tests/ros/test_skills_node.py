@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -27,6 +26,7 @@ from rclpy.parameter import Parameter
 from rclpy.signals import SignalHandlerOptions
 from std_msgs.msg import Bool
 from std_srvs.srv import SetBool
+from tests.waiting import wait_until
 
 from muster.core.coordinator.base.effects import StartTask, StopTask
 from muster.core.coordinator.base.events import SkillEnded, SkillProgressed
@@ -98,10 +98,7 @@ class Stage:
     coordinator_lives: bool = True
 
     def until(self, condition: Callable[[], object]) -> None:
-        deadline = time.monotonic() + PATIENCE_S
-        while not condition():
-            assert time.monotonic() < deadline, 'did not happen in time'
-            self.spin()
+        wait_until(condition, within_s=PATIENCE_S, step=self.spin)
 
     @property
     def ends(self) -> list[SkillEnded]:

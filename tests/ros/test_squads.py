@@ -8,8 +8,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 from muster.core.floor.config import TRACK_M
 

@@ -10,8 +10,9 @@ import signal
 from pathlib import Path
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 from muster.runtime.storage.wal import WriteAheadLog
 
@@ -25,7 +26,6 @@ HAND_OVER_S = 1.2
 
 def start_all(robots: RobotProcesses, wire: Wire) -> str:
     """Start the team; returns its leader once everybody follows it and has been heard."""
-    robots.be_patient()
     for robot in ALL:
         robots.start(robot, prelude=LOAD_KERNELS)
     wire.until(lambda: agreed_leader(wire), 'a leader that all follow')
@@ -83,6 +83,7 @@ def test_three_robots_elect_one_leader(
     assert [robots.stop(robot) for robot in ALL] == [0, 0, 0]
 
 
+@pytest.mark.smoke
 def test_a_killed_leader_is_replaced_and_comes_back_as_it_was(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], tmp_path: Path
 ) -> None:

@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import pytest
+from lone_body import Body
 from muster_msgs import msg as ros
 from muster_msgs.msg import TaskArray, TaskRequest
 from test_team import ALL, agreed_leader, request, start_all, submit
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.told_tasks import ToldTasks

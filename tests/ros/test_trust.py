@@ -106,7 +106,6 @@ def test_a_revoked_robot_is_lost_to_the_others_until_it_has_new_keys(
     path = has_keys(robots.team_file)
     common = robots.team_file
     # Patient robots: on a busy machine others would be at elections most of the time.
-    common.write_text(f'{common.read_text()}coordination: {{timing: wifi}}\n')
     its_own = common.with_name('stolen.yaml')
     its_own.write_text(common.read_text().replace(path.name, 'stolen.keys'))
     write_keys(tmp_path / 'stolen.keys', KEYS)

@@ -10,8 +10,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Stop, TaskRequest, TaskSpec
-from wire import PATIENCE_S, Body, RobotProcesses, Wire
+from wire import PATIENCE_S, RobotProcesses, Wire
 
 from muster.client.exits import NoTeamError
 from muster.client.ros.brakes import Brakes, Pull

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import signal
-import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,6 +16,7 @@ import pytest
 from muster_msgs.msg import BodyLimits, NamedTensor, Tensor
 from muster_msgs.srv import Infer, InferTensors
 from rclpy.task import Future
+from tests import forking
 from tiny_models import VOCABULARY, write_echo, write_encoder, write_ladder
 from wire import PATIENCE_S, Wire
 
@@ -40,8 +40,8 @@ class Robots:
         echo = write_ladder(folder, 'echo', 'echo.onnx', slows_body=True)
         command = [sys.executable, '-m', 'muster.ros.inference_process', '--robot']
         self.processes = [
-            subprocess.Popen([*command, 'r1', '--ladder', text, '--ladder', echo]),
-            subprocess.Popen([*command, 'r2', '--ladder', echo, '--share-with', 'r1']),
+            forking.Popen([*command, 'r1', '--ladder', text, '--ladder', echo]),
+            forking.Popen([*command, 'r2', '--ladder', echo, '--share-with', 'r1']),
         ]
         self.clients = {
             robot: wire.node.create_client(

@@ -15,10 +15,11 @@ from pathlib import Path
 
 import numpy as np
 import pytest
+from lone_body import Body
 from muster_msgs.msg import Stop, Task, TaskRequest, TaskSpec, Tensor
 from muster_msgs.srv import Infer
 from tiny_models import write_ladder
-from wire import Body, RobotProcesses, Wire
+from wire import RobotProcesses, Wire
 
 from muster.core.coordinator.base.replica import decode_records
 from muster.core.ledger.commands import (
@@ -48,8 +49,9 @@ NO_NUMBA = "import sys; sys.modules['numba'] = None"
 
 
 @pytest.fixture
-def old(request: pytest.FixtureRequest, tmp_path: Path) -> str:
+def old(request: pytest.FixtureRequest, tmp_path: Path, robots: RobotProcesses) -> str:
     """A prelude that makes a robot one of an earlier release; by default of the first."""
+    robots.forks = False
     version = getattr(request, 'param', '0.1.0')
     commit, go_to = RELEASES[version]
     folder = tmp_path / commit
@@ -99,11 +101,10 @@ def work(wire: Wire, request_id: str) -> None:
     repeat.cancel()
 
 
+@pytest.mark.soak
 def test_a_team_is_upgraded_one_robot_at_a_time_and_then_survives_a_wiped_disk(
     robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], old: str
 ) -> None:
-    with robots.team_file.open('a') as file:
-        file.write('coordination: {timing: wifi}\n')
     for robot in ALL:
         robots.start(robot, prelude=old)
     for robot in ALL:
@@ -300,7 +301,7 @@ def test_robots_of_both_releases_forward_inference_to_each_other(
         )
         program = f'{prelude}\nfrom muster.ros.inference_process import main\nmain()'
         options = '--robot', robot, '--ladder', ladder, '--share-with', other
-        start(Path(sys.executable).name, '-c', program, *options)
+        start(Path(sys.executable).name, '-c', program, *options, popen=subprocess.Popen)
 
     def ask(robot: str, ladder: str, *values: float) -> Infer.Response:
         request = Infer.Request(ladder=ladder, inputs=[Tensor(values=values)], within_s=5.0)

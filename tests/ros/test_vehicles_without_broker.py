@@ -9,7 +9,8 @@ import socket
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from wire import PATIENCE_S, Body, RobotProcesses, Wire
+from lone_body import Body
+from wire import PATIENCE_S, RobotProcesses, Wire
 
 from muster.client import Client, OutcomeUnknownError, RefusedError
 from muster.core.types import Pose2D, TaskState

@@ -1,11 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What a test sees of a team on real DDS, and the bodies that it lends to the robots."""
+"""What a test sees of a team on real DDS, and the robots' processes."""
 
 from __future__ import annotations
 
-import math
 import os
 import signal
 import subprocess
@@ -18,7 +17,6 @@ from typing import Any
 
 import rclpy
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus
-from geometry_msgs.msg import Twist
 from muster_msgs.msg import (
     Alert,
     Envelope,
@@ -29,14 +27,13 @@ from muster_msgs.msg import (
     TaskResponse,
     TeamStatus,
 )
-from nav_msgs.msg import Odometry
 from rclpy.context import Context
 from rclpy.experimental import EventsExecutor
-from rclpy.node import Node
 from rclpy.qos import QoSProfile
 from rclpy.signals import SignalHandlerOptions
+from tests import forking
+from tests.waiting import wait_until
 
-from muster.core.types import Pose2D
 from muster.ros.base import names, qos
 from muster.ros.base.nodes import BaseNode
 
@@ -45,9 +42,6 @@ REPEAT_S = 0.5
 """[s] after which a request without an answer is published again."""
 REPEAT_CALL_S = 10.0
 """[s] after which the answer of a service counts as lost."""
-BODY_PERIOD_S = 0.05
-COMMAND_TIMEOUT_S = 0.5
-"""[s] after which a body stops that is told nothing more."""
 
 
 class Wire:
@@ -103,10 +97,9 @@ class Wire:
         self, condition: Callable[[], object], what: str, patience_s: float = PATIENCE_S
     ) -> None:
         """Spin until the condition holds; fails the test when it does not come to."""
-        deadline = time.monotonic() + patience_s
-        while not condition():
-            assert time.monotonic() < deadline, f'not within {patience_s:.0f} s: {what}'
-            self._executor.spin_once(timeout_sec=0.02)
+        wait_until(
+            condition, what, patience_s, step=lambda: self._executor.spin_once(timeout_sec=0.02)
+        )
 
     def stays(self, condition: Callable[[], object], seconds: float) -> bool:
         """Whether the condition holds all the time."""
@@ -150,11 +143,12 @@ class Wire:
         period_s: float = REPEAT_S,
     ) -> None:
         """Act at once, and again after each period, until the condition holds."""
-        deadline = time.monotonic() + PATIENCE_S
-        act()
-        while self.stays(lambda: not condition(), period_s):
-            assert time.monotonic() < deadline, f'not within {PATIENCE_S:.0f} s: {what}'
+
+        def succeeds() -> bool:
             act()
+            return not self.stays(lambda: not condition(), period_s)
+
+        self.until(succeeds, what)
 
     def until_told(self, *kinds: str) -> None:
         """Wait for events: they have a topic of their own, and may arrive after a status."""
@@ -187,54 +181,14 @@ class Wire:
         self.tasks = message
 
 
-class Body:
-    """A body without dynamics: it does at once what it is told, and says where it is."""
-
-    def __init__(self, node: Node, robot: str, start: Pose2D) -> None:
-        self.pose = start
-        self.is_moving = False
-        self.commands: list[Twist] = []
-        self._obeyed = 0
-        self._commanded_at = 0.0
-        self._odometry = node.create_publisher(
-            Odometry, names.of_team(node, f'/{robot}/{names.ODOMETRY}'), qos.SENSORS
-        )
-        command = names.of_team(node, f'/{robot}/{names.COMMAND}')
-        node.create_subscription(Twist, command, self.commands.append, qos.COMMANDS)
-        self._timer = node.create_timer(BODY_PERIOD_S, self._move)
-
-    def cut_sensors(self) -> None:
-        self._timer.cancel()
-
-    def _move(self) -> None:
-        if len(self.commands) > self._obeyed:
-            self._obeyed = len(self.commands)
-            self._commanded_at = time.monotonic()
-        self.is_moving = False
-        if time.monotonic() - self._commanded_at < COMMAND_TIMEOUT_S:
-            twist, pose = self.commands[-1], self.pose
-            self.is_moving = any((twist.linear.x, twist.linear.y, twist.angular.z))
-            cos, sin = math.cos(pose.yaw), math.sin(pose.yaw)
-            vx, vy = twist.linear.x, twist.linear.y
-            self.pose = Pose2D(
-                pose.x + BODY_PERIOD_S * (vx * cos - vy * sin),
-                pose.y + BODY_PERIOD_S * (vx * sin + vy * cos),
-                pose.yaw + BODY_PERIOD_S * twist.angular.z,
-            )
-        message = Odometry()
-        message.pose.pose.position.x = self.pose.x
-        message.pose.pose.position.y = self.pose.y
-        message.pose.pose.orientation.z = math.sin(self.pose.yaw / 2)
-        message.pose.pose.orientation.w = math.cos(self.pose.yaw / 2)
-        self._odometry.publish(message)
-
-
 class RobotProcesses:
     """Real `muster_robot` processes, ended by pid however the test ends."""
 
     def __init__(self, team_file: Path, data: Path) -> None:
         self.team_file = team_file
         self.data = data
+        self.forks = True
+        """False for preludes that must run before muster is imported."""
         self._running: dict[str, subprocess.Popen[bytes]] = {}
 
     def __enter__(self) -> RobotProcesses:
@@ -259,12 +213,6 @@ class RobotProcesses:
         kept = [line for line in lines if '- {name' not in line or f'name: {robot},' in line]
         self.team_file.write_text('\n'.join(kept))
 
-    def be_patient(self) -> None:
-        """Use the `wifi` timing: with `lan`, a stall of 0.16 s on a busy host costs the leader."""
-        self.team_file.write_text(
-            f'{self.team_file.read_text()}\ncoordination: {{timing: wifi}}\n'
-        )
-
     def start(
         self, robot: str, *ros_arguments: str, prelude: str = '', join: tuple[str, ...] = ()
     ) -> None:
@@ -278,7 +226,7 @@ class RobotProcesses:
         if ros_arguments:
             command += ['--ros-args', *ros_arguments]
         with self.log_file(robot).open('ab') as log:
-            process = subprocess.Popen(
+            process = (forking if self.forks else subprocess).Popen(
                 command,
                 stdout=log,
                 stderr=subprocess.STDOUT,

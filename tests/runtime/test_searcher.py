@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import threading
-import time
 from queue import SimpleQueue
 
 import numpy as np
+from tests.waiting import wait_until
 
 from muster.core.allocation.problem import make_problem
 from muster.core.allocation.search import construct
@@ -34,8 +34,9 @@ def test_a_search_ends_with_its_budget_or_with_the_searcher() -> None:
     assert outcomes.get(timeout=120.0).number == 1
     searcher.submit(_search(2, 3600.0))
     searcher.stop(60.0)
-    deadline = time.monotonic() + 60.0
-    while any(one.name == 'searcher' for one in threading.enumerate()):
-        assert time.monotonic() < deadline, 'the search goes on'
-        time.sleep(0.01)
+    wait_until(
+        lambda: not any(one.name == 'searcher' for one in threading.enumerate()),
+        'the end of the search',
+        60.0,
+    )
     assert outcomes.empty()

@@ -10,12 +10,12 @@ import signal
 import subprocess
 import sys
 import textwrap
-import time
 from collections.abc import Callable
 from pathlib import Path
 
 import psutil
 import pytest
+from tests.waiting import wait_until
 
 from muster.core.types import ConfigurationError
 from muster.runtime.processes.process_specs import ProcessSpec, RestartPolicy
@@ -31,13 +31,6 @@ def shell(
     return ProcessSpec(name, 'test', 'sh', ('-c', script), environment, restart=restart)
 
 
-def eventually(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + PATIENCE_S
-    while not condition():
-        assert time.monotonic() < deadline, 'did not happen in time'
-        time.sleep(0.01)
-
-
 def changes_until(supervisor: Supervisor, is_last: Callable[[Change], bool]) -> list[Change]:
     seen: list[Change] = []
 
@@ -45,7 +38,7 @@ def changes_until(supervisor: Supervisor, is_last: Callable[[Change], bool]) -> 
         seen.extend(supervisor.poll())
         return any(map(is_last, seen))
 
-    eventually(has_come)
+    wait_until(has_come, within_s=PATIENCE_S)
     return seen
 
 
@@ -82,7 +75,7 @@ def test_a_killed_process_comes_back_after_the_delay(tmp_path: Path) -> None:
         assert again.pid != first.pid
         supervisor.kill('robot')
         # the virtual clock would never let stop() run out of patience
-        eventually(lambda: is_gone(again.pid))
+        wait_until(lambda: is_gone(again.pid), within_s=PATIENCE_S)
 
 
 def test_a_process_that_keeps_dying_is_given_up(tmp_path: Path) -> None:
@@ -116,7 +109,9 @@ def test_stopping_escalates_from_interrupt_to_kill(
     with Supervisor(specs, tmp_path) as supervisor:
         supervisor.start()
         for spec in specs:
-            eventually(lambda name=spec.name: supervisor.log_file(name).read_text())
+            wait_until(
+                lambda name=spec.name: supervisor.log_file(name).read_text(), within_s=PATIENCE_S
+            )
         statuses = supervisor.stop()
     assert statuses == {'polite': 7, 'deaf': 8, 'stuck': -signal.SIGKILL}
     assert supervisor.poll() == ()
@@ -126,12 +121,14 @@ def test_what_a_process_has_started_ends_with_it(tmp_path: Path) -> None:
     spec = shell('parent', 'sleep 600 & echo $!; wait')
     with Supervisor([spec], tmp_path) as supervisor:
         supervisor.start()
-        eventually(lambda: supervisor.log_file('parent').read_text().endswith('\n'))
+        wait_until(
+            lambda: supervisor.log_file('parent').read_text().endswith('\n'), within_s=PATIENCE_S
+        )
         grandchild = int(supervisor.log_file('parent').read_text())
         assert not is_gone(grandchild)
         supervisor.kill('parent')
         changes_until(supervisor, lambda one: isinstance(one, Exited))
-        eventually(lambda: is_gone(grandchild))
+        wait_until(lambda: is_gone(grandchild), within_s=PATIENCE_S)
 
 
 def test_nothing_outlives_a_killed_owner(tmp_path: Path) -> None:
@@ -153,7 +150,7 @@ def test_nothing_outlives_a_killed_owner(tmp_path: Path) -> None:
         child = int(owner.stdout.readline())
         assert not is_gone(child)
         owner.kill()
-    eventually(lambda: is_gone(child))
+    wait_until(lambda: is_gone(child), within_s=PATIENCE_S)
 
 
 def test_a_missing_executable_is_named_before_anything_starts(tmp_path: Path) -> None:

@@ -8,12 +8,12 @@ from __future__ import annotations
 import json
 import signal
 import sys
-import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
 import pytest
 from click.testing import CliRunner
+from tests.waiting import wait_until
 
 from muster.cli.commands.doctor import doctor
 from muster.core.types import ConfigurationError
@@ -27,14 +27,6 @@ from .files import CART, WORLD, write_team
 from .peer import state
 
 pytestmark = pytest.mark.real_time
-
-
-def until(condition, what):
-    deadline = time.monotonic() + 60
-    while not (value := condition()):
-        assert time.monotonic() < deadline, what
-        time.sleep(0.01)
-    return value
 
 
 def fields_of(broker):
@@ -57,9 +49,9 @@ def connect(broker, tmp_path):
 def echoes(link: BrokerLink, payload: bytes) -> list[bytes]:
     """Publish on a topic of the link, and return all that arrives until it comes back."""
     heard = []
-    until(lambda: link.take().connection, 'a connection')
+    wait_until(lambda: link.take().connection, 'a connection')
     assert link.publish(Publication('a', payload))
-    until(
+    wait_until(
         lambda: heard.extend(x.payload for x in link.take().messages) or payload in heard, 'echo'
     )
     return heard
@@ -74,7 +66,7 @@ def test_it_reconnects_and_no_command_outlasts_its_connection(broker, connect):
     assert accepted[0]
     assert not accepted[-1], 'what waits for a stalled broker is bounded'
     broker.kill()
-    until(lambda: not link.take().connection, 'the loss of the broker')
+    wait_until(lambda: not link.take().connection, 'the loss of the broker')
     assert not link.publish(Publication('a', b'late'))
     broker.start()
     assert echoes(link, b'second') == [b'second']
@@ -83,12 +75,14 @@ def test_it_reconnects_and_no_command_outlasts_its_connection(broker, connect):
 
 def test_a_flood_is_bounded_and_displaces_no_other_topic(connect):
     listener = connect()
-    until(lambda: listener.take().connection, 'a connection')
+    wait_until(lambda: listener.take().connection, 'a connection')
     listener.publish(Publication('b', bytes(2 * MOST_BYTES)))
     for number in range(10 * DEPTH):
         assert listener.publish(Publication('a', b'%d' % number))
     last = b'%d' % number
-    until(lambda: listener._inbox['a'] and listener._inbox['a'][-1][1].payload == last, 'the last')
+    wait_until(
+        lambda: listener._inbox['a'] and listener._inbox['a'][-1][1].payload == last, 'the last'
+    )
     large, *small = listener.take().messages
     assert len(large.payload) == MOST_BYTES + 1
     assert [int(one.payload) for one in small] == list(range(9 * DEPTH, 10 * DEPTH))
@@ -108,7 +102,7 @@ def test_a_flood_is_bounded_and_displaces_no_other_topic(connect):
 def test_a_connection_that_fails_says_why(connect, tmp_path, password, changes, hint):
     (tmp_path / 'wrong').write_text(f'{password}x\n')
     link = connect(**changes)
-    trouble = until(lambda: link.trouble, 'a reason')
+    trouble = wait_until(lambda: link.trouble, 'a reason')
     assert hint in trouble
     assert password not in f'{trouble} {vars(link)}'
     assert not link.take().connection
@@ -124,7 +118,7 @@ def test_certificates_and_passwords_come_from_files(connect, tmp_path, password,
     assert echoes(connect(**own), b'x') == [b'x']
     assert password not in repr(read_access(BrokerEntry(host='broker', **own), tmp_path))
     without = connect(password_file='secret')
-    until(lambda: without.trouble, 'a refusal')
+    wait_until(lambda: without.trouble, 'a refusal')
 
 
 def test_the_doctor_names_the_vehicles_that_it_cannot_hear(broker, connect, tmp_path):
@@ -144,7 +138,7 @@ def test_the_doctor_names_the_vehicles_that_it_cannot_hear(broker, connect, tmp_
 
     with ThreadPoolExecutor() as pool:
         found = pool.submit(checks, '--timeout', '60')
-        until(lambda: report() or found.done(), 'the findings')
+        wait_until(lambda: report() or found.done(), 'the findings')
     assert found.result() == {'broker': True, 'good': True, 'bad': False}
     broker.kill()
     assert checks('--timeout', '0.5') == {'broker': False}

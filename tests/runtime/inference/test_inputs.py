@@ -15,11 +15,11 @@ import numpy as np
 import onnxruntime
 import psutil
 import pytest
+from tests.waiting import wait_until
 from tiny_models import (
     POSITIONS,
     SLEEPER,
     VOCABULARY,
-    wait_until,
     write_echo,
     write_encoder,
     write_ladder,

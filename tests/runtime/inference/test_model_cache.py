@@ -16,6 +16,7 @@ import numpy as np
 import psutil
 import pytest
 import yaml
+from tests.waiting import wait_until
 
 from muster.models.serving import model_process
 from muster.models.serving.messages import Load
@@ -50,13 +51,11 @@ def write_ladder(folder: Path, name: str, *factors: float, **fields: object) -> 
 
 
 def ask_until(respondent: Respondent, rung: str) -> Answer:
-    deadline = time.monotonic() + PATIENCE_S
-    while time.monotonic() < deadline:
+    def fresh_answer():
         answer = respondent.ask(ONES)
-        if answer.rung == rung and not answer.is_old:
-            return answer
-        time.sleep(0.005)
-    raise AssertionError(f'last answer: {answer}')
+        return answer.rung == rung and not answer.is_old and answer
+
+    return wait_until(fresh_answer, f'an answer of rung {rung}', PATIENCE_S)
 
 
 def test_ladders_with_the_same_model_share_its_process_until_the_last_is_closed(

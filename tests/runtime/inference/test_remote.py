@@ -7,7 +7,8 @@ import signal
 
 import pytest
 from policy_server import FAULTS, running
-from tiny_models import wait_until, write_ladder, write_onnx
+from tests.waiting import wait_until
+from tiny_models import write_ladder, write_onnx
 
 from muster.core.types import ConfigurationError
 from muster.models.rollout.package import make_package, read_received, require_own_code

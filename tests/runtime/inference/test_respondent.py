@@ -18,6 +18,7 @@ import numpy as np
 import psutil
 import pytest
 import yaml
+from tests.waiting import wait_until
 
 from muster.core.types import ConfigurationError
 from muster.models.selection.governor import SAFE, Change
@@ -74,13 +75,12 @@ class Asker:
         return answer
 
     def ask_until(self, wanted: Callable[[Answer], bool]) -> Answer:
-        deadline = time.monotonic() + PATIENCE_S
-        while time.monotonic() < deadline:
-            answer = self.ask()
-            if wanted(answer):
-                return answer
-            time.sleep(0.005)
-        raise AssertionError(f'last answer {answer}, changes {self.changes}')
+        return wait_until(
+            lambda: wanted(answer := self.ask()) and answer,
+            lambda: self.changes,
+            PATIENCE_S,
+            step=lambda: time.sleep(0.005),
+        )
 
 
 @contextmanager

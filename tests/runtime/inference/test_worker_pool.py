@@ -16,11 +16,11 @@ from pathlib import Path
 import numpy as np
 import psutil
 import pytest
+from tests.waiting import wait_until
 from tiny_models import (
     PATIENCE_S,
     SLEEPER,
     VOCABULARY,
-    wait_until,
     write_encoder,
     write_ladder,
     write_onnx,

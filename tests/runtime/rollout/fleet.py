@@ -10,6 +10,7 @@ from collections import deque
 
 import numpy as np
 import yaml
+from tests.waiting import wait_until
 
 from muster.core.ledger import commands
 from muster.core.ledger.ledger import Ledger
@@ -98,12 +99,15 @@ class Fleet(contextlib.ExitStack):
 
     def run_until(self, condition, work, timeout_s=60.0):
         """`work(robot)` makes one request."""
-        deadline = time.monotonic() + timeout_s
-        while not condition():
-            assert time.monotonic() < deadline, [one.statuses for one in self.robots.values()]
+
+        def step():
             self.step()
             for _, robot in itertools.product(range(5), self.robots.values()):
                 work(robot)
+
+        wait_until(
+            condition, lambda: [one.statuses for one in self.robots.values()], timeout_s, step=step
+        )
 
     def is_settled(self):
         """The roll-out has ended, and all connected robots run what they should."""

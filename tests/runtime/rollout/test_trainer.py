@@ -7,6 +7,7 @@ import time
 
 import numpy as np
 import pytest
+from tests.waiting import wait_until
 
 from muster.core.learning.own_models import Fit, OwnModel, Training
 from muster.core.model_versions import ModelFile
@@ -52,13 +53,13 @@ class Robots:
         self.trainer = Trainer(self.first, self.exchanges[self.first])
 
     def result(self, training):
-        deadline = time.monotonic() + 60
-        while not (ended := self.trainer.follow([training], {}, True, self.now)):
-            assert time.monotonic() < deadline
+        def step():
             if self.exchanges[self.first].next_tick(self.now) == float('inf'):
                 time.sleep(0.02)  # for the process
             self.now += 0.02
             self._carry(self.first, self.exchanges[self.first].tick(self.now))
+
+        ended = wait_until(lambda: self.trainer.follow([training], {}, True, self.now), step=step)
         return ended[0][1]
 
     def _carry(self, sender, messages):
