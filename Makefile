@@ -43,13 +43,13 @@ demo: ready ## Four simulated humanoids share out work and survive losing one (D
 sim: ready ## A simulated team that waits for work, until Ctrl-C (SIM_ARGS)
 	@$(BIN)/muster up $(SIM_ARGS)
 
-test: ready ## The quick tests, and their coverage of the safety code (TEST_ARGS)
+test: ready ## The quick tests: logic, coverage of the safety code, one real team (TEST_ARGS)
 	@tools/run_tests quick $(TEST_ARGS)
 
-test-slow: ready ## The slow tests: long simulations, crashes, whole teams (TEST_ARGS)
+test-slow: ready ## The slow tests: simulations, physics, ROS, the browser, whole teams (TEST_ARGS)
 	@tools/run_tests slow $(TEST_ARGS)
 
-soak: ready ## What CI has no time for: many and fresh seeds, Gazebo, all scenarios, mutants (TEST_ARGS)
+soak: ready ## What CI has no time for: all seeds, benchmarks, Jazzy, Gazebo, all scenarios, mutants (TEST_ARGS)
 	@test -x "$${GAZEBO_HOME:-build/gazebo}/bin/gz" || \
 		micromamba create -y -q -p "$${GAZEBO_HOME:-$$PWD/build/gazebo}" -c conda-forge $(GAZEBO) || \
 		echo 'The tests in Gazebo will be skipped: micromamba could not install it.' >&2

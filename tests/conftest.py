@@ -1,14 +1,13 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Shared by all tests: seeds, the breadth of a run, reruns, priorities and DDS domains."""
+"""Shared by all tests: seeds, the breadth of a run, reruns and DDS domains."""
 
 import faulthandler
 import gc
 import os
 import signal
 import socket
-from pathlib import Path
 
 import pytest
 from hypothesis import HealthCheck, settings
@@ -17,28 +16,13 @@ from muster.core.allocation import kernel
 from muster.runtime.processes.dds_profile import robot_environment
 from muster.runtime.processes.isolation import simulation_environment
 
+pytest_plugins = ['tests.tiers', 'tests.sweeps', 'tests.outside_tools']
+
 # `muster up` takes free domains from 1 upwards, `muster doctor` from 101 downwards.
 TEST_DOMAINS = range(30, 80)
 DDS_PORT_BASE = 7400
 DDS_PORTS_PER_DOMAIN = 250
 MOST_RERUN_TESTS = 10
-BACKGROUND_FOLDERS = (
-    'architecture',
-    'campaigns',
-    'core',
-    'execution',
-    'formats',
-    'invariants',
-    'open_rmf',
-    'sim',
-    'simulation',
-    'sites',
-    'traffic',
-    'vda5050',
-)
-"""Their tests get the mark `background`, unless they are marked `ros`, `team` or `real_time`."""
-IDLE_TIMEOUT_S = 1800
-"""[s] for a test at idle priority, which may get no processor for minutes."""
 
 settings.register_profile(
     'seeded',
@@ -53,10 +37,15 @@ settings.register_profile('soak', settings.get_profile('seeded'), derandomize=Fa
 
 def pytest_addoption(parser):
     parser.addoption(
+        '--store-schedules',
+        action='store_true',
+        help='replace stored schedules that no longer expose their planted bugs',
+    )
+    parser.addoption(
         '--soak',
         action='store_true',
-        help='run only tests marked soak, tests that use `breadth` (at full breadth) and property '
-        'tests (with fresh seeds)',
+        help='run only tests marked soak or sweep, tests that use `breadth` (at full breadth) and '
+        'property tests (with fresh seeds)',
     )
 
 
@@ -70,7 +59,6 @@ def pytest_configure(config):
 @pytest.hookimpl(tryfirst=True)  # before `-m` and `-k` select
 def pytest_collection_modifyitems(config, items):
     _allow_reruns(items)
-    _mark_background(items)
     if config.getoption('soak'):
         config.hook.pytest_deselected(items=[item for item in items if not _is_for_soak(item)])
         items[:] = filter(_is_for_soak, items)
@@ -80,6 +68,8 @@ def pytest_collection_finish():
     # Otherwise every full garbage collection scans thousands of collected tests.
     gc.collect()
     gc.freeze()
+    # Simulations make millions of objects and few cycles.
+    gc.set_threshold(50_000, 10, 10)
 
 
 def _allow_reruns(items):
@@ -100,20 +90,10 @@ def _allow_reruns(items):
         )
 
 
-def _mark_background(items):
-    folders = tuple(f'{Path(__file__).parent / name}/' for name in BACKGROUND_FOLDERS)
-    is_idle = os.sched_getscheduler(0) == os.SCHED_IDLE
-    for item in items:
-        waits = any(mark.name in ('ros', 'team', 'real_time') for mark in item.iter_markers())
-        if str(item.path).startswith(folders) and not waits:
-            item.add_marker(pytest.mark.background)
-            if is_idle:
-                item.add_marker(pytest.mark.timeout(IDLE_TIMEOUT_S), append=False)
-
-
 def _is_for_soak(item):
     return bool(
         item.get_closest_marker('soak')
+        or item.get_closest_marker('sweep')
         or 'breadth' in item.fixturenames
         or getattr(item.obj, 'is_hypothesis_test', False)
     )

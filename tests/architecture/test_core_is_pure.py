@@ -6,12 +6,11 @@
 from __future__ import annotations
 
 import ast
+import functools
 import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-
-import pytest
 
 import muster.core
 
@@ -67,6 +66,7 @@ def name_of(path: Path) -> str:
     return str(path.relative_to(CORE.parent))
 
 
+@functools.cache
 def parse(path: Path) -> ast.Module:
     return ast.parse(path.read_text(), str(path))
 
@@ -83,50 +83,50 @@ def test_there_is_a_core_to_look_at() -> None:
     assert len(MODULES) > 20
 
 
-@pytest.mark.parametrize('path', MODULES, ids=name_of)
-def test_a_module_imports_nothing_that_touches_the_world(path: Path) -> None:
-    found = {name.partition('.')[0] for name in imports(parse(path))}
-    assert found <= ALLOWED, f'{sorted(found - ALLOWED)}: the core has no business with it'
-
-
-@pytest.mark.parametrize('path', MODULES, ids=name_of)
-def test_a_module_calls_nothing_that_touches_the_world(path: Path) -> None:
-    calls = {
-        node.func.id
+def offences(is_forbidden) -> list[str]:
+    """The file and line of each syntax node that breaks a rule."""
+    return [
+        f'{name_of(path)}:{node.lineno}'
+        for path in MODULES
         for node in ast.walk(parse(path))
-        if isinstance(node, ast.Call) and isinstance(node.func, ast.Name)
-    }
-    assert not calls & FORBIDDEN_CALLS
+        if is_forbidden(node)
+    ]
 
 
-@pytest.mark.parametrize('path', MODULES, ids=name_of)
-def test_chance_comes_from_a_generator_that_was_handed_in(path: Path) -> None:
-    for node in ast.walk(parse(path)):
-        if isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name):
-            is_module = node.value.id == 'random'
-            assert not is_module or node.attr == 'Random', f'line {node.lineno}: global randomness'
-        if isinstance(node, ast.Call):
-            text = ast.unparse(node.func)
-            assert text != 'random.Random', f'line {node.lineno}: makes its own generator'
-        if isinstance(node, ast.ImportFrom):
-            assert node.module != 'random', f'line {node.lineno}: import the module by its name'
+def test_a_module_imports_nothing_that_touches_the_world() -> None:
+    found = ((name_of(path), name) for path in MODULES for name in imports(parse(path)))
+    assert [one for one in found if one[1].partition('.')[0] not in ALLOWED] == []
 
 
-@pytest.mark.parametrize('path', MODULES, ids=name_of)
-def test_a_module_says_why_it_exists(path: Path) -> None:
-    tree = parse(path)
-    if path.name == '__init__.py' and not tree.body:
-        return
-    docstring = ast.get_docstring(tree)
-    assert docstring, 'no module docstring'
-    assert docstring.strip().endswith(('.', ':', '?', ')')), 'not a sentence'
+def test_a_module_calls_nothing_that_touches_the_world() -> None:
+    def is_forbidden(node):
+        return isinstance(node, ast.Call) and getattr(node.func, 'id', '') in FORBIDDEN_CALLS
+
+    assert offences(is_forbidden) == []
 
 
-@pytest.mark.parametrize('path', MODULES, ids=name_of)
-def test_a_module_keeps_no_state_of_its_own(path: Path) -> None:
+def test_chance_comes_from_a_generator_that_was_handed_in() -> None:
+    def is_forbidden(node):
+        match node:
+            case ast.Attribute(value=ast.Name('random'), attr=name):
+                return name != 'Random'
+            case ast.Call(func=ast.Attribute(ast.Name('random'))) | ast.ImportFrom('random'):
+                return True
+        return False
+
+    assert offences(is_forbidden) == []
+
+
+def test_a_module_says_why_it_exists() -> None:
+    for path in MODULES:
+        if path.name != '__init__.py' or parse(path).body:
+            docstring = ast.get_docstring(parse(path)) or ''
+            assert docstring.strip().endswith(('.', ':', '?', ')')), name_of(path)
+
+
+def test_a_module_keeps_no_state_of_its_own() -> None:
     """Two coordinators in one process must not know of each other."""
-    for node in ast.walk(parse(path)):
-        assert not isinstance(node, ast.Global), f'line {node.lineno}'
+    assert offences(lambda node: isinstance(node, ast.Global)) == []
 
 
 def test_the_core_can_be_imported_without_the_rest() -> None:

@@ -43,6 +43,7 @@ def optimum(instance: Instance, objective: str) -> float:
     return min(VALUES[objective](one) for one in judged if one.is_sound)
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize(
     ('solver', 'objective', 'instance'),
     [

@@ -12,7 +12,7 @@ import pytest
 from contenders import ETCD, PYSYNCOBJ, Contenders, peer_versions
 from peers.group import Group
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.soak  # `make bench` installs the peers.
 
 
 @pytest.fixture(params=[ETCD, PYSYNCOBJ])

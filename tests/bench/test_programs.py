@@ -15,19 +15,17 @@ import sys
 from pathlib import Path
 
 import pytest
+from tests import forking
 
 ROOT = Path(__file__).parents[2]
 REAL_TIME = (pytest.mark.ros, pytest.mark.team)
 NO_PEERS = "bench.peer_versions = lambda: ({}, dict.fromkeys(('etcd', 'pysyncobj'), 'left out'))"
 NO_SETTLING = 'bench.AwardTeam.settle = lambda team: None'
 CONSENSUS = '--quick --domain {domain} --folder {folder} --only'
-IN_CI = ('allocation', 'hand_over', 'scale', 'startup', 'talk', 'traffic', 'vda5050')
-"""The other short runs take nine minutes together on a slow host, and are left to `make soak`."""
 
 
 def short_run(program, arguments, prelude, figures, marks=()):
     """`prelude` is Python that shortens the run; in it, `bench` is the program's module."""
-    marks = marks if program in IN_CI else (*marks, pytest.mark.soak)
     return pytest.param(program, arguments, prelude, figures, marks=marks, id=program)
 
 
@@ -82,7 +80,6 @@ SHORT_RUNS = (
         (
             *REAL_TIME,
             pytest.mark.browser,
-            pytest.mark.rerun_once(cause='suspected: a measurement ends without any sample'),
             pytest.mark.skipif(not shutil.which('chromium'), reason='Chromium is not installed'),
         ),
     ),
@@ -166,12 +163,20 @@ def run(domain, tmp_path):
     return run_program
 
 
+@pytest.mark.parametrize('program', [one.id for one in SHORT_RUNS])
+def test_a_benchmark_starts(program):
+    command = [sys.executable, ROOT / 'bench' / f'{program}.py', '--help']
+    finished = forking.run(command, capture_output=True, text=True)
+    assert finished.returncode == 0, finished.stderr
+    assert '--json' in finished.stdout
+
+
 def test_every_benchmark_of_make_bench_has_a_short_run():
     listed = re.search(r'^BENCHMARKS := (.*)$', (ROOT / 'Makefile').read_text(), re.MULTILINE)
     assert sorted(listed[1].split()) == [one.id for one in SHORT_RUNS]
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 @pytest.mark.parametrize(('program', 'arguments', 'prelude', 'figures'), SHORT_RUNS)
 def test_a_benchmark_measures_muster(run, program, arguments, prelude, figures):
     finished = run(program, arguments, prelude)
@@ -181,7 +186,7 @@ def test_a_benchmark_measures_muster(run, program, arguments, prelude, figures):
     assert set(figures) <= measured.keys()
 
 
-@pytest.mark.slow
+@pytest.mark.soak
 @pytest.mark.parametrize(
     ('part', 'figure'),
     [

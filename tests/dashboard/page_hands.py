@@ -17,7 +17,9 @@ import pytest
 playwright = pytest.importorskip(
     'playwright.sync_api', reason='playwright is not installed: run `make setup`'
 )
-CHROMIUM = shutil.which('chromium') or shutil.which('chromium-browser')
+# The headless shell is the same engine without the browser's own interface, and starts sooner.
+BROWSERS = ('chromium-headless-shell', 'chromium', 'chromium-browser')
+CHROMIUM = next(filter(None, map(shutil.which, BROWSERS)), None)
 if CHROMIUM is None:
     pytest.skip('there is no Chromium: `apt-get install chromium`', allow_module_level=True)
 

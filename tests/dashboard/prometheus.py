@@ -9,13 +9,13 @@ import json
 import re
 import shutil
 import subprocess
-import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from urllib.parse import urlencode
 from urllib.request import ProxyHandler, build_opener
+
+from tests.waiting import wait_until
 
 IS_INSTALLED = all(map(shutil.which, ('prometheus', 'promtool')))
 ABSENT = 'there is no Prometheus: `apt-get install --no-install-recommends prometheus`'
@@ -42,10 +42,7 @@ class Prometheus:
 
     def expect(self, condition: str) -> None:
         """Wait until a PromQL condition holds for some series."""
-        deadline, pause = time.monotonic() + PATIENCE_S, threading.Event()
-        while not self.query(condition):
-            assert time.monotonic() < deadline, f'never true: {condition}'
-            pause.wait(0.1)
+        wait_until(lambda: self.query(condition), condition, PATIENCE_S)
 
 
 @contextmanager

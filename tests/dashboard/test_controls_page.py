@@ -12,12 +12,12 @@ import os
 import shutil
 import socket
 import subprocess
-import time
 from pathlib import Path
 
 import pytest
 import requests
 from msgspec.structs import replace
+from tests.waiting import wait_until
 
 from muster.core.coordinator.base.views import Controls
 from muster.core.types import (
@@ -139,10 +139,7 @@ def test_the_page_works_behind_nginx_as_the_manual_configures_it(browser, tmp_pa
         proxy = subprocess.Popen([NGINX, '-e', 'stderr', '-c', tmp_path / 'nginx.conf'])
         stack.enter_context(proxy)
         stack.callback(proxy.kill)
-        deadline = time.monotonic() + 30.0
-        while not (tmp_path / 'pid').exists():
-            assert proxy.poll() is None
-            assert time.monotonic() < deadline
+        wait_until((tmp_path / 'pid').exists, 'the start of nginx', 30.0)
         show = Show(stage)
         page = stack.enter_context(browser.new_context()).new_page()
         page.goto(f'{url}#{KEY.token}')

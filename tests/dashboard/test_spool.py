@@ -80,6 +80,7 @@ def test_tasks_are_in_the_order_of_their_numbers_and_the_last_entry_counts():
     assert (len(ledger), ledger.get('task_1')) == (2, None)
 
 
+@pytest.mark.sweep('long runs')
 @pytest.mark.slow
 def test_a_report_draws_and_lists_every_task_without_holding_them():
     def peak(count):

@@ -10,7 +10,6 @@ import json
 import os
 import re
 import subprocess
-import sys
 import uuid
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
@@ -19,6 +18,8 @@ from typing import Any
 from urllib.parse import urljoin, urlsplit
 
 import pytest
+from tests import forking
+from tests.forking import MUSTER
 
 from muster.runtime.files.team_file import read_team
 
@@ -35,7 +36,6 @@ pytestmark = [
 ]
 expect = playwright.expect
 PATIENCE_MS = 120_000
-MUSTER = (sys.executable, '-c', 'from muster.cli.main import main; main()')
 HALL = """
 name: hall
 bounds: [-5, -3, 5, 3]
@@ -49,6 +49,7 @@ parcels: [{name: box, place: middle}]
 TRIO = """
 team: trio
 world: hall.yaml
+coordination: {timing: wifi}
 robots:
   - {name: r1, start: [-4.0, 2.0, 0.0], tier: kinematic}
   - {name: r2, start: [0.0, 2.0, 0.0], tier: kinematic}
@@ -77,7 +78,7 @@ def serve(tmp_path: Path) -> Iterator[Serve]:
     @contextmanager
     def running(*arguments: str) -> Iterator[dict[str, Any]]:
         """What a command that goes on tells programs as soon as it is ready."""
-        with subprocess.Popen(
+        with forking.Popen(
             [*MUSTER, *arguments, '--json'],
             env=environment,
             cwd=tmp_path,

@@ -9,12 +9,12 @@ import os
 import signal
 import subprocess
 import sys
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from bootstrap.clone import Clone
+from tests.waiting import wait_until
 
 DRIVER = Path(__file__).with_name('three_stages.py')
 STAGES = ['first', 'second', 'third']
@@ -55,7 +55,7 @@ class SetUps:
         return [id for id in ids if is_running(id)]
 
     def wait_until_hanging_in(self, stage: str) -> None:
-        wait_until(lambda: self.begun()[-1:] == [stage])
+        wait_until(lambda: self.begun()[-1:] == [stage], within_s=DEADLINE_S)
 
     def close(self) -> None:
         for process in self._started:
@@ -72,13 +72,6 @@ def is_running(id: int) -> bool:
     except OSError:
         return False
     return state != 'Z'
-
-
-def wait_until(holds: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + DEADLINE_S
-    while not holds():
-        assert time.monotonic() < deadline, 'it does not come true'
-        time.sleep(0.01)
 
 
 @pytest.fixture
@@ -116,7 +109,7 @@ def test_a_kill_takes_the_program_along_and_the_next_set_up_goes_on(
     set_ups.wait_until_hanging_in(stage)
     process.kill()
     process.communicate(timeout=DEADLINE_S)
-    wait_until(lambda: set_ups.programs() == [])
+    wait_until(lambda: set_ups.programs() == [], within_s=DEADLINE_S)
 
     again = set_ups.start()
     again.communicate(timeout=DEADLINE_S)

@@ -118,6 +118,8 @@ def test_make_lists_every_target_with_what_it_is_for(repository: Path) -> None:
     [
         ('', 0, 'test'),
         ('test', 1, 'test'),
+        ('tools', 1, 'tools'),
+        ('setup', 1, 'setup'),
         ('lint', 1, 'lint'),
         ('test-slow', 1, 'test-slow'),
     ],
@@ -128,14 +130,14 @@ def test_ci_ends_with_the_closing_line_that_counts(
     shutil.copytree(repository / '.ci', tmp_path / '.ci')
     make = f'echo "{CLOSING}" | sed "s/ 4.56s/ 4.56s $1/"; echo "more"; test "$1" != "{failing}"'
     executable(tmp_path / 'bin/make', f'#!/bin/sh\n{make}\n')
-    # The script would install or fetch whatever is missing.
-    for tool in ('ip', 'tc', 'nft', 'chromium', 'prometheus', 'mosquitto', 'nginx', 'npm'):
-        executable(tmp_path / 'bin' / tool, '#!/bin/sh\n')
+    executable(tmp_path / 'tools/fetch_test_tools', '#!/bin/sh\nmake tools\n')
+    shutil.copy(repository / 'tools/slowest_tests.py', tmp_path / 'tools')
     finished = subprocess.run(
         [tmp_path / '.ci/run'],
-        env={'PATH': f'{tmp_path}/bin:{os.environ["PATH"]}', 'VDA5050_LIB': 'given'},
+        env={'PATH': f'{tmp_path}/bin:{os.environ["PATH"]}'},
         capture_output=True,
         text=True,
     )
     assert finished.returncode == status
+    assert {last, 'total'} <= set(re.findall(r'^ +\d+ s  (\S+)$', finished.stdout, re.MULTILINE))
     assert finished.stdout.splitlines()[-1] == CLOSING.replace('4.56s', f'4.56s {last}')

@@ -12,6 +12,7 @@ from xml.etree import ElementTree
 
 import pytest
 
+pytestmark = pytest.mark.slow
 SAMPLE = """
     import os
     import pytest
@@ -29,6 +30,9 @@ SAMPLE = """
     @mark.ros
     @mark.team
     def test_team(): note('team')
+    @mark.team
+    @mark.smoke
+    def test_smoke(): note('smoke')
     @mark.slow
     def test_slow(breadth): note(f'slow_{breadth(1, soak=9)}')
     @mark.slow
@@ -42,7 +46,10 @@ BACKGROUND_SAMPLE = """
     from pytest import mark
     from test_sample import note
 
+    def test_logic(): note('logic')
+    @mark.physics
     def test_idle(): note(f'idle_{os.sched_getscheduler(0) == os.SCHED_IDLE}')
+    @mark.slow
     @mark.real_time
     def test_waits(): note(f'waits_{os.sched_getscheduler(0) == os.SCHED_IDLE}')
 """
@@ -59,13 +66,15 @@ FEW_PLUGINS = {
     'PYTEST_ADDOPTS': '-p xdist -p timeout -p rerunfailures -p hypothesispytest',
 }
 """Importing the others is most of each start of pytest."""
-QUICK = ['idle_True', 'plain', 'ros', 'seeded', 'team', 'waits_False']
+QUICK = ['logic', 'plain', 'seeded', 'smoke']
+SLOW = ['idle_True', 'ros', 'slow_1', 'team', 'waits_False']
+PLUGINS = ('tests/conftest.py', 'tests/tiers.py', 'tests/sweeps.py', 'tests/outside_tools.py')
 
 
 @pytest.fixture
 def run_tier(repository, tmp_path):
     """Runs a tier of the sample tests; returns the exit status and the tests that ran."""
-    for name in ('tools/run_tests', 'tests/conftest.py', 'pyproject.toml'):
+    for name in ('tools/run_tests', 'pyproject.toml', *PLUGINS):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         shutil.copy(repository / name, tmp_path / name)
     (tmp_path / '.venv').symlink_to(sys.prefix)
@@ -74,11 +83,11 @@ def run_tier(repository, tmp_path):
     (tmp_path / 'tests/core/test_background.py').write_text(textwrap.dedent(BACKGROUND_SAMPLE))
     (tmp_path / 'ran').touch()
 
-    def run(tier, *arguments, failing=''):
+    def run(tier, *arguments, failing='', **variables):
         finished = subprocess.run(
             ['tools/run_tests', tier, '-n0', *arguments],
             cwd=tmp_path,
-            env={'PATH': '/usr/bin:/bin', 'FAILING': failing, **FEW_PLUGINS},
+            env={'PATH': '/usr/bin:/bin', 'FAILING': failing, **FEW_PLUGINS, **variables},
             capture_output=True,
             text=True,
         )
@@ -92,20 +101,23 @@ def run_tier(repository, tmp_path):
     ('tier', 'tests'),
     [
         ('quick', QUICK),
-        ('slow', ['slow_1']),
+        ('slow', SLOW),
         ('soak', ['fresh', 'slow_9', 'soak']),
     ],
 )
-def test_a_tier_runs_each_of_its_tests_once(run_tier, tmp_path, tier, tests):
+def test_a_tier_runs_each_of_its_tests_once(run_tier, repository, tmp_path, tier, tests):
     assert run_tier(tier) == (0, tests)
     files = (tmp_path / 'build/junit').glob(f'{tier}-*.xml')
     cases = [case for file in files for case in ElementTree.parse(file).iter('testcase')]
     assert len([float(case.get('time')) for case in cases]) == len(tests)
+    report = [sys.executable, repository / 'tools/slowest_tests.py', tmp_path / 'build/junit']
+    assert 'tests.test_sample' in subprocess.check_output(report, text=True)
 
 
-@pytest.mark.parametrize('failing', ['idle_True', 'plain', 'ros', 'team'])
+@pytest.mark.parametrize('failing', ['idle_True', 'plain', 'ros', 'smoke', 'team'])
 def test_a_failure_is_not_rerun_and_not_hidden_by_later_parts(run_tier, failing):
-    assert run_tier('quick', failing=failing) == (1, QUICK)
+    tier, tests = ('quick', QUICK) if failing in QUICK else ('slow', SLOW)
+    assert run_tier(tier, failing=failing) == (1, tests)
 
 
 def add_marked_tests(folder, mark, count):
@@ -130,7 +142,7 @@ def test_ten_marked_tests_may_run_once_more_and_are_named(run_tier, tmp_path):
 )
 def test_other_reruns_are_refused(run_tier, tmp_path, mark, count, complaint):
     add_marked_tests(tmp_path, mark, count)
-    assert run_tier('quick') == (pytest.ExitCode.USAGE_ERROR, [])
+    assert run_tier('quick') == (pytest.ExitCode.USAGE_ERROR, ['smoke'])
     assert complaint in run_tier.output
 
 
@@ -141,3 +153,34 @@ def test_nothing_asks_for_reruns_of_whole_parts(repository):
 
 def test_selecting_no_test_is_an_error(run_tier):
     assert run_tier('quick', '-k', 'nothing') == (5, [])
+
+
+@pytest.mark.parametrize(
+    ('code', 'status'),
+    [
+        ("def test_tool(): pytest.skip('nginx is not installed')", 1),
+        ("pytest.importorskip('a_missing_package')", 2),
+        ("def test_tool(): pytest.skip('launch_ros is not installed')", 0),
+    ],
+)
+def test_in_ci_only_optional_tools_may_be_missing(run_tier, tmp_path, code, status):
+    (tmp_path / 'tests/test_tool.py').write_text(f'import pytest\n{code}\n')
+    assert run_tier('quick', MUSTER_REQUIRE_TOOLS='1')[0] == status
+
+
+def test_a_test_that_its_part_would_overlook_is_refused(run_tier, tmp_path):
+    hidden = "import pytest\n@getattr(pytest.mark, 'team')\ndef test_hidden(): pass\n"
+    (tmp_path / 'tests/test_hidden.py').write_text(hidden)
+    assert run_tier('quick')[0] == pytest.ExitCode.USAGE_ERROR
+    assert 'test_hidden' in run_tier.output
+
+
+def test_a_sweep_runs_one_case_for_each_commit_and_all_in_the_soak_tier(run_tier, tmp_path):
+    def cases(tier, commit):
+        (tmp_path / 'ran').write_text('')
+        return run_tier(tier, '-k', 'marked', MUSTER_SLICE=commit)[1]
+
+    add_marked_tests(tmp_path, 'sweep', 50)
+    (first,), (again,), (other,) = (cases('quick', commit) for commit in 'aab')
+    assert first == again != other
+    assert len(cases('soak', 'a')) == 50

@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 import threading
-import time
 
 import pytest
 import rclpy
 from muster_msgs.msg import SensedObjects
 from rclpy.executors import SingleThreadedExecutor
 from rclpy.qos import qos_profile_sensor_data
+from tests.waiting import wait_until
 
 from muster.runtime.faults.failures import Failure
 from muster.runtime.files.world_file import Parcel, Place, World
@@ -43,13 +43,14 @@ def test_whoever_listens_is_told_what_is_seen_until_the_camera_is_black(domain: 
     thread.start()
     told: list[SensedObjects] = []
     node.create_subscription(SensedObjects, '/a/sightings', told.append, qos_profile_sensor_data)
-    deadline = time.monotonic() + PATIENCE_S
+
+    def step():
+        world.step()
+        port.frame(world.snapshot())
+        executor.spin_once(timeout_sec=0.05)
+
     try:
-        while not told:
-            assert time.monotonic() < deadline, 'nobody tells what is seen'
-            world.step()
-            port.frame(world.snapshot())
-            executor.spin_once(timeout_sec=0.05)
+        wait_until(lambda: told, 'a report of what is seen', PATIENCE_S, step=step)
         (crate,) = told[0].objects
         assert crate.name == 'parcel'
         assert (crate.x, crate.y) == pytest.approx((2.5, 0.5), abs=0.4)

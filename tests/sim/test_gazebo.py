@@ -50,6 +50,7 @@ def test_what_the_bridge_carries_is_what_the_bodies_publish_and_take(folder: Pat
     assert commands == [f'/model/g1_{number}/cmd_vel' for number in (1, 2, 3, 4)]
 
 
+@pytest.mark.soak
 @pytest.mark.skipif(not GZ.exists(), reason=f'no {GZ}: see CONTRIBUTING.md')
 @pytest.mark.parametrize('team', ['warehouse', 'platform', 'lobby'])
 def test_the_scene_is_valid_sdformat(team: str, tmp_path: Path) -> None:

@@ -11,7 +11,6 @@ import signal
 import socket
 import subprocess
 import sys
-import time
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from pathlib import Path
@@ -31,6 +30,7 @@ from rosgraph_msgs.msg import Clock
 from sensor_msgs.msg import BatteryState, Imu, JointState
 from std_msgs.msg import Bool, Float32MultiArray, UInt8MultiArray
 from std_srvs.srv import SetBool, Trigger
+from tests.waiting import wait_until
 
 from muster.client.ros.executor import ClientExecutor
 from muster.client.ros.readings import seconds
@@ -101,19 +101,21 @@ class Probe:
         rclpy.shutdown()
 
     def wait(self, condition: Callable[[], bool], what: str) -> None:
-        deadline = time.monotonic() + DEADLINE_S
-        while not condition():
-            assert time.monotonic() < deadline, f'waited in vain for {what}'
+        def step():
             assert self.simulator.poll() is None, self.simulator.communicate()[1]
             self._executor.serve(0.1)
+
+        wait_until(condition, what, DEADLINE_S, step=step)
 
     def end_simulator(self, number: signal.Signals) -> str:
         """Send it a signal, and go on talking to it until it is gone; returns its last words."""
         self.simulator.send_signal(number)
-        deadline = time.monotonic() + DEADLINE_S
-        while self.simulator.poll() is None:
-            assert time.monotonic() < deadline, 'the simulator does not end'
-            self._executor.serve(0.1)
+        wait_until(
+            lambda: self.simulator.poll() is not None,
+            'the end of the simulator',
+            DEADLINE_S,
+            step=lambda: self._executor.serve(0.1),
+        )
         return self.simulator.communicate(timeout=DEADLINE_S)[1]
 
     def call(self, service: str, request: object) -> Any:

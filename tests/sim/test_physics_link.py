@@ -7,11 +7,11 @@ import os
 import signal
 import subprocess
 import sys
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 import psutil
 import pytest
+from tests.waiting import wait_until
 
 from muster.core.types import ConfigurationError
 from muster.runtime.faults.failures import Failure
@@ -34,13 +34,6 @@ def link() -> Iterator[PhysicsLink]:
     link = PhysicsLink(SETUP, rate=0.0)
     yield link
     link.close()
-
-
-def _wait_for(condition: Callable[[], bool], what: str) -> None:
-    deadline = time.monotonic() + DEADLINE_S
-    while not condition():
-        assert time.monotonic() < deadline, what
-        time.sleep(0.01)
 
 
 @pytest.mark.physics
@@ -126,14 +119,14 @@ def test_a_physics_process_that_is_killed_is_noticed(link: PhysicsLink) -> None:
 @pytest.mark.physics
 def test_the_physics_process_dies_with_a_parent_that_is_killed() -> None:
     program = (
-        'from sim.test_physics_link import *\n'
+        'from tests.sim.test_physics_link import *\n'
         'link = PhysicsLink(SETUP)\n'
         'print(link.process_id, flush=True)\n'
         'signal.pause()'
     )
     parent = subprocess.Popen(
         [sys.executable, '-c', program],
-        cwd=__file__.rpartition('/sim/')[0],
+        cwd=__file__.rpartition('/tests/')[0],
         stdout=subprocess.PIPE,
         text=True,
     )
@@ -142,7 +135,11 @@ def test_the_physics_process_dies_with_a_parent_that_is_killed() -> None:
         assert psutil.pid_exists(child)
         parent.kill()
         parent.wait(DEADLINE_S)
-    _wait_for(lambda: not psutil.pid_exists(child), f'process {child} is still there')
+    wait_until(
+        lambda: not psutil.pid_exists(child),
+        f'process {child} is still there',
+        within_s=DEADLINE_S,
+    )
 
 
 @pytest.mark.physics

@@ -223,6 +223,7 @@ def test_inspect_wants_one_place(world: World) -> None:
         Inspect(task('inspect', 'north_mid', 'south_mid'), world)
 
 
+@pytest.mark.sweep('long runs')
 @pytest.mark.slow
 @pytest.mark.parametrize('seed', [0, *(pytest.param(n, marks=pytest.mark.soak) for n in (1, 2))])
 def test_a_busy_team_neither_bumps_nor_gets_stuck(world: World, seed: int) -> None:

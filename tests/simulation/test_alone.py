@@ -26,6 +26,7 @@ def scattered(at: float = 6.0, lasts_s: float = 15.0) -> list[Fault]:
     return [*work_piles_up(), *(Partition(at, lasts_s, side) for side in sides)]
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize(
     'faults',

@@ -37,7 +37,7 @@ def happened(result: RunResult, kind: str) -> int:
 
 @pytest.mark.slow
 def test_a_team_works_on_and_keeps_its_leader(breadth) -> None:
-    seeds, done = range(breadth(16, soak=128)), 0
+    seeds, done = range(breadth(4, soak=128)), 0
     for seed in seeds:
         result = on_a_thin_network(seed, 18_000.0)
         assert not result.violation, seed

@@ -30,12 +30,13 @@ def ask_for_walks(run: TeamRun, robot: RobotId, *moments: float) -> None:
         run.agenda.at(at, partial(run.operators.ask, Submit(f'walk_{robot}_{at}', spec)))
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize('squads', [1, 3])
 @pytest.mark.parametrize('is_hold', [False, True])
-def test_nobody_begins_anything_while_the_team_pauses(squads: int, is_hold: bool, breadth) -> None:
+def test_nobody_begins_anything_while_the_team_pauses(squads: int, is_hold: bool, sweep) -> None:
     """Also where it takes two levels of leaders to say so, and the first of them dies."""
-    for seed in range(breadth(6, soak=8)):
+    for seed in sweep(range(6), soak=range(8)):
         check_pause(seed, squads, is_hold)
 
 

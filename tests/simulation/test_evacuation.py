@@ -158,6 +158,7 @@ def check_generated_site(seed):
     assert {state for state, _ in states(run)} == {TaskState.DONE}
 
 
+@pytest.mark.sweep('generated sites')
 @pytest.mark.slow
 @pytest.mark.parametrize('seed', range(4))
 def test_generated_sites_are_evacuated_under_faults_and_all_tasks_are_done_afterwards(seed):

@@ -46,6 +46,7 @@ def test_a_reading_is_late_and_off_within_its_bounds():
     assert 0.04 < max(errors) < 0.05 + 1e-9
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('seed', range(3))
 def test_a_robot_alone_does_all_its_work_under_faults(seed):
     case = draw_case(seed, 1, 60.0, False)
@@ -54,19 +55,21 @@ def test_a_robot_alone_does_all_its_work_under_faults(seed):
     assert case.faults and result.bites
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize('part', range(4))
-def test_teams_with_only_odometry_do_all_their_work_under_faults(breadth, part):
+def test_teams_with_only_odometry_do_all_their_work_under_faults(breadth, sweep, part):
     """CI has time for the small teams of the first seeds."""
     cases = [draw_case(seed, None, 60.0, False) for seed in range(part, breadth(20, soak=40), 4)]
     cases = [case for case in cases if len(case.robots) <= breadth(8, soak=16)]
     assert cases
-    for case in cases:
+    for case in sweep(cases):
         result = run_case(case)
         assert (result.violation, result.tasks) == ('', {'DONE': len(case.tasks)}), case.seed
         assert result.bites or not case.faults
 
 
+@pytest.mark.sweep('long runs')
 @pytest.mark.parametrize(
     'seed',
     [

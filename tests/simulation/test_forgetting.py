@@ -14,6 +14,7 @@ from muster.simulation.run import TeamRun
 FORGETFUL = {'KEPT': 3, 'AGE_S': 15.0, 'WORTH': 2, 'LOOK_S': 1.0}
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize(('seed', 'robots', 'squads'), [(0, 5, 1), (1, 5, 1), (2, 6, 2)])
 def test_nothing_that_is_needed_is_forgotten(

@@ -17,7 +17,7 @@ import pytest
 
 from muster.simulation.consensus.campaign import shrink_group_failure
 from muster.simulation.consensus.faults import ClockDrift, GroupFault, MembershipChange
-from muster.simulation.consensus.run import GroupResult, GroupRun
+from muster.simulation.consensus.run import GroupRun
 from muster.simulation.faults import Partition
 from muster.simulation.shrink import promise_of
 
@@ -64,12 +64,8 @@ def isolations(seed: int) -> list[GroupFault]:
     return faults
 
 
-def first_failure(seeds: range, members: int, schedule: Schedule = anything) -> GroupResult | None:
-    for seed in seeds:
-        result = GroupRun(seed, members, SECONDS, schedule(seed)).run()
-        if result.violation:
-            return result
-    return None
+def runs(members: int, schedule: Schedule = anything):
+    return lambda seed, faults=None: GroupRun(seed, members, SECONDS, faults or schedule(seed))
 
 
 def name_of(value: object) -> str | None:
@@ -99,11 +95,10 @@ def name_of(value: object) -> str | None:
     ids=name_of,
 )
 def test_a_broken_member_is_caught(
-    how: broken.Break, promises: set[str], monkeypatch: pytest.MonkeyPatch
+    how: broken.Break, promises: set[str], monkeypatch: pytest.MonkeyPatch, expose
 ) -> None:
     how(monkeypatch)
-    result = first_failure(range(FEW), 5)
-    assert result is not None, f'not found in {FEW} runs'
+    result = expose(runs(5), FEW, GroupFault)
     assert promise_of(result).removesuffix(' broken') in promises, result.violation
     assert result.trace[-1].endswith(result.violation.splitlines()[-1])
 
@@ -117,18 +112,16 @@ def test_a_broken_member_is_caught(
         (broken.forgets_that_it_led, anything, {'authority'}),
         (broken.forgets_that_clocks_drift, isolations, {'lease', 'authority'}),
         (broken.reads_without_a_round, isolations, {'fresh reads'}),
-        pytest.param(
+        (
             broken.keeps_what_a_snapshot_contradicts,
             isolations,
             {'agreement', 'liveness'},
-            marks=pytest.mark.soak,
         ),
         (broken.decides_by_the_new_voters_alone, exchanges, {'agreement', 'lease'}),
-        pytest.param(
+        (
             broken.gives_up_a_change_that_it_alone_knows,
             exchanges,
             {'liveness'},
-            marks=pytest.mark.soak,
         ),
         (broken_coordinators.votes_twice, anything, {'agreement', 'durable first'}),
     ],
@@ -139,23 +132,25 @@ def test_a_subtly_broken_member_is_caught(
     schedule: Schedule,
     promises: set[str],
     monkeypatch: pytest.MonkeyPatch,
+    expose,
 ) -> None:
     how(monkeypatch)
-    result = first_failure(range(MANY), 3, schedule)
-    assert result is not None, f'not found in {MANY} runs'
+    result = expose(runs(3, schedule), MANY, GroupFault)
     assert promise_of(result).removesuffix(' broken') in promises, result.violation
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize('schedule', [exchanges, isolations], ids=name_of)
 def test_those_schedules_break_no_member_that_is_right(schedule: Schedule, breadth) -> None:
-    assert first_failure(range(breadth(15, soak=100)), 3, schedule) is None
+    for seed in range(breadth(15, soak=100)):
+        assert not runs(3, schedule)(seed).run().violation, seed
 
 
-def test_a_failure_is_shrunk_to_the_faults_that_matter(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failure_is_shrunk_to_the_faults_that_matter(
+    monkeypatch: pytest.MonkeyPatch, expose
+) -> None:
     broken.reads_without_a_lease(monkeypatch)
-    result = first_failure(range(FEW), 3)
-    assert result is not None
+    result = expose(runs(3), FEW, GroupFault)
     smallest = shrink_group_failure(result)
     assert promise_of(smallest) == promise_of(result)
     assert 0 < len(smallest.faults) < len(result.faults)

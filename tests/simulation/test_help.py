@@ -421,6 +421,7 @@ def check_generated_site(seed, robots):
     return Counter(requests=len(opened), commands=team.commands) + run.bites
 
 
+@pytest.mark.sweep('generated sites')
 @pytest.mark.slow
 def test_no_invariant_breaks_when_people_answer_and_drive_among_faults(breadth):
     seeds = range(breadth(3, soak=200))

@@ -148,8 +148,8 @@ def late_run(seed: int, squads: int = 1):
 
 
 @pytest.mark.parametrize('squads', [1, 2])
-def test_work_goes_on_beside_a_late_confirmation(breadth, squads):
-    for seed in range(breadth(2, soak=20)):
+def test_work_goes_on_beside_a_late_confirmation(sweep, squads):
+    for seed in sweep(range(2), soak=range(20)):
         result = late_run(seed, squads)
         assert result.violation == '', seed
         assert result.bites['seconds held up by a confirmation'] >= 15, seed

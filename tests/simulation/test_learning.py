@@ -57,6 +57,7 @@ def test_the_model_outlives_a_failover_and_a_power_cut(tmp_path, robots, squads)
     assert team.speeds() == [TRUE] * robots
 
 
+@pytest.mark.sweep('long runs')
 @pytest.mark.slow
 @pytest.mark.timeout(900)
 def test_traffic_is_bounded_by_the_sizes_of_squads_and_groups(tmp_path, breadth):

@@ -58,6 +58,7 @@ def _mangled_bytes(rng: random.Random, data: bytes) -> bytes:
     return msgspec.msgpack.encode(mangled(rng, inner))
 
 
+@pytest.mark.sweep
 @pytest.mark.filterwarnings('ignore:invalid value encountered:RuntimeWarning')
 @pytest.mark.parametrize('seed', [0, 2, 8])
 def test_lies_do_not_bring_others_down(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:

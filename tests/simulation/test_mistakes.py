@@ -12,6 +12,7 @@ from muster.simulation.faults import FILE_CHANGES, OtherFiles, ReusedId
 from muster.simulation.run import TeamRun
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ('change', 'squads'), [*((change, 1) for change in FILE_CHANGES), ('skill', 2)]

@@ -8,6 +8,8 @@ import random
 from functools import partial
 from statistics import mean
 
+import pytest
+
 from muster.core.coordinator.planning import planner
 from muster.core.floor.dead_ends import DeadEnds
 from muster.core.ledger.task import Task
@@ -68,6 +70,7 @@ def mean_time_s(tasks: list[Task]) -> float:
     return mean(task.ended_at - task.submitted_at for task in tasks)
 
 
+@pytest.mark.sweep('long runs')
 def test_short_jobs_end_much_earlier_and_the_station_stays_busy(breadth, monkeypatch):
     priced, unpriced = [], []
     for seed in range(breadth(4, soak=8)):

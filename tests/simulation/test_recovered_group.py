@@ -17,9 +17,9 @@ AT = 1.8e9
 
 @pytest.mark.parametrize('are_wiped', [False, True])
 @pytest.mark.parametrize(('robots', 'survivors'), [(3, 1), (5, 2)])
-def test_repaired_robots_are_turned_away_and_join_again(breadth, robots, survivors, are_wiped):
+def test_repaired_robots_are_turned_away_and_join_again(sweep, robots, survivors, are_wiped):
     names = tuple(f'robot_{number + 1}' for number in range(survivors))
-    for seed in range(breadth(2, soak=20)):
+    for seed in sweep(range(2), soak=range(20)):
         fault = LostMajority(4.0, 4.0, names, are_wiped)
         result = TeamRun(seed, robots, 14.0, (fault,), has_zones=False).run()
         assert result.violation == '', seed

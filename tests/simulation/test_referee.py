@@ -15,8 +15,8 @@ import pytest
 
 from muster.core.coordinator.machine import Coordinator
 from muster.simulation.campaign import run_of, shrink_failure
-from muster.simulation.faults import BadWeather, Crash, DiskFailure, Fault, Partition
-from muster.simulation.run import RunResult, TeamRun
+from muster.simulation.faults import BadWeather, Crash, DiskFailure, Partition
+from muster.simulation.run import TeamRun
 
 from . import broken_coordinators as broken
 
@@ -26,26 +26,17 @@ FEW, MANY = 60, 400
 these are several times what is usual."""
 
 
-def first_failure(
-    seeds: range, faults: tuple[Fault, ...] | None = None, has_zones: bool | None = None
-) -> RunResult | None:
-    for seed in seeds:
-        result = TeamRun(seed, ROBOTS, faults=faults, has_zones=has_zones).run()
-        if result.violation:
-            return result
-    return None
+@pytest.fixture
+def assert_is_caught(expose):
+    def check(promises, seeds, faults=None, has_zones=None):
+        def make_run(seed, stored):
+            return TeamRun(seed, ROBOTS, faults=faults or stored, has_zones=has_zones)
 
+        result = expose(make_run, seeds)
+        assert result.violation.startswith(promises), result.violation
+        assert result.trace[-1].endswith(result.violation)
 
-def assert_is_caught(
-    promises: tuple[str, ...],
-    seeds: range,
-    faults: tuple[Fault, ...] | None = None,
-    has_zones: bool | None = None,
-) -> None:
-    result = first_failure(seeds, faults, has_zones)
-    assert result is not None, f'not found in {len(seeds)} runs'
-    assert result.violation.startswith(promises), result.violation
-    assert result.trace[-1].endswith(result.violation)
+    return check
 
 
 EXCLUSION = ('I1', 'I6', 'zones', 'energy')
@@ -61,35 +52,38 @@ ENERGY = ('energy',)
     [
         (broken.releases_too_early, EXCLUSION),
         (broken.never_releases, PROGRESS),
-        pytest.param(broken.makes_claims_once, PROGRESS, marks=pytest.mark.soak),
-        pytest.param(broken.goes_by_its_own_clock, PROGRESS, marks=pytest.mark.soak),
+        (broken.makes_claims_once, PROGRESS),
+        (broken.goes_by_its_own_clock, PROGRESS),
         (broken.floods_the_network, ('I8',)),
         (broken.charges_out_of_turn, ENERGY),
         (broken.leaves_a_dock_too_early, ENERGY),
         (broken.trusts_its_battery, (*ENERGY, *PROGRESS)),
         (broken.makes_two_tasks_of_a_request, ('I3',)),
         (broken.forgets_its_vote, AGREEMENT),
-        pytest.param(broken.elects_anybody, AGREEMENT, marks=pytest.mark.soak),
+        (broken.elects_anybody, AGREEMENT),
         (broken.needs_only_half, AGREEMENT),
     ],
     ids=lambda one: getattr(one, '__name__', None),
 )
 def test_a_broken_coordinator_is_caught(
-    how: broken.Break, promises: tuple[str, ...], monkeypatch: pytest.MonkeyPatch
+    how: broken.Break, promises: tuple[str, ...], monkeypatch: pytest.MonkeyPatch, assert_is_caught
 ) -> None:
     how(monkeypatch)
-    assert_is_caught(promises, range(FEW))
+    assert_is_caught(promises, FEW)
 
 
 @pytest.mark.slow
-def test_a_robot_that_works_without_authority_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_robot_that_works_without_authority_is_caught(
+    monkeypatch: pytest.MonkeyPatch, assert_is_caught
+) -> None:
     """Where bodies wait for each other, work lasts long enough to be given to others while its
     robot is cut off. The executor checks the lease too, so both checks must be broken."""
     broken.works_without_authority(monkeypatch)
     cuts = [Partition(5.0 + 14.0 * n, 12.0, (f'robot_{n + 1}',)) for n in range(4)]
-    assert first_failure(range(2), tuple(cuts), has_zones=True) is None
+    for seed in range(2):
+        assert not TeamRun(seed, ROBOTS, faults=cuts, has_zones=True).run().violation
     monkeypatch.setattr(Coordinator, 'lease_remaining_s', lambda self, now: math.inf)
-    assert_is_caught((*EXCLUSION, *ENERGY), range(FEW), tuple(cuts), has_zones=True)
+    assert_is_caught((*EXCLUSION, *ENERGY), FEW, tuple(cuts), has_zones=True)
 
 
 @pytest.mark.parametrize(
@@ -98,7 +92,7 @@ def test_a_robot_that_works_without_authority_is_caught(monkeypatch: pytest.Monk
     ids=lambda one: getattr(one, '__name__', None),
 )
 def test_who_errs_about_a_former_leader_is_caught(
-    how: broken.Break, monkeypatch: pytest.MonkeyPatch
+    how: broken.Break, monkeypatch: pytest.MonkeyPatch, assert_is_caught
 ) -> None:
     """A leader is cut off along with a robot at work, and lets it go on."""
     how(monkeypatch)
@@ -107,44 +101,49 @@ def test_who_errs_about_a_former_leader_is_caught(
         Partition(5.0 + 14.0 * number, 12.0, tuple(f'robot_{one}' for one in pair))
         for number, pair in enumerate(pairs)
     ]
-    assert_is_caught(EXCLUSION, range(FEW), tuple(cuts), has_zones=True)
+    assert_is_caught(EXCLUSION, FEW, tuple(cuts), has_zones=True)
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
-@pytest.mark.soak
 def test_a_robot_that_speaks_at_once_after_a_restart_is_caught(
     monkeypatch: pytest.MonkeyPatch,
+    assert_is_caught,
 ) -> None:
     broken.speaks_at_once_after_a_restart(monkeypatch)
-    assert_is_caught(EXCLUSION, range(MANY))
+    assert_is_caught(EXCLUSION, MANY)
 
 
-def test_a_robot_that_votes_twice_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_robot_that_votes_twice_is_caught(
+    monkeypatch: pytest.MonkeyPatch, assert_is_caught
+) -> None:
     """It takes two candidates at a time: all have lost their leader, and hear each other late."""
     broken.votes_twice(monkeypatch)
     team = tuple(f'robot_{number + 1}' for number in range(ROBOTS))
     power_cuts = [Crash(4.0 + 6.0 * number, 0.3, team) for number in range(9)]
     slow_network = BadWeather(3.0, 60.0, loss=0.0, duplication=0.0, delay_s=0.25)
-    assert_is_caught(AGREEMENT, range(FEW), (slow_network, *power_cuts))
+    assert_is_caught(AGREEMENT, FEW, (slow_network, *power_cuts))
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
-def test_a_robot_that_stays_when_its_disk_fails_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_robot_that_stays_when_its_disk_fails_is_caught(
+    monkeypatch: pytest.MonkeyPatch, assert_is_caught
+) -> None:
     broken.stays_when_its_disk_fails(monkeypatch)
     faults = tuple(
         DiskFailure(8.0 + 3.0 * number, 52.0 - 3.0 * number, f'robot_{number + 1}')
         for number in range(2)
     )
-    assert_is_caught(PROGRESS, range(MANY), faults)
+    assert_is_caught(PROGRESS, MANY, faults)
 
 
 @pytest.mark.slow
-def test_a_failure_is_shrunk_to_the_faults_that_matter(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failure_is_shrunk_to_the_faults_that_matter(
+    monkeypatch: pytest.MonkeyPatch, expose
+) -> None:
     broken.releases_too_early(monkeypatch)
-    results = (run_of(seed, ROBOTS, 60.0).run() for seed in range(FEW))
-    result = next(one for one in results if one.violation)
+    result = expose(lambda seed, faults: run_of(seed, ROBOTS, 60.0, faults), FEW)
     smallest = shrink_failure(result)
     assert smallest.violation.split(' at ')[0] == result.violation.split(' at ')[0]
     assert 0 < len(smallest.faults) < len(result.faults)

@@ -51,6 +51,7 @@ def test_a_run_does_not_depend_on_the_process_it_is_made_in() -> None:
     assert len(outputs.pop().splitlines()) == 3
 
 
+@pytest.mark.sweep('long runs')
 @pytest.mark.slow
 @pytest.mark.timeout(600)
 def test_a_run_does_not_depend_on_whether_kernels_can_be_compiled(
@@ -116,8 +117,8 @@ def test_faults_bite_and_the_promises_hold() -> None:
 
 
 @pytest.mark.parametrize('robots', [1, 2, 3, 4, 7])
-def test_teams_of_every_size_keep_the_promises(robots: int) -> None:
-    for seed in range(2):
+def test_teams_of_every_size_keep_the_promises(robots: int, sweep) -> None:
+    for seed in sweep(range(2)):
         result = TeamRun(seed, robots, SHORT_S).run()
         assert result.violation == ''
         assert sum(result.tasks.values()) > 0
@@ -170,16 +171,17 @@ def test_a_run_that_does_not_fail_again_is_returned_as_it_was() -> None:
     assert shrink_failure(odd) == odd
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.timeout(1200)
 @pytest.mark.parametrize(
     ('robots', 'runs'), [(1, 60), (2, 60), (3, 60), (4, 60), (5, 160), (7, 30)]
 )
-def test_many_runs_keep_the_promises(robots: int, runs: int, breadth) -> None:
-    runs, jobs = breadth((runs // 15, 1), soak=(runs, os.cpu_count() or 1))
-    total = run_campaign(range(runs), robots, LONG_S, jobs=jobs)
+def test_many_runs_keep_the_promises(robots: int, runs: int, breadth, sweep) -> None:
+    seeds, jobs = sweep(range(runs // 15), soak=range(runs)), breadth(1, soak=os.cpu_count() or 1)
+    total = run_campaign(seeds, robots, LONG_S, jobs=jobs)
     assert total.failure is None, total.failure
-    assert total.runs == runs
+    assert total.runs == len(seeds)
 
 
 def test_a_body_that_answers_at_once_does_not_turn_the_log_around() -> None:

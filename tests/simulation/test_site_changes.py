@@ -194,6 +194,7 @@ def test_a_task_that_races_with_a_change_is_done_or_refused(ms):
     assert run.ledger.answer_to('change').accepted != run.ledger.answer_to('walk').accepted
 
 
+@pytest.mark.sweep('generated sites')
 @pytest.mark.slow
 @pytest.mark.parametrize('seed', [0, 3, 5])
 def test_a_generated_site_changes_twenty_times_under_load_and_kills(seed):

@@ -42,6 +42,7 @@ def squads(run: TeamRun) -> dict[GroupId, set[RobotId]]:
     return found
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('limits', [SizeLimits(3, 14, 4.0)], indirect=True)
 @pytest.mark.parametrize('seed', seeds(4, soak=10))
 def test_who_is_left_of_a_squad_joins_another_while_all_work(
@@ -56,6 +57,7 @@ def test_who_is_left_of_a_squad_joins_another_while_all_work(
     assert any('squad_dissolved squad_1' in line for line in result.trace)
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize('limits', [SizeLimits(2, 5, 4.0)], indirect=True)
 @pytest.mark.parametrize('seed', seeds(3, soak=6))
@@ -74,6 +76,7 @@ def test_a_squad_that_is_too_large_is_split_while_all_work(limits: SizeLimits, s
     }
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('limits', [SizeLimits(3, 14, 4.0)], indirect=True)
 @pytest.mark.parametrize('seed', seeds(2, soak=4))
 def test_a_pinned_squad_stays_small(limits: SizeLimits, seed: int) -> None:

@@ -71,14 +71,16 @@ def test_what_no_robot_can_do_is_not_tried_in_the_next_squad(
     assert any('no robot can do it: no such parcel' in line for line in result.trace)
 
 
-def first_failure(seeds: range, *faults: Fault) -> str:
-    return next((found for seed in seeds if (found := run(seed, *faults).violation)), '')
+def with_a_squad_away(seed, faults):
+    return TeamRun(seed, 9, SECONDS, faults or (AWAY,), 3)
 
 
 AWAY = Partition(5.0, 30.0, SQUAD_2)
 
 
-def test_a_squad_that_works_on_without_its_team_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_squad_that_works_on_without_its_team_is_caught(
+    monkeypatch: pytest.MonkeyPatch, expose
+) -> None:
     may_grant = Leadership._may_grant
 
     def wrong(self: Leadership, *args: object) -> bool:
@@ -86,17 +88,20 @@ def test_a_squad_that_works_on_without_its_team_is_caught(monkeypatch: pytest.Mo
         return may_grant(self, *args)  # type: ignore[arg-type]
 
     monkeypatch.setattr(Leadership, '_may_grant', wrong)
-    assert first_failure(range(20), AWAY).startswith(('I1', 'I6'))
+    assert expose(with_a_squad_away, 20).violation.startswith(('I1', 'I6'))
 
 
-def test_a_team_that_forgets_the_leases_beneath_is_caught(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_team_that_forgets_the_leases_beneath_is_caught(
+    monkeypatch: pytest.MonkeyPatch, expose
+) -> None:
     def wrong(self: MembershipConfig) -> float:
         return self.lease_s + self.grace_s
 
     monkeypatch.setattr(MembershipConfig, 'release_wait_s', property(wrong))
-    assert first_failure(range(20), AWAY).startswith(('I1', 'I6'))
+    assert expose(with_a_squad_away, 20).violation.startswith(('I1', 'I6'))
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.timeout(1200)
 @pytest.mark.parametrize(('squads', 'seeds'), [(2, 30), (3, 30), (5, 10)])

@@ -15,11 +15,11 @@ from muster.core.hierarchy.parent.turns import Turns
 from muster.simulation.run import TeamRun
 
 
-def first_violation(seeds: range) -> str:
-    runs = (TeamRun(seed, 5, 40.0, has_zones=True).run().violation for seed in seeds)
-    return next(filter(None, runs), '')
+def with_zones(seed, faults):
+    return TeamRun(seed, 5, 40.0, faults, has_zones=True)
 
 
+@pytest.mark.sweep('long runs')
 @pytest.mark.slow
 def test_robots_pass_zones_one_at_a_time_and_all_promises_hold() -> None:
     passages = 0
@@ -58,20 +58,22 @@ def test_some_runs_have_zones_and_most_have_none() -> None:
     assert 5 < zoned < 30
 
 
-def test_robots_that_tarry_in_zones_are_caught(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_robots_that_tarry_in_zones_are_caught(monkeypatch: pytest.MonkeyPatch, expose) -> None:
     monkeypatch.setattr(RightOfWay, 'should_step_out', lambda self, *_: False)
-    assert first_violation(range(40)).startswith(('I4', 'I2'))
+    assert expose(with_zones, 40).violation.startswith(('I4', 'I2'))
 
 
-def test_robots_that_enter_out_of_turn_are_caught(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_robots_that_enter_out_of_turn_are_caught(monkeypatch: pytest.MonkeyPatch, expose) -> None:
     clear = RightOfWay._clear
     monkeypatch.setattr(RightOfWay, '_clear', lambda self, zone: clear(self, self._seen.zone))
-    assert first_violation(range(40)).startswith('zones')
+    assert expose(with_zones, 40).violation.startswith('zones')
 
 
-def test_robots_that_give_zones_back_too_early_are_caught(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_robots_that_give_zones_back_too_early_are_caught(
+    monkeypatch: pytest.MonkeyPatch, expose
+) -> None:
     def wrong(self: RightOfWay, mine: Any) -> bool:
         return self._seen.zone in mine.names and not self._seen.is_inside
 
     monkeypatch.setattr(RightOfWay, '_wants', wrong)
-    assert first_violation(range(40)).startswith('zones')
+    assert expose(with_zones, 40).violation.startswith('zones')

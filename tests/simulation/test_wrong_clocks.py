@@ -12,8 +12,11 @@ from muster.simulation.run import TeamRun
 
 
 @pytest.mark.parametrize(('robots', 'squads'), [(3, 1), (6, 2), (4, 4)])
-def test_team_time_does_not_follow_one_wrong_clock(breadth, robots, squads):
-    for seed in (*range(breadth(5, soak=100)), 48):  # in 48, right clocks are behind the ledger
+def test_team_time_does_not_follow_one_wrong_clock(sweep, robots, squads):
+    for seed in (
+        *sweep(range(5), soak=range(100)),
+        48,
+    ):  # in 48, right clocks are behind the ledger
         fault = WrongClock(5.0, 8.0, f'robot_{seed % robots + 1}', CLOCK_ERRORS_S[seed % 5])
         run = TeamRun(seed, robots, 16.0, (fault,), squads, has_zones=False)
         result = run.run()

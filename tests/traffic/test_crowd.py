@@ -150,6 +150,7 @@ def crowded(tmp_path, seed, robots, squads, tasks, **more):
     return site
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('fault', ['crash', 'stall', 'fall'])
 @pytest.mark.parametrize(
     ('seed', 'squads'),
@@ -178,6 +179,7 @@ def test_a_robot_that_stops_in_an_aisle_causes_no_lasting_jam(tmp_path, fault, s
     site.until_all_done(300)
 
 
+@pytest.mark.sweep('long runs')
 @pytest.mark.slow
 def test_squads_share_aisles(tmp_path):
     site = crowded(tmp_path, 1, robots=9, squads=3, tasks=27, has_neighbours=False)

@@ -65,6 +65,7 @@ def test_only_places_far_into_a_dead_end_are_deep(tmp_path, world, deep):
     assert {x: end.depth_m for x, end in ends.items() if end} == pytest.approx(deep, abs=2)
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize('squads', [1, 2])
 def test_a_long_queue_is_served_in_order_and_keeps_the_dead_end_busy(tmp_path, squads):

@@ -95,6 +95,7 @@ def test_work_without_a_leader_goes_on_through_doorways(has_lapsed):
     assert (guide.wait_at is None) == has_lapsed
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize('world', [two_rooms(), closet()])
 def test_a_crowd_gets_through_a_doorway_both_ways(tmp_path, world):

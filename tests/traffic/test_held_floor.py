@@ -242,6 +242,7 @@ def test_robots_that_are_led_into_an_obstacle_take_another_route(
     assert attempts_failed(site) == 0
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize('seed', range(2))
 @pytest.mark.parametrize('world', [two_rooms(), closet()], ids=['rooms', 'closet'])

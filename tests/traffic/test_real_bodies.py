@@ -83,6 +83,7 @@ def test_a_process_that_wakes_does_not_walk_back_to_where_it_froze(tmp_path, spe
     assert max(watch(site, 5, lambda: separation(body.pose, rests_at))) < 0.01
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize('seed', range(3))
 def test_drifting_robots_queue_for_one_station_without_contact(tmp_path, seed):
     site = site_of(tmp_path, two_rooms(), [(1, 1), (1, 3), (1, 5)], seed)

@@ -31,6 +31,7 @@ def test_four_robots_that_share_a_doorway_keep_working(team_on, floor):
     assert (result.contacts, result.failures.total()) == (0, 0)
 
 
+@pytest.mark.sweep('long runs')
 def test_zones_in_a_row_keep_admitting_one_robot_each_without_a_jam(team_on):
     from traffic_floor import starts, warehouse
 

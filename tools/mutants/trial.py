@@ -14,6 +14,7 @@ import sys
 import tempfile
 import time
 from dataclasses import dataclass
+from importlib.util import cache_from_source
 from pathlib import Path
 
 from .mutant import Mutant
@@ -21,7 +22,6 @@ from .mutant import Mutant
 ROOT = Path(__file__).resolve().parents[2]
 SOURCE = ROOT / 'src' / 'muster'
 PATIENCE_S = 300.0
-_LEFT_OUT = shutil.ignore_patterns('__pycache__')
 _FAILED = re.compile(r'^(?:FAILED|ERROR) (\S+::.+?)(?: - .*)?$', re.MULTILINE)
 """A test; a file that could not even be read is named without one."""
 
@@ -67,7 +67,7 @@ def control(suites: set[tuple[str, ...]]) -> str:
     pass."""
     for suite in sorted(suites):
         with tempfile.TemporaryDirectory() as folder:
-            shutil.copytree(SOURCE, Path(folder) / 'muster', ignore=_LEFT_OUT)
+            shutil.copytree(SOURCE, Path(folder) / 'muster')
             fate, output = _run_tests(suite, Path(folder))
         if fate is not Fate.SURVIVED:
             return f'{" ".join(suite)}: the tests fail without any fault\n{output}'
@@ -82,9 +82,11 @@ def try_out(mutant: Mutant) -> Verdict:
         return Verdict(mutant, Fate.UNFIT, (), 0.0, flaw)
     with tempfile.TemporaryDirectory() as folder:
         source = Path(folder) / 'muster'
-        shutil.copytree(SOURCE, source, ignore=_LEFT_OUT)
+        shutil.copytree(SOURCE, source)
         broken = source / mutant.file
         text = broken.read_text(encoding='utf-8')
+        # The copy keeps all other bytecode. Kernels are cached under a digest of their code.
+        Path(cache_from_source(str(broken))).unlink(missing_ok=True)
         broken.write_text(text.replace(mutant.old, mutant.new), encoding='utf-8')
         fate, output = _run_tests(mutant.suite, Path(folder))
     killers = tuple(_FAILED.findall(output)) if fate is Fate.KILLED else ()

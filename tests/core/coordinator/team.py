@@ -17,6 +17,7 @@ from typing import Any, TypeVar
 
 import msgspec
 
+from muster.core.allocation import kernel
 from muster.core.allocation.config import AuctionConfig, SkillProfile
 from muster.core.allocation.search import Plan, improve
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -375,6 +376,7 @@ class Team:
                             self.mail.append((name, hearer, envelope))
 
 
+@kernel.quickened()
 def look_for_better(search: Search) -> Plan:
     """What a driver does for a search, in so many steps that any team of a test is done."""
     return improve(

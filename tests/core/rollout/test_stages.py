@@ -125,6 +125,7 @@ def test_plans_are_refused(team, plan, word):
     assert word in team.reply('other').reason
 
 
+@pytest.mark.sweep
 @pytest.mark.slow
 @pytest.mark.parametrize('squads', [1, 2, 3])
 def test_the_invariants_hold_under_the_nemesis(squads, breadth):

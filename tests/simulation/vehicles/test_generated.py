@@ -94,6 +94,7 @@ def test_a_task_that_is_refused_is_a_failure_which_is_shrunk(monkeypatch):
     assert shrunk.violation.startswith('not accepted') and shrunk.faults == ()
 
 
+@pytest.mark.sweep('generated sites')
 @pytest.mark.slow
 def test_robots_and_vehicles_do_their_work_under_faults(breadth):
     """CI has time for the first seeds, with the smallest team."""

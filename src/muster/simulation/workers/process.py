@@ -9,6 +9,7 @@ when one process dies. `multiprocessing` cannot be used: a Dask worker is a daem
 
 from __future__ import annotations
 
+import gc
 import math
 import os
 import pickle
@@ -221,6 +222,7 @@ def serve() -> None:
     """The child: answers calls until its parent is gone."""
     pipe = _REPORTER.pipe = Connection(int(sys.argv[1]))
     os.set_inheritable(pipe.fileno(), False)
+    gc.set_threshold(50_000)  # Runs make millions of objects and few cycles.
     calls: SimpleQueue[bytes] = SimpleQueue()
 
     def receive() -> None:

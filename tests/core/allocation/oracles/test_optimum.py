@@ -13,7 +13,7 @@ import numpy as np
 import pytest
 from numpy.random import Generator
 
-from muster.core.allocation import search
+from muster.core.allocation import kernel, search
 from muster.core.allocation.problem import Problem, make_problem
 from muster.core.allocation.search import Plan
 
@@ -30,6 +30,7 @@ def auctioned(problem: Problem) -> Plan:
     return search.construct(problem, search.empty_plan(problem), range(problem.tasks))
 
 
+@kernel.quickened()
 def traded(problem: Problem, plan: Plan) -> Plan:
     return search.improve(problem, plan, seed=1, is_over=lambda: False, iterations=ITERATIONS)
 

@@ -1,0 +1,117 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A pytest plugin that puts each test into a tier and a part; `tools/run_tests` runs the parts."""
+
+import functools
+import os
+import re
+from pathlib import Path
+
+import pytest
+
+TESTS = Path(__file__).parent
+BACKGROUND = (
+    'architecture/',
+    'campaigns/',
+    'cli/test_building_faults',
+    'cli/test_campaign_bodies',
+    'cli/test_rehears',
+    'core/',
+    'dashboard/test_spool',
+    'docs/test_shell',
+    'formats/',
+    'fuzzing/',
+    'installation/test_first_run',
+    'invariants/',
+    'open_rmf/',
+    'runtime/test_action_chunks',
+    'sim/',
+    'simulation/',
+    'sites/',
+    'traffic/',
+    'vda5050/',
+)
+"""Tests whose paths begin so wait for no clock, unless they have one of the `TIMED_MARKS`."""
+SLOW = (
+    'bench/',
+    'campaigns/',
+    'cli/test_building_faults',
+    'cli/test_rehearse',
+    'docs/test_shell',
+    'fuzzing/',
+    'installation/',
+    'runtime/inference/',
+    'runtime/rollout/',
+    'runtime/test_action_chunks',
+    'sim/',
+    'simulation/',
+    'traffic/',
+)
+"""Tests whose paths begin so are left to the slow tier, as are those with the `SLOW_MARKS`."""
+SLOW_MARKS = {'ros', 'team', 'browser', 'physics'}
+TIMED_MARKS = {'ros', 'team', 'browser', 'real_time'}
+IDLE_TIMEOUT_S = 1800
+"""[s] for a test at idle priority, which may get no processor for minutes."""
+
+
+def pytest_addoption(parser):
+    parser.addoption(
+        '--part',
+        action='append',
+        choices=('background', 'timed', 'team', 'smoke'),
+        help='run only the tests of this part, and import only their files; may be repeated',
+    )
+
+
+def name_of(path):
+    return os.path.relpath(path, TESTS)
+
+
+def part_of(path, marks):
+    if 'team' in marks:
+        return 'smoke' if 'smoke' in marks else 'team'
+    is_background = 'background' in marks or name_of(path).startswith(BACKGROUND)
+    return 'background' if is_background and not marks & TIMED_MARKS else 'timed'
+
+
+@functools.cache
+def possible_parts(path):
+    """The parts that a file can have tests of, judged by the marks that its text names."""
+    named = {'', *re.findall(r'\bmark\.(\w+)', path.read_text(encoding='utf-8'))}
+    return {part_of(path, {one, other}) for one in named for other in named}
+
+
+def pytest_ignore_collect(collection_path, config):
+    parts = config.getoption('part')
+    if parts and collection_path.match('test_*.py'):
+        return possible_parts(collection_path).isdisjoint(parts) or None
+    return None
+
+
+@pytest.hookimpl(tryfirst=True)  # before `-m` and `-k` select
+def pytest_collection_modifyitems(config, items):
+    is_idle = os.sched_getscheduler(0) == os.SCHED_IDLE
+    parts, selected, others = config.getoption('part'), [], []
+    for item in items:
+        marks = {mark.name for mark in item.iter_markers()}
+        part = part_of(item.path, marks)
+        if part not in possible_parts(item.path):
+            raise pytest.UsageError(
+                f'{item.nodeid} would never run: write its marks as pytest.mark.NAME in its file'
+            )
+        if 'smoke' not in marks and (marks & SLOW_MARKS or name_of(item.path).startswith(SLOW)):
+            item.add_marker(pytest.mark.slow)
+        if is_idle:
+            item.add_marker(pytest.mark.timeout(IDLE_TIMEOUT_S), append=False)
+        (selected if not parts or part in parts else others).append(item)
+    config.hook.pytest_deselected(items=others)
+    items[:] = selected
+
+
+@pytest.fixture(scope='session', autouse=True)
+def _workers_may_start_slowly():
+    if os.sched_getscheduler(0) == os.SCHED_IDLE:
+        from muster.simulation.workers import process
+
+        process.START_S = IDLE_TIMEOUT_S
