@@ -28,7 +28,7 @@ def expose(request, breadth):
     def find(make_run, seeds, fault_type=Fault):
         if breadth(path.exists(), soak=False):
             stored = msgspec.json.decode(
-                path.read_bytes(), type=tuple[int, tuple[fault_type, ...]]
+                path.read_bytes(), type=tuple[int, tuple[fault_type, ...]], strict=False
             )
             if (result := make_run(*stored).run()).violation:
                 return result
@@ -46,4 +46,5 @@ def expose(request, breadth):
 def store(path, result):
     """Write the seed, and one fault in each line."""
     faults = b',\n'.join(map(msgspec.json.encode, result.faults))
+    faults = faults.replace(b'"lasts_s":null', b'"lasts_s":"inf"')  # JSON has no infinity.
     path.write_bytes(b'[%d, [\n%b\n]]\n' % (result.seed, faults))
