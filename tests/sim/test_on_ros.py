@@ -94,11 +94,12 @@ class Probe:
         self._executor.add_node(self.node)
 
     def close(self) -> None:
-        self.simulator.kill()
-        self.simulator.communicate()
+        # The node goes first: a killed peer can leave Fast DDS's shared memory half written.
         self._executor.shutdown()
         self.node.destroy_node()
         rclpy.shutdown()
+        self.simulator.kill()
+        self.simulator.communicate()
 
     def wait(self, condition: Callable[[], bool], what: str) -> None:
         def step():
