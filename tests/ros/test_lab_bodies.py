@@ -30,6 +30,7 @@ class LabBody(Body):
     """Its odometry has a frame and a variance, and it moves by `drift` [m] in each period."""
 
     frame, variance, drift = 'odom', 0.0, 0.0
+    ignores_zero = False
 
     def __init__(self, wire, frame='odom'):
         super().__init__(wire.node, 'r1', Pose2D(0.0, 0.0))
@@ -41,6 +42,12 @@ class LabBody(Body):
             publish(message)
 
         self._odometry.publish = stamped
+
+    def _move(self):
+        while self.ignores_zero and len(self.commands) > 1 and self.commands[-1] == Twist():
+            self.commands.pop()
+        self._obeyed = min(self._obeyed, len(self.commands))
+        super()._move()
 
 
 def muster(wire, *words):
@@ -159,8 +166,11 @@ def test_a_stop_reports_drift_a_second_commander_and_a_body_that_moves(wire, rob
 
     publisher, turn = wire.node.create_publisher(Twist, '/r1/cmd_vel', 1), Twist()
     turn.angular.z = 1.0
+    # muster's zeros have the body's period, so one could arrive just before each of its steps.
+    body.ignores_zero = True
     wire.node.create_timer(0.005, lambda: publisher.publish(turn))
     wire.until(lambda: '/observer' in wire.warnings().get('second_commander', ''), 'the alert')
+    wire.until(lambda: body.pose.yaw > 0.5, 'a body that obeys the second commander')
     status, said = muster(wire, 'estop', 'r1')
     assert status
     assert 'still moves' in said
