@@ -19,6 +19,7 @@ from muster_msgs.msg import Stop, TaskRequest, TaskSpec
 from muster_msgs.srv import OperateBody
 from sensor_msgs.msg import LaserScan, PointCloud2, PointField
 from test_signed_requests import key_file  # noqa: F401
+from tests import forking
 
 from muster.core.types import Pose2D
 from muster.ros.base import qos
@@ -53,7 +54,7 @@ class LabBody(Body):
 def muster(wire, *words):
     """Run a command while the body goes on. Returns its exit status and its output."""
     command = [Path(sys.executable).with_name('muster'), *words, '--timeout', '30']
-    with subprocess.Popen(
+    with forking.Popen(
         command, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     ) as process:
         wire.until(lambda: process.poll() is not None, f'the end of {words}')
@@ -210,8 +211,9 @@ def test_a_range_sensor_stops_the_body_and_must_not_fall_silent(wire, robots, to
     wire.until(lambda: body.pose.x > 2.0, 'a walk on')
     timer.cancel()
     unfit(wire, f'/r1/{topic}')
+    wire.until(lambda: not body.is_moving, 'the next step of the body', patience_s=1.0)
+    assert wire.stays(lambda: not body.is_moving, 0.5)
     assert body.pose.x < 3.0
-    assert not body.is_moving
 
 
 def test_a_fallen_robot_gets_up_only_when_an_operator_asks(wire, robots, tmp_path):
