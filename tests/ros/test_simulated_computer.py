@@ -104,7 +104,7 @@ def test_a_clock_goes_wrong_and_the_robot_says_by_how_much(
     robot.computer.tick()
     robot.computer.tick()
     (report,) = robot.told
-    assert (report.kind, report.data) == ('clock_wrong', {'error_s': rate - 1.0})
+    assert (report.kind, report.data) == ('clock_wrong', {'error_s': rate - 1.0, 'failures': 1})
     assert steady_now() - before == rate
     robot.is_told(Computers(failures=1))
     true_s += 1.0

@@ -56,8 +56,8 @@ def test_who_is_cut_off_is_not_heard_until_the_links_are_whole() -> None:
     assert robot.hears('r2', 'r3', 'r4', 'r3') == ['r2']
     robot.is_told(Links(failures=1))
     assert robot.hears('r3') == ['r3']
-    assert [one.kind for one in robot.told] == ['links_cut', 'links_mended']
-    assert robot.told[-1].data == {'missed': {'r3': 2, 'r4': 1}, 'late': {}}
+    assert [one.kind for one in robot.told] == ['links_cut', 'links_cut', 'links_mended']
+    assert robot.told[-1].data == {'missed': {'r3': 2, 'r4': 1}, 'late': {}, 'failures': 1}
 
 
 def test_losses_of_both_ends_add_up_and_are_told_after_each_failure() -> None:
@@ -65,10 +65,10 @@ def test_losses_of_both_ends_add_up_and_are_told_after_each_failure() -> None:
     robot.is_told(Links(loss={'r1': 0.5, 'r2': 0.5}, failures=1))
     assert 150 < len(robot.hears(*['r2'] * 1000)) < 350
     assert 400 < len(robot.hears(*['r3'] * 1000)) < 600
-    assert len(robot.told) == 1
+    assert len(robot.told) == 2, 'once for each peer'
     robot.is_told(Links(loss={'r1': 1.0}, failures=2))
     robot.hears('r3', 'r3')
-    assert len(robot.told) == 2
+    assert len(robot.told) == 3
 
 
 def test_what_is_late_comes_in_the_order_in_which_it_is_due(
@@ -87,7 +87,7 @@ def test_what_is_late_comes_in_the_order_in_which_it_is_due(
     robot.release()
     assert robot.got == ['r3', 'r3', 'r2']
     assert robot.release is None, 'nothing is looked for any more'
-    assert robot.told[0].data == {'missed': {}, 'late': {'r2': 1}}
+    assert robot.told[0].data == {'missed': {}, 'late': {'r2': 1}, 'failures': 1}
 
 
 def test_a_radio_that_carries_little_has_envelopes_wait_and_loses_what_waits_too_long(
@@ -105,7 +105,7 @@ def test_a_radio_that_carries_little_has_envelopes_wait_and_loses_what_waits_too
     robot.release()
     assert robot.got == ['r3', 'r2', 'r2']
     robot.is_told(Links(failures=1))
-    assert robot.told[-1].data == {'missed': {'r2': 1}, 'late': {'r2': 2}}
+    assert robot.told[-1].data == {'missed': {'r2': 1}, 'late': {'r2': 2}, 'failures': 1}
     assert robot.hears('r2') == ['r2']
 
 

@@ -22,7 +22,7 @@ from std_msgs.msg import String
 from muster.core.types import RobotId
 from muster.runtime.faults.computers import Computers
 from muster.runtime.faults.failures import Failure, severity_of
-from muster_sim.ros.radio_port import LATCHED
+from muster_sim.ros.radio_port import EVENTS, LATCHED
 from muster_sim.verdict import Verdict
 
 
@@ -55,7 +55,7 @@ OF_COMPUTERS: Mapping[str, Fault] = {
 time."""
 
 
-@dataclass(frozen=True)
+@dataclass
 class _Wrong:
     failure: str
     value: float
@@ -72,9 +72,13 @@ class ComputerPort:
         self._failures = 0
         self._felt: dict[tuple[RobotId, str], Event] = {}
         """What robots have told since it began, by robot and kind of the event."""
+        self._awaited: dict[tuple[RobotId, str], int] = {}
+        """The number of the newest failure, by the same keys. Earlier events prove nothing."""
         self._now_s = 0.0
         self._change = threading.Condition()
-        node.create_subscription(Event, '/team/events', self._on_event, 1000, callback_group=group)
+        node.create_subscription(
+            Event, '/team/events', self._on_event, EVENTS, callback_group=group
+        )
 
     def tick(self, now_s: float) -> None:
         """Let time pass."""
@@ -88,14 +92,19 @@ class ComputerPort:
         robot, fault = wanted.robot, OF_COMPUTERS[wanted.failure]
         with self._change:
             self._felt.pop((robot, fault.event), None)
-            self._wrong[robot, fault.field] = _Wrong(
+            ends_s = self._now_s + (wanted.duration_s or math.inf)
+            # A robot feels a wrong clock as soon as it hears of it, which discovery can delay.
+            # That fault therefore does not end before the robot has answered.
+            wrong = self._wrong[robot, fault.field] = _Wrong(
                 wanted.failure,
                 fault.value(severity_of(wanted)),
-                self._now_s + (wanted.duration_s or math.inf),
+                math.inf if fault.field == 'clock_rate' else ends_s,
             )
             self._failures += 1
+            self._awaited[robot, fault.event] = self._failures
             self._say()
             self._change.wait_for(lambda: (robot, fault.event) in self._felt, patience_s)
+            wrong.ends_s = ends_s
             felt = self._felt.get((robot, fault.event))
         if felt is None:
             return Verdict(True, False, f'{robot} {fault.unfelt}')
@@ -122,7 +131,9 @@ class ComputerPort:
         self._publisher.publish(String(data=text))
 
     def _on_event(self, event: Event) -> None:
-        if any(event.kind == fault.event for fault in OF_COMPUTERS.values()):
-            with self._change:
-                self._felt[event.robot, event.kind] = event
+        key = event.robot, event.kind
+        with self._change:
+            number = self._awaited.get(key)
+            if number and json.loads(event.data).get('failures', number) >= number:
+                self._felt[key] = event
                 self._change.notify_all()

@@ -27,6 +27,8 @@ LATCHED = QoSProfile(
     reliability=ReliabilityPolicy.RELIABLE,
     durability=DurabilityPolicy.TRANSIENT_LOCAL,
 )
+EVENTS = QoSProfile(depth=1000, durability=DurabilityPolicy.TRANSIENT_LOCAL)
+"""A robot may feel a failure before it has discovered that the simulator listens."""
 PERIOD_S = 0.2
 """[s] of simulated time between two looks at who is where."""
 
@@ -43,10 +45,12 @@ class RadioPort:
         self._said = Links()
         self._state: Whereabouts | None = None
         self._due_s = 0.0
-        self._troubled: dict[RobotId, set[RobotId]] = {}
-        """Robots that have missed something of late, and of whom."""
+        self._reports: dict[RobotId, tuple[int, set[RobotId]]] = {}
+        """For each robot, the newest failure after which it missed something, and from whom."""
         self._change = threading.Condition()
-        node.create_subscription(Event, '/team/events', self._on_event, 1000, callback_group=group)
+        node.create_subscription(
+            Event, '/team/events', self._on_event, EVENTS, callback_group=group
+        )
 
     def tick(self, state: Whereabouts) -> None:
         """Follow the robots, and say what has changed."""
@@ -67,12 +71,14 @@ class RadioPort:
         with self._change:
             if self._state is None:
                 return refusal('the simulation has not begun')
-            self._troubled.clear()
             self._radio.begin(wanted, self._state.time_s)
             self._say(self._radio.links(self._state))
-            has_bitten = self._change.wait_for(lambda: self._is_felt(wanted, side), patience_s)
+            number = self._said.failures
+            has_bitten = self._change.wait_for(
+                lambda: self._is_felt(wanted, side, number), patience_s
+            )
             cut = self._radio.told(wanted, self._state)
-            felt = ', '.join(sorted(self._troubled)) if has_bitten else 'nobody'
+            felt = ', '.join(sorted(self._troubled(number))) if has_bitten else 'nobody'
         is_late = wanted.failure in ('message_delay', 'low_bandwidth')
         late = 'got envelopes late' if is_late else 'missed envelopes'
         detail = '; '.join(filter(None, (cut, f'{felt} {late}')))
@@ -91,16 +97,21 @@ class RadioPort:
             self._said = links
             self._publisher.publish(String(data=msgspec.json.encode(links).decode()))
 
-    def _is_felt(self, wanted: Failure, side: set[RobotId]) -> bool:
+    def _troubled(self, number: int) -> dict[RobotId, set[RobotId]]:
+        return {name: peers for name, (newest, peers) in self._reports.items() if newest >= number}
+
+    def _is_felt(self, wanted: Failure, side: set[RobotId], number: int) -> bool:
         """A partition must be felt on both sides; anything else, at either end of a link."""
+        troubled = self._troubled(number)
         if wanted.failure == 'partition':
-            return bool(self._troubled.keys() & side and self._troubled.keys() - side)
-        others = self._troubled.items()
+            return bool(troubled.keys() & side and troubled.keys() - side)
+        others = troubled.items()
         return any(wanted.robot == name or wanted.robot in of for name, of in others)
 
     def _on_event(self, event: Event) -> None:
         if event.kind == 'links_cut':
             data = json.loads(event.data)
             with self._change:
-                self._troubled[event.robot] = {*data['missed'], *data['late']}
+                number = data.get('failures', self._said.failures)
+                self._reports[event.robot] = number, {*data['missed'], *data['late']}
                 self._change.notify_all()

@@ -79,7 +79,8 @@ class SimulatedComputer:
         failures = self._word.failures
         if self._told.get(report.kind, 0) < failures:
             self._told[report.kind] = failures
-            self._event_log.tell(report)
+            data = {**report.data, 'failures': failures}
+            self._event_log.tell(msgspec.structs.replace(report, data=data))
 
     def _hear(self, message: String) -> None:
         with self._change:

@@ -64,8 +64,8 @@ class SimulatedRadio:
         self._random = random.Random()
         self._missed: Counter[RobotId] = Counter()
         self._late: Counter[RobotId] = Counter()
-        self._told = 0
-        """How many failures there had been when it last said that it misses something."""
+        self._told: Counter[RobotId] = Counter()
+        """How many failures there had been when it last reported trouble with each peer."""
         self._held: list[tuple[float, int, Callable[[], None]]] = []
         self._tickets = itertools.count()
         self._busy_until_s: dict[RobotId, float] = {}
@@ -131,12 +131,12 @@ class SimulatedRadio:
             self._tell(Report('links_mended'))
             self._missed.clear()
             self._late.clear()
-            self._told = 0
+            self._told.clear()
 
     def _miss(self, count: Counter[RobotId], sender: RobotId) -> None:
         count[sender] += 1
-        if self._told < self._links.failures:
-            self._told = self._links.failures
+        if self._told[sender] < self._links.failures:
+            self._told[sender] = self._links.failures
             self._tell(Report('links_cut', Severity.WARNING))
 
     def _tell(self, report: Report) -> None:
@@ -145,5 +145,9 @@ class SimulatedRadio:
             for what, count in (('did not get in', self._missed), ('were late', self._late))
             if count
         )
-        data = {'missed': dict(self._missed), 'late': dict(self._late)}
+        data = {
+            'missed': dict(self._missed),
+            'late': dict(self._late),
+            'failures': self._links.failures,
+        }
         self._report(msgspec.structs.replace(report, subject=self._me, detail=detail, data=data))
