@@ -102,6 +102,7 @@ def coordinator_config(
         vehicles={one.name: one.config() for one in team.vehicles},
         walking_only=walking_only_of(world) if team.vehicles else frozenset(),
         bends=world.bends(),
+        site_digests=world.digests(),
     )
 
 

@@ -497,7 +497,8 @@ class Coordinator:
 
     def _on_body_sensed(self, event: BodySensed, now: Instant) -> None:
         report = event.report
-        if trouble := self._name_watch.trouble or self._site_alerts.unfit_reason:
+        of_site = self._site_alerts.unfit_reason or self.file_check.unfit_reason
+        if trouble := self._name_watch.trouble or of_site:
             report = msgspec.structs.replace(report, is_fit=False, unfit_reason=trouble)
         if (rollouts := self.ledger.rollouts).number:
             self._models.body_sensed(report.has_fallen, rollouts)

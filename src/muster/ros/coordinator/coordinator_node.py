@@ -234,6 +234,7 @@ class CoordinatorNode(BaseLifecycleNode):
             self._driver.step(files.prepared.popleft())
         files.sites = machine.needed_sites(now.steady)
         files.results = machine.needed_results()
+        files.keepers = machine.result_keepers()
         files.versions = tuple(one.file for one in history.versions) if history else ()
 
     def _start(self, now: Instant) -> Host | None:

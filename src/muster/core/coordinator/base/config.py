@@ -146,6 +146,8 @@ class CoordinatorConfig:
     """The lanes that vehicles cannot use, such as those with doors or stairs."""
     bends: frozenset[str] = frozenset()
     """The places along curves, which vehicles do not know as nodes."""
+    site_digests: Mapping[str, int] = field(default_factory=dict)
+    """Of the sections of `world_file` that restrict motion and are not in `Terms`."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

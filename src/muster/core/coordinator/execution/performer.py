@@ -39,7 +39,7 @@ from muster.core.coordinator.execution.work_state import LEAVES, WorkState
 from muster.core.coordinator.leaderless.alone import Alone
 from muster.core.coordinator.leaderless.alone_prices import price_alone
 from muster.core.coordinator.peers.accord import Accord
-from muster.core.coordinator.planning.file_check import file_digests
+from muster.core.coordinator.planning.file_check import file_digests, with_site
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.commands import (
     BeginTask,
@@ -315,7 +315,9 @@ class Performer:
         self.bidding.tick(now)
         if self._described_at != self._replica.applied_index:
             self._described_at = self._replica.applied_index
-            self.state.claims.make(self._description)
+            self.state.claims.make(
+                with_site(self._description, self._config, self._replica.ledger)
+            )
         self.heartbeats.tick(leader, now)
         self.state.claims.tick(leader, now.steady)
 
