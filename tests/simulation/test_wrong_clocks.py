@@ -6,7 +6,7 @@
 import pytest
 
 from muster.core.time_steps import DAY_S, YEAR_S
-from muster.core.types import SetTime
+from muster.core.types import SetTime, Stop, Submit, TaskSpec, TaskState
 from muster.simulation.faults import CLOCK_ERRORS_S, WrongClock
 from muster.simulation.run import TeamRun
 
@@ -35,3 +35,33 @@ def test_a_correction_reaches_every_squad_and_its_ledger(by_s):
     for robot in run.robots.values():
         assert robot.host.time.of(robot.now()).node == pytest.approx(to + 10.0, abs=2.0)
         assert [one.after for one in robot.host.coordinator.ledger.time_steps] == [to]
+
+
+@pytest.mark.parametrize('squads', [1, 2])
+@pytest.mark.parametrize('restarts', [False, True])
+def test_a_task_that_is_already_awarded_keeps_its_wait(squads, restarts):
+    faults = () if restarts else (WrongClock(1e6, 1.0, 'robot_1', 0.0),)
+    run = TeamRun(0, 4, 90.0, faults, squads, has_operators=False, has_zones=False)
+    run.begin()
+    run.agenda.run(8.0)
+
+    def ledger():
+        return next(x.host for x in run.robots.values() if x.host.leads_team).top_replica().ledger
+
+    now, place = run.operators.team_now, next(iter(run.robots['robot_1'].config.roadmap.places))
+    spec = TaskSpec(kind='go_to', stops=(Stop(place=place),), earliest_start_s=now + 25)
+    run.operators.ask(Submit('soon', spec, 'earliest_start_s=+25'))
+    run.agenda.run(11.0)
+    assert ledger().tasks['task_0001'].state is TaskState.AWARDED
+    if restarts:
+        for robot in run.robots.values():
+            robot.crash()
+            robot.set_wall_clock(57 * YEAR_S)
+        for robot in run.robots.values():
+            robot.boot()
+    else:
+        run.operators.ask(SetTime('set', now + DAY_S))
+    run.agenda.run(28.0)
+    assert ledger().time_steps and ledger().tasks['task_0001'].state <= TaskState.AWARDED
+    run.agenda.run(45.0)
+    assert ledger().tasks['task_0001'].state in (TaskState.EXECUTING, TaskState.DONE)

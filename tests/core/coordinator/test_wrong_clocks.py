@@ -8,9 +8,20 @@ from dataclasses import replace
 import pytest
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.coordinator.status.occurrences import next_occurrence
 from muster.core.ledger.history import Archive
+from muster.core.patches import patch_of
 from muster.core.time_steps import DAY_S, YEAR_S
-from muster.core.types import Cancel, Schedule, SetSchedule, SetTime, Stop, TaskSpec, TaskState
+from muster.core.types import (
+    Cancel,
+    Schedule,
+    SetSchedule,
+    SetTime,
+    Stop,
+    Submit,
+    TaskSpec,
+    TaskState,
+)
 from muster.runtime.storage.archive import ArchiveFile
 
 from .team import WALL_S, Team
@@ -188,3 +199,60 @@ def test_two_corrections_at_once_do_not_add_up_and_nonsense_is_refused():
     team.run(3.0)
     assert_time(team, DATE + DAY_S)
     assert not team.reply('nonsense').accepted
+
+
+def submit_for(team, name, wait_s, *, is_date=False):
+    start = round(now_of(team) + wait_s)
+    spec = TaskSpec(kind='go_to', stops=(Stop(place='shelf'),), earliest_start_s=start)
+    team.ask(Submit(name, spec, f'earliest_start_s={start if is_date else f"+{wait_s}"}'))
+    team.run(0.5)
+    return team.reply(name).task_id
+
+
+def days_left(team, task_id):
+    task = team.task(task_id)
+    assert task.state <= TaskState.AWARDED
+    return round((task.spec.earliest_start_s - now_of(team)) / DAY_S, 2)
+
+
+def days_to_daily(team):
+    robot = team[team.leader]
+    due = next_occurrence(robot.machine.ledger.schedules['daily'], robot.config)
+    return round((due - now_of(team)) / DAY_S, 2)
+
+
+def test_waits_that_were_given_in_1970_outlast_a_restart_with_right_clocks():
+    team = switched_on(0.0, 0.0, 0.0)
+    unstated, stated = give_work(team), submit_for(team, 'stated', 5 * DAY_S)
+    restart(team, DATE, DATE, DATE)
+    assert_time(team, DATE)
+    assert [days_left(team, unstated), days_left(team, stated), days_to_daily(team)] == [5, 5, 1]
+    assert team.task(unstated).spec.deadline_s - now_of(team) == pytest.approx(7 * DAY_S, abs=30)
+    assert team[team.leader].machine.ledger.tasks_made == 3
+
+
+@pytest.mark.parametrize('days', [-20, -0.5, 2.5])
+def test_a_correction_keeps_durations_and_dates_as_they_were_last_given(days):
+    team = switched_on(DATE, DATE, DATE)
+    give_work(team)
+    duration = submit_for(team, 'duration', 2 * DAY_S)
+    date, amended = (submit_for(team, name, 5 * DAY_S, is_date=True) for name in 'ab')
+    values = {'earliest_start_s': now_of(team) + DAY_S}
+    team.ask(patch_of('sooner', amended, values, times='earliest_start_s=+86400'))
+    team.ask(patch_of('urgent', duration, {'priority': 9}))
+    set_clocks(team, **dict.fromkeys(NAMES, days * DAY_S))
+    assert_time(team, DATE + days * DAY_S)
+    assert [days_left(team, one) for one in (duration, date, amended)] == [2, 5 - days, 1]
+    assert days_to_daily(team) == 1
+
+
+def test_a_night_counts_towards_older_waits_if_the_clocks_are_set_only_after_the_start():
+    team = switched_on(DATE, DATE, DATE)
+    give_work(team)
+    yesterday = submit_for(team, 'yesterday', 5 * DAY_S)
+    restart(team, 0.0, 0.0, 0.0)
+    today = submit_for(team, 'today', 5 * DAY_S)
+    set_clocks(team, **dict.fromkeys(NAMES, DATE + NIGHT_S))
+    assert_time(team, DATE + NIGHT_S)
+    assert [days_left(team, yesterday), days_left(team, today)] == [4.5, 5]
+    assert days_to_daily(team) == 0.5

@@ -31,6 +31,7 @@ from muster.core.ledger.state import Applied, Change, LedgerState, lane
 from muster.core.ledger.task import Task
 from muster.core.missions import step_in_words
 from muster.core.patches import DESCRIPTIVE, UNOBTRUSIVE, differences, patched, reason_if_stale
+from muster.core.time_steps import read_stated
 from muster.core.types import (
     Pause,
     RequestId,
@@ -66,6 +67,8 @@ def submit(state: LedgerState, command: SubmitTask) -> Applied:
         return reject(state, command.request_id, lost)
     spec = _without_dropped(state, command.spec)
     task, others = make_tasks(state, command.request_id, spec, command.at)
+    for made in (task.id, *(one.task_id for one in others)):
+        state.note_stated(made, read_stated(command.times, command.at))
     mates = tuple(mate for mate in command.spec.starts_with if mate in state.tasks)
     if mates:
         state.regroup((*mates, task.id), min(state.tasks[mate].group or mate for mate in mates))
@@ -109,6 +112,9 @@ def amend(state: LedgerState, command: AmendTask) -> Applied:
         return reject(state, command.request_id, reason, task.id)
     goes_on = state.all_have(Feature.PATCHES) and _goes_on(task, spec)
     spec = _without_dropped(state, spec)
+    stated = state.stated.get(task.id, {}).items()
+    kept = {name: how for name, how in stated if getattr(old, name) == getattr(spec, name)}
+    state.note_stated(task.id, kept | read_stated(command.times, command.at))
     if goes_on:
         state.move(task, task.state, spec=patched(old, spec, tuple(UNOBTRUSIVE), False))
     elif task.is_held:

@@ -15,6 +15,7 @@ from muster.core.ledger.commands import FireSchedule, RemoveSchedule, SetSchedul
 from muster.core.ledger.hand_over.meetings import make_tasks
 from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
+from muster.core.time_steps import MOMENTS, Stated
 
 MOST_SCHEDULES = 1000
 SCHEDULE, OCCURRENCE = 'schedule', 'occurrence'
@@ -79,6 +80,9 @@ def fire(state: LedgerState, command: FireSchedule) -> Applied:
             labels={**spec.labels, SCHEDULE: name, OCCURRENCE: f'{due:.3f}'},
         )
         task, others = make_tasks(state, f'schedule:{name}:{due:.3f}', spec, command.at)
+        durations = {field: Stated(command.at) for field in MOMENTS if getattr(spec, field)}
+        for made in (task.id, *(one.task_id for one in others)):
+            state.note_stated(made, durations)
         entry = msgspec.structs.replace(entry, last_task=task.id, tasks_made=entry.tasks_made + 1)
         data = {'kind': task.spec.kind, 'request_id': task.request_id, SCHEDULE: name}
         changes += *others, Change('task_submitted', task.id, data=data)

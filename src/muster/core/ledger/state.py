@@ -12,7 +12,7 @@ from __future__ import annotations
 import enum
 import math
 from collections import Counter
-from collections.abc import Collection, Iterator, KeysView
+from collections.abc import Collection, Iterator, KeysView, Mapping
 from operator import attrgetter
 from typing import Any
 
@@ -27,7 +27,7 @@ from muster.core.ledger.receipts import Receipts, task_name, task_number
 from muster.core.ledger.task import LIFE, Task, with_cargo
 from muster.core.missions import from_step
 from muster.core.model_versions import Rollouts
-from muster.core.time_steps import TimeStep
+from muster.core.time_steps import Stated, TimeStep
 from muster.core.types import (
     TEAM,
     Acknowledgement,
@@ -234,6 +234,7 @@ class LedgerContents(msgspec.Struct, frozen=True):
     acknowledgements: tuple[Acknowledgement, ...] | msgspec.UnsetType = msgspec.UNSET
     deliveries: tuple[Delivery, ...] | msgspec.UnsetType = msgspec.UNSET
     vehicles: dict[RobotId, VehicleRecord] | msgspec.UnsetType = msgspec.UNSET
+    stated: dict[TaskId, dict[str, Stated]] | msgspec.UnsetType = msgspec.UNSET
 
 
 class LedgerState:
@@ -296,6 +297,8 @@ class LedgerState:
         """Likewise. Vehicles are no members: they have no process, no vote and no lease."""
         self.time_steps: tuple[TimeStep, ...] = ()
         """The newest corrections of team time, oldest first."""
+        self.stated: dict[TaskId, dict[str, Stated]] = {}
+        """How the times of open tasks were given, by field of `TaskSpec`, where that is known."""
         self.last_stamp = 0.0
         """[s] team time of the newest command that has one; 0 in a ledger of release 0.2."""
         self.schedules: dict[str, ScheduleEntry] = {}
@@ -361,6 +364,7 @@ class LedgerState:
             acknowledgements=self.acknowledgements or msgspec.UNSET,
             deliveries=self.deliveries or msgspec.UNSET,
             vehicles=dict(self.vehicles) or msgspec.UNSET,
+            stated=dict(self.stated) or msgspec.UNSET,
         )
 
     def become(self, contents: LedgerContents) -> None:
@@ -382,6 +386,7 @@ class LedgerState:
         self.floor = dict(contents.floor or {})
         self.vehicles = dict(contents.vehicles or {})
         self.time_steps = contents.time_steps or ()
+        self.stated = dict(contents.stated or {})
         self.last_stamp = contents.last_stamp or 0.0
         self.crowding = contents.crowding or 0.0
         self.schedules = {one.schedule.name: one for one in contents.schedules or ()}
@@ -606,6 +611,12 @@ class LedgerState:
         self.enter(task)
         return task
 
+    def note_stated(self, task_id: TaskId, stated: Mapping[str, Stated]) -> None:
+        """Replace the record of how the times of an open task were given."""
+        self.stated.pop(task_id, None)
+        if stated and self.all_have(Feature.KEPT_WAITS):
+            self.stated[task_id] = dict(stated)
+
     def enter(self, task: Task) -> None:
         """A task that is not known yet."""
         self.tasks[task.id] = task
@@ -661,6 +672,7 @@ class LedgerState:
         self.tasks[task.id] = moved
         if state.is_final:
             self._open.pop(task.id, None)
+            self.stated.pop(task.id, None)
         self._index(moved)
         if moved.group and task.is_held and not moved.is_held:
             self._await_anew(moved)

@@ -3,19 +3,31 @@
 
 """Corrections of team time in the ledger, and what they do to tasks and schedules.
 
-The ledger cannot tell whether a moment was given as a date, or as a duration from a wrong present.
-Where that matters, it takes the reading that loses no work.
+A moment that was given as a duration moves with a correction, and one given as a date stays. Where
+a request did not say which it was, the ledger takes the reading that loses no work.
 """
 
 from __future__ import annotations
 
 from msgspec.structs import replace
 
-from muster.core.ledger.commands import SetTime, StepTime
+from muster.core.ledger.commands import RecallTask, ReturnTask, SetTime, StepTime
+from muster.core.ledger.features import Feature
 from muster.core.ledger.requests import accept, reject
-from muster.core.ledger.state import Applied, Change, LedgerState
-from muster.core.time_steps import DAY_S, YEAR_S, Cause, TimeStep, duration_text
-from muster.core.types import TaskSpec
+from muster.core.ledger.state import Applied, Change, LedgerState, ScheduleEntry
+from muster.core.ledger.task import Task
+from muster.core.ledger.work import recall, send_back
+from muster.core.time_steps import (
+    DAY_S,
+    EARLIEST_DATE,
+    MOMENTS,
+    YEAR_S,
+    Cause,
+    TimeStep,
+    duration_text,
+    guessed_since,
+)
+from muster.core.types import TaskSpec, TaskState
 
 KEPT_STEPS = 16
 _REASONS = {Cause.CLOCKS: 'to follow most wall clocks', Cause.OPERATOR: 'as an operator asked'}
@@ -29,8 +41,9 @@ def set_time(state: LedgerState, command: SetTime) -> Applied:
         reason = 'team time was corrected at the same moment; look at it with `muster clock show`'
         return reject(state, command.request_id, reason)
     step = TimeStep(state.time_epoch + 1, command.at, command.to, Cause.OPERATOR)
-    _take(state, step)
-    return accept(state, command.request_id, '', _change(step))
+    recalled = _take(state, step)
+    accepted = accept(state, command.request_id, '', _change(step))
+    return Applied((*accepted.changes, *recalled), accepted.response)
 
 
 def step_time(state: LedgerState, command: StepTime) -> Applied:
@@ -38,26 +51,78 @@ def step_time(state: LedgerState, command: StepTime) -> Applied:
     step = command.step
     if step.number <= state.time_epoch:
         return Applied()
-    _take(state, step)
-    return Applied(
-        (_change(step),) if step.cause in _REASONS and step.after != step.before else ()
-    )
+    told = (_change(step),) if step.cause in _REASONS and step.after != step.before else ()
+    return Applied((*told, *_take(state, step)))
 
 
-def _take(state: LedgerState, step: TimeStep) -> None:
+def _take(state: LedgerState, step: TimeStep) -> list[Change]:
+    # A step that ends a guess adds the time for which the team was off. Older waits include it.
+    wrong_since = guessed_since(state.time_steps) if step.after > step.before else 0.0
     state.time_steps = (*state.time_steps, step)[-KEPT_STEPS:]
-    state.last_stamp, by_s = step.after, step.after - step.before
-    if step.cause is Cause.POWER_OFF or not by_s:
-        return
-    for task in list(state.open_tasks()):
-        is_postdated = task.submitted_at > step.after
-        spec = _shifted(task.spec, step, is_postdated)
-        amended = task.amended and _shifted(task.amended, step, is_postdated)
+    state.last_stamp = step.after
+    if step.cause is Cause.POWER_OFF or step.after == step.before:
+        return []
+    before = state.open_tasks()
+    for task in before:
+        spec = _corrected(state, task, task.spec, step, wrong_since)
+        amended = task.amended and _corrected(state, task, task.amended, step, wrong_since)
         if (spec, amended) != (task.spec, task.amended):
             state.move(task, task.state, spec=spec, amended=amended)
     for name, entry in state.schedules.items():
-        if entry.after > step.after + DAY_S:  # after a shorter step, no occurrence is repeated
-            state.schedules[name] = replace(entry, since=entry.since + by_s, after=step.after)
+        state.schedules[name] = _rescheduled(state, entry, step, wrong_since)
+    if not state.all_have(Feature.KEPT_WAITS):
+        return []
+    return [change for task in before for change in _order_anew(state, task, step).changes]
+
+
+def _corrected(
+    state: LedgerState, task: Task, spec: TaskSpec, step: TimeStep, wrong_since: float
+) -> TaskSpec:
+    """Return one of a task's specs with the times that it has after a step."""
+    guessed = _shifted(spec, step, task.submitted_at > step.after)
+    if not state.all_have(Feature.KEPT_WAITS):
+        return guessed
+    known: dict[str, float] = {}
+    for name in MOMENTS:
+        moment, how = getattr(spec, name), state.stated.get(task.id, {}).get(name)
+        if not moment:
+            continue
+        is_undated = max(moment, step.before) < EARLIEST_DATE
+        if how is not None and how.date is not None and step.after >= EARLIEST_DATE:
+            if name != 'deadline_s' or how.date > step.after:
+                known[name] = how.date
+        elif is_undated or (how is not None and how.at > wrong_since):
+            known[name] = max(moment + step.after - step.before, 1e-3)  # 0 would mean none
+    return replace(guessed, **known)
+
+
+def _rescheduled(
+    state: LedgerState, entry: ScheduleEntry, step: TimeStep, wrong_since: float
+) -> ScheduleEntry:
+    by_s = step.after - step.before
+    if state.all_have(Feature.KEPT_WAITS):
+        if entry.schedule.every_s and (not wrong_since or entry.since > wrong_since):
+            return replace(entry, since=entry.since + by_s, after=entry.after + by_s)
+        if step.before < EARLIEST_DATE <= step.after:  # it has not missed the years since 1970
+            return replace(entry, since=entry.since + by_s, after=step.after)
+    if entry.after > step.after + DAY_S:  # after a shorter step, no occurrence is repeated
+        return replace(entry, since=entry.since + by_s, after=step.after)
+    return entry
+
+
+def _order_anew(state: LedgerState, task: Task, step: TimeStep) -> Applied:
+    """Only the team's ledger knows how times were given, so squads give back what has not begun.
+
+    Both sides act, because an order may be on its way. `task` is as it was before the step.
+    """
+    reason, spec = 'team time was corrected', task.spec
+    if task.state is TaskState.EXECUTING or not (spec.earliest_start_s or spec.deadline_s):
+        return Applied()
+    if task.order:
+        return send_back(state, ReturnTask(task.id, task.order, reason, step.after))
+    if state.is_of_units:
+        return recall(state, RecallTask(task.id, task.attempt, reason, step.after))
+    return Applied()
 
 
 def _change(step: TimeStep) -> Change:

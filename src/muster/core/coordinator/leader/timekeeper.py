@@ -16,9 +16,18 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.ledger.commands import StepTime
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.membership.clocks import TOLERANCE_S, ClockReport, Reading, TimeTold
-from muster.core.time_steps import DAY_S, EARLIEST_DATE, LATEST_DATE, YEAR_S, Cause, TimeStep
+from muster.core.time_steps import (
+    DAY_S,
+    EARLIEST_DATE,
+    LATEST_DATE,
+    YEAR_S,
+    Cause,
+    TimeStep,
+    guessed_since,
+)
 from muster.core.types import RobotId
 
 WAIT_ALL_S, WAIT_MOST_S = 0.5, 3.0
@@ -118,12 +127,14 @@ class Timekeeper:
         # After a quick restart, a clock that is right can be a little behind the last stamp.
         later = [x for x, _ in readings if x >= last - TOLERANCE_S and _is_plausible(x, last)]
         at = _majority(readings, last, robots) or min(later, default=last)
+        is_guess = not later and last >= EARLIEST_DATE and ledger.all_have(Feature.KEPT_WAITS)
+        begins_or_ends_guess = is_guess != bool(guessed_since(ledger.time_steps))
         if not self._is_top:
             time.set(at, None)
         elif at < last - TOLERANCE_S or last < EARLIEST_DATE <= at:
             time.set(last, ledger.time_epoch)
             self._propose(at, Cause.CLOCKS)
-        elif at > last + DAY_S or self._is_set_by_operator:
+        elif at > last + DAY_S or self._is_set_by_operator or begins_or_ends_guess:
             time.set(last, ledger.time_epoch)
             self._propose(max(at, last), Cause.POWER_OFF)
         else:
