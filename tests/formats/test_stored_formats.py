@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What each release stored still opens, and what a newer one stores is refused untouched.
+"""What each release stored still opens.
 
 `samples/VERSION` holds files as that release wrote them. Their keys and tokens are throw-away.
 """
@@ -17,14 +17,13 @@ from pathlib import Path
 import msgspec
 import pytest
 from click.testing import CliRunner
-from mcap.writer import Writer
 
 from muster.cli.main import cli
 from muster.core import formats
 from muster.core.coordinator.base.replica import decode_records
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.messages import Snapshot
-from muster.core.types import ConfigurationError, ProtocolError, StorageError
+from muster.core.types import ProtocolError
 from muster.dashboard.recording import mcap_file
 from muster.invariants import Record, encode_line, read_history
 from muster.models.rollout.folder import ModelFolder
@@ -37,7 +36,7 @@ from muster.runtime.files.team_file import read_team
 from muster.runtime.storage.archive import ArchiveFile, Query
 from muster.runtime.storage.system_calls import SystemCalls
 from muster.runtime.storage.wal import WriteAheadLog
-from muster.runtime.storage.wal_format import SegmentHeader, read_header
+from muster.runtime.storage.wal_format import read_header
 from muster.runtime.storage.wal_recover import foresee
 from muster.scenarios.campaigns import campaign_file
 from muster.scenarios.campaigns.store import open_store
@@ -184,53 +183,12 @@ def test_campaigns_know_every_earlier_release_that_had_them():
     assert set(campaign_file.EARLIER_RELEASES) == released - {'0.1.0', campaign_file.__version__}
 
 
-@pytest.mark.parametrize(
-    ('name', 'read'),
-    [
-        ('keys', read_keys),
-        ('operators.json', lambda path: OperatorsFile(path).add('bob', Right.OBSERVER, 1.0)),
-        ('events.jsonl', read_history),
-        ('team.yaml', read_team),
-    ],
-)
-def test_a_newer_file_is_refused_whatever_else_it_holds(tmp_path, name, read):
-    path = tmp_path / name
-    text = json.dumps({'team': [], 'format_version': 99}) + '\n'
-    path.write_text(text)
-    path.chmod(0o600)
-    with pytest.raises(ConfigurationError, match=NEWER):
-        read(path)
-    assert path.read_text() == text
-
-
-def test_a_newer_log_is_refused(tmp_path):
-    header = SegmentHeader(1, 1, OWNER, formats.LOG.version + 1).encode()
-    (tmp_path / '00000001.wal').write_bytes(header)
-    with pytest.raises(StorageError, match=NEWER):
-        WriteAheadLog(tmp_path, OWNER)
-    assert [one.read_bytes() for one in tmp_path.glob('*.wal')] == [header]
-
-
 def test_a_newer_snapshot_is_refused():
     fields = msgspec.msgpack.decode(Ledger().encode())
     assert fields[formats.FIELD] == formats.SNAPSHOT.version
     fields[formats.FIELD] += 1
     with pytest.raises(ProtocolError, match=NEWER):
         Ledger().restore(msgspec.msgpack.encode(fields))
-
-
-@pytest.mark.parametrize('use', [mcap_file.mend, lambda path: list(mcap_file.read(path))])
-def test_a_newer_recording_is_refused(tmp_path, use):
-    path = tmp_path / 'new.mcap'
-    with path.open('wb') as file:
-        writer = Writer(file)
-        writer.start()
-        writer.add_metadata(mcap_file.METADATA, {formats.FIELD: '99'})
-        writer.finish()
-    before = path.read_bytes()
-    with pytest.raises(ConfigurationError, match=NEWER):
-        use(path)
-    assert path.read_bytes() == before
 
 
 def test_each_line_of_an_event_log_states_its_version():

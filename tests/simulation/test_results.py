@@ -56,17 +56,31 @@ def play(spec, results, squads=1, during=lambda run: None):
 
 
 @pytest.mark.parametrize('squads', [1, 2])
-def test_a_task_has_the_result_of_its_last_attempt_and_two_robots_keep_its_file(squads):
+def test_a_task_has_the_result_of_its_last_attempt_and_three_robots_keep_its_file(squads):
     failed = Outcome.TASK_FAILED, Result({'why': 'fog'})
     run, task = play(TaskSpec(kind='measure'), [failed, (Outcome.SUCCEEDED, GAUGE)], squads)
     assert (task.state, task.result.values) == (TaskState.DONE, GAUGE.values)
     (file,) = task.result.files
     assert (file.name, file.sha256) == ('gauge.png', hashlib.sha256(b'picture').hexdigest())
     run.agenda.run(run.agenda.now + 2.0)
-    assert sum(file in one.host.needed_results() for one in run.robots.values()) >= 2
+    assert sum(file in one.host.needed_results() for one in run.robots.values()) >= 3
     restored = Ledger()
     restored.restore(run.ledger.encode())
     assert restored.tasks[task.id].result == task.result
+
+
+@pytest.mark.parametrize('others', [1, -1], ids=['of one squad', 'of both'])
+def test_three_robots_keep_a_file_although_two_of_its_holders_stay_down(others):
+    run, task = play(TaskSpec(kind='measure'), [(Outcome.SUCCEEDED, GAUGE)], 2)
+    up, (file,) = dict(run.robots), task.result.files
+    run.agenda.run(run.agenda.now + 2.0)
+    holders = [name for name, one in up.items() if file in one.host.needed_results()]
+    for name in (holders[0], holders[others]):
+        up.pop(name).crash()
+    run.agenda.run(run.agenda.now + 10.0)
+    assert run.bites['crashes'] == 2
+    assert sum(file in one.host.needed_results() for one in up.values()) >= 3
+    assert sum(name in one.host.result_keepers().of(file, '') for name, one in up.items()) >= 3
 
 
 @pytest.mark.parametrize('squads', [1, 2])

@@ -9,6 +9,7 @@ its version here, migrate older data in its reader, and add a sample to `tests/f
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass
 from typing import Any
 
@@ -48,6 +49,10 @@ SIGNING = Format('signing key and signer list', 1)
 RECORDING = Format('recording', 1)
 EVENT_LOG = Format('event log', 1)
 MODEL_STORE = Format('model store', 1)
+SITE_STORE = Format('site store', 1)
+RESULT_STORE = Format('result store', 1)
+LOCATED = Format('location file', 1)
+CAMPAIGN = Format('campaign results', 1)
 YAML = Format('YAML file', 1)
 
 
@@ -64,6 +69,8 @@ _DECODERS = {
 def version_of(data: bytes, encoding: str = 'json') -> int:
     """The version that an encoded mapping states, whatever else it holds; 1 if it states none."""
     try:
+        if encoding == 'json' and (found := json.detect_encoding(data)) != 'utf-8':
+            data = data.decode(found).encode()
         version = _DECODERS[encoding](data).format_version
     except UNREADABLE:
         return 1

@@ -12,8 +12,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from msgspec.structs import replace
+
+from muster.core.coordinator.base.events import SkillEnded
 from muster.core.transfer.messages import describe_bytes
-from muster.core.types import TaskId, TaskResult
+from muster.core.types import Outcome, TaskId, TaskResult
 
 MOST_VALUE_BYTES, MOST_FILES, MOST_FILE_BYTES = 2048, 8, 16_000_000
 """The limits of one step: its values as JSON, the number of its files, and their size in all."""
@@ -61,21 +64,53 @@ def _small_integer(text: str) -> int:
     return int(text)
 
 
+@dataclass
+class ResultFiles:
+    """The files of one result, on their way to the disk."""
+
+    contents: Mapping[str, bytes]
+    failure: str | None = None
+    """Why they were not stored. It is empty once they are durable, and None until then."""
+
+
 class ResultBox:
     """The skill server's thread puts results in. Other threads take their parts out."""
 
     def __init__(self) -> None:
-        self.files: deque[tuple[str, bytes]] = deque(maxlen=8 * MOST_FILES)
-        """Names and contents, until the driver has stored them."""
-        self._newest: dict[tuple[TaskId, int], TaskResult] = {}
+        self.files: deque[ResultFiles] = deque(maxlen=1)
+        """For the thread that stores them. An attempt waits for its files, so one is enough."""
+        self._newest: dict[tuple[TaskId, int], tuple[TaskResult, ResultFiles]] = {}
 
     def put(self, task_id: TaskId, attempt: int, result: Result) -> None:
         """Take a result that has no flaw, before its attempt is reported to have ended."""
         files = tuple(describe_bytes(name, data)[0] for name, data in result.files.items())
         values = json.loads(json.dumps(dict(result.values)))
-        self.files += result.files.items()
-        self._newest = {(task_id, attempt): TaskResult(values, files)}
+        pending = ResultFiles(dict(result.files), None if files else '')
+        if files:
+            self.files.append(pending)
+        self._newest = {(task_id, attempt): (TaskResult(values, files), pending)}
 
     def take(self, task_id: TaskId, attempt: int) -> TaskResult | None:
         """Return the result with which an attempt or its step has just ended, once."""
-        return self._newest.pop((task_id, attempt), None)
+        found = self._newest.pop((task_id, attempt), None)
+        return found[0] if found else None
+
+    def settle(self, end: SkillEnded, may_wait: bool) -> SkillEnded | None:
+        """Return the end with its result, or None while it waits for its files to be durable.
+
+        Without them the attempt fails, and counts as a retry: the body has done the work.
+        """
+        found = self._newest.get((end.task_id, end.attempt))
+        if found is None:
+            return end
+        result, failure = found[0], found[1].failure
+        if failure is None and may_wait:
+            return None
+        self.take(end.task_id, end.attempt)
+        if failure == '':
+            return replace(end, result=result)
+        if end.outcome is Outcome.SUCCEEDED:
+            cause = failure or 'the disk did not answer in time; check it'
+            detail = f'the files of its result were not stored: {cause}'
+            end = replace(end, outcome=Outcome.TASK_FAILED, detail=detail)
+        return replace(end, result=TaskResult(result.values))

@@ -25,7 +25,7 @@ from muster.core.transfer.messages import describe_bytes
 from muster.core.types import WITNESS, WITNESS_REPORT, ConfigurationError, StorageError
 from muster.execution.authority import Authority
 from muster.execution.skills import installed_skills
-from muster.models.rollout.folder import ModelFolder
+from muster.models.rollout.folder import ModelFolder, refuse_newer_data
 from muster.models.rollout.trainer import require_installed
 from muster.ros.base import names
 from muster.ros.base.fuse import Fuse
@@ -66,9 +66,9 @@ class Robot:
     Raises
     ------
     ConfigurationError
-        a file or an argument is wrong.
+        a file or an argument is wrong, or a newer release wrote a store.
     StorageError
-        the data folder cannot be made.
+        the data folder cannot be made, or a log is in use or of a newer release.
     """
 
     def __init__(
@@ -108,6 +108,7 @@ class Robot:
             verifier = Verifier(operators, team_model.team)
         section = team_model.vda5050
         vehicles = VehicleFiles(section, world, team_file.parent) if section else None
+        refuse_newer_data(data, robot)
         folder = data / robot
         try:
             folder.mkdir(parents=True, exist_ok=True)
@@ -190,6 +191,7 @@ class Robot:
             config.max_speed,
             folder / 'located.json',
         )
+        self._skills.expect_inputs(team_model, team_file, robot, self._coordinator)
         if interfaces is not None:
             self._skills.use_nav2(interfaces)
         if mappings:  # last: they walk with the go_to that the robot has by now

@@ -59,6 +59,7 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.coordinator.status.occurrences import schedule_statuses
 from muster.core.coordinator.status.portrait import draw_group
 from muster.core.coordinator.status.resources import draw_resources
+from muster.core.coordinator.status.result_copies import Keepers
 from muster.core.coordinator.vehicles.service import VehicleService
 from muster.core.floor.graph import FloorGraph
 from muster.core.hierarchy.base.plan import UpperGroup, groups_above, origin_of, squads_in
@@ -289,6 +290,12 @@ class Host:
         machines = (self.coordinator, self._top_machine)
         lists = (one.result_copies.mine(one.replica.raft.membership.voters) for one in machines)
         return tuple(dict.fromkeys(file for files in lists for file in files))
+
+    def result_keepers(self) -> Keepers:
+        """Who keeps the files of results, in the top group if this robot votes there."""
+        top = self._top_machine
+        group = top if self.config.me in top.replica.raft.membership.voters else self.coordinator
+        return group.result_copies.keepers(group.replica.raft.membership.voters)
 
     def _top_seats(self) -> set[RobotId]:
         """The robots to ask who leads the team. In a team of one squad, each knows that."""

@@ -20,7 +20,7 @@ from types import TracebackType
 
 from muster.core.types import ConfigurationError
 from muster.dashboard.recording.channel import Channel
-from muster.dashboard.recording.mcap_file import McapFile, Said, is_whole, mend, read
+from muster.dashboard.recording.mcap_file import McapFile, Said, is_whole, mend, read, refuse_newer
 
 
 @dataclass(frozen=True)
@@ -41,7 +41,7 @@ class Recording:
     Raises
     ------
     ConfigurationError
-        if somebody else records there, or the folder cannot be had.
+        if somebody else records there, a newer release has, or the folder cannot be had.
     """
 
     def __init__(
@@ -57,6 +57,8 @@ class Recording:
         self._latched: dict[Channel, deque[Said]] = {}
 
     def __enter__(self) -> Recording:
+        for path in files_in(self._folder):
+            refuse_newer(path)
         self._lock = _locked(self._folder)
         for path in files_in(self._folder):
             if not is_whole(path):

@@ -13,8 +13,9 @@ from __future__ import annotations
 import io
 import struct
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from itertools import islice
 from pathlib import Path
 from typing import Any, BinaryIO
 
@@ -157,6 +158,12 @@ def read(path: Path) -> Iterator[Said]:
                     yield Said(channel, record.log_time, record.publish_time, record.data)
 
 
+def refuse_newer(path: Path) -> None:
+    """Raise ConfigurationError if a newer release wrote it. The version follows the header."""
+    with suppress(OSError, *DAMAGE):
+        list(islice(_records(path), 2))
+
+
 def mend(path: Path) -> None:
     """Write a file that was cut off anew, with its index.
 
@@ -165,6 +172,7 @@ def mend(path: Path) -> None:
     ConfigurationError
         if it is damaged otherwise.
     """
+    refuse_newer(path)
     draft = path.with_suffix('.part')
     schemas: dict[int, int] = {}
     channels: dict[int, int] = {}

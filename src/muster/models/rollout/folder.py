@@ -15,10 +15,12 @@ DATA/ROBOT/learning/
     records.damaged-N.json  such files that could not be read
 DATA/ROBOT/sites/files/SHA256       versions of the world file
 DATA/ROBOT/results/files/SHA256     files of tasks' results
+DATA/ROBOT/{sites,results}/format.json      the version of that folder; without it, 1
 """
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import itertools
 import os
@@ -27,11 +29,26 @@ from typing import IO, TypeVar
 
 import msgspec
 
-from muster.core.formats import MODEL_STORE, version_of
+from muster.core.formats import (
+    FIELD,
+    LOCATED,
+    MODEL_STORE,
+    RESULT_STORE,
+    SITE_STORE,
+    Format,
+    version_of,
+)
 from muster.core.learning.learner import Memory
 from muster.core.model_versions import LADDER_FILE
 from muster.core.rollout.agent import LadderStatus, ModelOrder
 from muster.core.types import UNREADABLE, ConfigurationError, StorageError
+from muster.runtime.storage import reserve
+from muster.runtime.storage.system_calls import SystemCalls
+from muster.runtime.storage.wal_files import make_folder
+from muster.runtime.storage.wal_report import refuse_newer_log
+
+MARKER = 'format.json'
+_MARKED = {'sites': SITE_STORE, 'results': RESULT_STORE}
 
 
 class Orders(msgspec.Struct, frozen=True):
@@ -66,6 +83,24 @@ class ModelFolder:
         self.files = self.path / 'files'
         self.versions = self.path / 'versions'
         self._status = self.path / 'status'
+
+    def refuse_newer(self) -> None:
+        """Raise ConfigurationError if a newer release wrote any part. It changes nothing."""
+        own = (self.path / name for name in (MARKER, 'orders.json', 'records.json'))
+        for path in (*own, *self._status.glob('*.json')):
+            _refuse_newer(path, _MARKED.get(self.path.name, MODEL_STORE))
+
+    def create(self) -> None:
+        """Make the folder of files, and the marker of its version, if they are missing."""
+        if not self.files.is_dir():
+            make_folder(SystemCalls(), self.files)
+        if (kind := _MARKED.get(self.path.name)) and not (self.path / MARKER).exists():
+            _write(self.path / MARKER, {FIELD: kind.version}, is_durable=True)
+
+    def require_room(self, size: int) -> None:
+        """Raise NoRoomError if so many more bytes of files would use the log's reserve."""
+        share = reserve.ESSENTIAL if self.path.name == 'sites' else reserve.BULK
+        reserve.require_room(self.path.parent, size, share)
 
     def ladder_file(self, version: str) -> Path:
         """It exists once all files of the version are verified."""
@@ -108,7 +143,9 @@ class ModelFolder:
         )
 
     def write_records(self, memory: Memory) -> None:
-        _write(self.path / 'records.json', memory, is_durable=True)
+        data = msgspec.json.encode(memory)
+        reserve.require_room(self.path.parent, len(data), reserve.ESSENTIAL)
+        write_whole(self.path / 'records.json', data)
 
     def read_status(self, ladder: str) -> StoredStatus | None:
         return _read(self._status / f'{ladder}.json', StoredStatus)
@@ -127,8 +164,9 @@ class ModelFolder:
         Raises
         ------
         ConfigurationError
-            another process does, or the folder cannot be written.
+            another process does, a newer release wrote the folder, or it cannot be written.
         """
+        self.refuse_newer()
         try:
             self._status.mkdir(parents=True, exist_ok=True)
             owner, presence = (
@@ -149,6 +187,28 @@ class ModelFolder:
                 )
             fcntl.flock(presence, fcntl.LOCK_EX)
         return presence
+
+
+def refuse_newer_data(data: Path, robot: str) -> None:
+    """Look through a robot's data folder before anything is written to it.
+
+    A newer archive does not count: the robot works without it, and leaves it as it is.
+
+    Raises
+    ------
+    ConfigurationError, StorageError
+        a newer release wrote one of the stores, or one of the logs; or a log is in use.
+    """
+    for log in reserve.log_folders(data / robot):
+        refuse_newer_log(SystemCalls(), log)
+    for name in ('models', 'learning', *_MARKED):
+        ModelFolder(data, robot, name).refuse_newer()
+    _refuse_newer(data / robot / 'located.json', LOCATED)
+
+
+def _refuse_newer(path: Path, kind: Format) -> None:
+    with contextlib.suppress(OSError):
+        kind.check(version_of(path.read_bytes()), path)
 
 
 def _set_aside(path: Path) -> str:
@@ -181,12 +241,23 @@ def _read(path: Path, kind: type[_Content]) -> _Content | None:
         return None
 
 
-def _write(path: Path, content: Orders | StoredStatus | Memory, is_durable: bool) -> None:
+def _write(path: Path, content: object, is_durable: bool) -> None:
+    write_whole(path, msgspec.json.encode(content), is_durable)
+
+
+def write_whole(path: Path, data: bytes, is_durable: bool = True) -> None:
+    """Replace a file atomically. A write that fails leaves nothing behind."""
     path.parent.mkdir(parents=True, exist_ok=True)
     draft = path.with_suffix('.new')
-    with draft.open('wb') as file:
-        file.write(msgspec.json.encode(content))
-        if is_durable:
-            file.flush()
-            os.fsync(file.fileno())
-    draft.replace(path)
+    try:
+        with draft.open('wb') as file:
+            file.write(data)
+            if is_durable:
+                file.flush()
+                os.fsync(file.fileno())
+        draft.replace(path)
+    except OSError:
+        draft.unlink(missing_ok=True)
+        raise
+    if is_durable:
+        SystemCalls().sync_folder(path.parent)

@@ -16,9 +16,8 @@ from muster.core.transfer.downloader import Download
 from muster.core.transfer.messages import PIECE_BYTES, index_bytes
 from muster.core.types import StorageError
 from muster.models.rollout.folder import ModelFolder
+from muster.runtime.storage.reserve import NoRoomError
 
-RESERVE_BYTES = 16_000_000
-"""Stay free for the robot's log."""
 SYNC_BYTES = 4 * 1024 * 1024
 """Written between syncs. A large backlog would hold up the sync of the log."""
 
@@ -54,6 +53,7 @@ class ModelStore:
     """For one thread. Methods that write raise OSError, or StorageError with a remedy."""
 
     def __init__(self, folder: ModelFolder) -> None:
+        folder.refuse_newer()
         self._folder = folder
         self._partial: dict[str, int] = {}
         """The verified bytes of files that are arriving."""
@@ -85,7 +85,7 @@ class ModelStore:
 
     def next_file(self, version: Version) -> Download | None:
         """The same, without making a folder of the version."""
-        self._folder.files.mkdir(parents=True, exist_ok=True)
+        self._folder.create()
         for file in version.files:
             if self._is_whole(file.sha256):
                 continue
@@ -104,6 +104,12 @@ class ModelStore:
         return None
 
     def append(self, download: Download, pieces: list[bytes]) -> None:
+        try:  # the room that it began with may have gone to another store
+            self._folder.require_room(sum(map(len, pieces)))
+        except NoRoomError:
+            self._part(download.sha256).unlink(missing_ok=True)
+            self._partial.pop(download.sha256, None)
+            raise
         with self._part(download.sha256).open('ab') as file:
             file.writelines(pieces)
             if download.have // SYNC_BYTES != self._partial[download.sha256] // SYNC_BYTES:
@@ -150,7 +156,11 @@ class ModelStore:
         return {path.stem for path in self._folder.files.glob('*')}
 
     def delete(self, sha256: str) -> None:
-        for path in (self._folder.files / sha256, self._part(sha256)):
+        for path in (
+            self._folder.files / sha256,
+            self._part(sha256),
+            self._folder.files / f'{sha256}.new',
+        ):
             path.unlink(missing_ok=True)
         self._partial.pop(sha256, None)
 
@@ -161,17 +171,12 @@ class ModelStore:
         return self._folder.files / f'{sha256}.part'
 
     def _require_room(self, version: Version) -> None:
-        needed = RESERVE_BYTES
+        needed = 0
         for file in version.files:
             part = self._part(file.sha256)
             stored = part.stat().st_size if part.exists() else self.available(file.sha256)
             needed += file.size - stored
-        free = shutil.disk_usage(self._folder.files).free
-        if needed > free:
-            raise StorageError(
-                f'its disk is full: the version and a reserve need {needed / 1e6:,.0f} MB, '
-                f'and {free / 1e6:,.0f} MB are free; make room in {self._folder.path}'
-            )
+        self._folder.require_room(needed)
 
     def _resume(self, download: Download) -> None:
         """Keep the pieces that are right: the end may be torn by a power cut."""
@@ -193,6 +198,7 @@ class ModelStore:
             try:
                 os.link(self._folder.files / file.sha256, draft / file.name)
             except OSError:  # a file system without hard links
+                self._folder.require_room(file.size)
                 shutil.copyfile(self._folder.files / file.sha256, draft / file.name)
         shutil.rmtree(self._folder.versions / version.id, ignore_errors=True)
         draft.replace(self._folder.versions / version.id)

@@ -154,7 +154,8 @@ class ModelSupplier:
         order, version = self._fetching
         reason = str(error)
         if isinstance(error, OSError):
-            reason = f'its disk refuses the files ({error.strerror}); see {self._folder.path}'
+            reason = f'its disk refuses the files ({error.strerror}); '
+            reason += f'make room in {self._folder.path}, or check the disk'
         self._refusals[version.id, order.run] = reason, now
         self._fetching = None
         self._downloader.fetch(None, now)

@@ -124,6 +124,7 @@ class Trainer:
         for name, model in models.items():
             if model.version and model.weights and self._saved.get(name) != model.weights:
                 with contextlib.suppress(OSError):
+                    self._exchange.folder.require_room(model.weights.size)
                     draft = self._exchange.folder.path / f'{name}.new'
                     shutil.copyfile(self._exchange.path(model.weights), draft)
                     draft.replace(draft.with_suffix('.npz'))

@@ -33,6 +33,7 @@ from muster.models.rollout.flower_app import FlowerLearner
 from muster.models.rollout.store import describe
 from muster.models.rollout.trainer import ENTRY_POINT_GROUP
 from muster.runtime.files.weights_file import read_weights
+from muster.runtime.storage.reserve import require_room
 
 
 class WeightFiles:
@@ -58,6 +59,7 @@ class WeightFiles:
         if flaw := flaw_of_arrays(arrays, like):
             raise ConfigurationError(flaw)
         draft = self._scratch / 'weights.npz'
+        require_room(self._files.parent.parent, sum(one.nbytes for one in arrays))
         np.savez(draft, *arrays)
         file, index = describe(draft, '')
         if file.size > MAX_BYTES:

@@ -10,7 +10,7 @@ from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from muster.core.model_versions import ModelFile, Version
-from muster.core.transfer.downloader import Downloader
+from muster.core.transfer.downloader import Download, Downloader
 from muster.core.transfer.messages import Fetch, Message, Outgoing, Query
 from muster.core.transfer.pacing import TokenBucket
 from muster.core.transfer.uploader import Uploader
@@ -62,7 +62,7 @@ class WeightExchange:
         patience_s = self._patience_s or PATIENCE_S
         if self._fetching is not None and now - self._progress_at > patience_s:
             self._give_up('no robot in reach has them', now)
-        lacking = [one for one in files if not self.path(one).exists()]
+        lacking = dict.fromkeys(one for one in files if not self.path(one).exists())
         self.missing = {one: why for one, why in self.missing.items() if one in lacking}
         if self._fetching in lacking:
             return
@@ -110,7 +110,7 @@ class WeightExchange:
                     self._store.finish(download)
                     self._go_on(now)
             except (OSError, StorageError) as error:
-                self._give_up(str(error), now)
+                self._refused(error, now)
         return self.tick(now)
 
     def tick(self, now: float) -> list[Outgoing]:
@@ -130,12 +130,18 @@ class WeightExchange:
         download, self._progress_at = None, now
         if self._fetching is not None:
             try:
-                download = self._store.next_file(Version('', (self._fetching,)))
+                download = self._next_download(self._fetching)
             except (OSError, StorageError) as error:
-                self._give_up(str(error), now)
+                self._refused(error, now)
         if download is None:
             self._fetching = None
         self._downloader.fetch(download, now)
+
+    def _next_download(self, file: ModelFile) -> Download | None:
+        return self._store.next_file(Version('', (file,)))
+
+    def _refused(self, error: OSError | StorageError, now: float) -> None:
+        self._give_up(str(error), now)
 
     def _give_up(self, reason: str, now: float) -> None:
         assert self._fetching is not None

@@ -37,6 +37,8 @@ DISCOVERY_S = 5.0
 """How long a start waits for the skill server to appear."""
 SILENCE_S = 10.0
 """The server tells of its progress at least every second."""
+STORING_S, STOPPING_S = 30.0, 1.0
+"""How long an end waits for the files of its result to be stored, and how long after a stop."""
 
 
 class SkillServerSilentError(MusterError):
@@ -50,6 +52,8 @@ class Phase(enum.Enum):
     OFFERED = 'offered'
     """Sent; neither accepted nor refused yet."""
     ACCEPTED = 'accepted'
+    STORING = 'storing'
+    """The body has ended; the files of its result are not durable yet."""
 
 
 class SkillClient:
@@ -76,6 +80,7 @@ class SkillClient:
         self._handle: ClientGoalHandle | None = None
         self._stop_reason = ''
         self._deadline = 0.0
+        self._ended: SkillEnded | None = None
 
     def start(self, effect: StartTask) -> None:
         """Take up an attempt; it is offered to the skill server by `tick`."""
@@ -93,6 +98,8 @@ class SkillClient:
         self._stop_reason = effect.reason
         if self._phase is Phase.ACCEPTED:
             self._cancel()
+        elif self._phase is Phase.STORING:
+            self._deadline = min(self._deadline, steady_now() + STOPPING_S)
 
     def tick(self) -> None:
         """Offer what is unsent, and notice silence; call it several times a second.
@@ -110,6 +117,8 @@ class SkillClient:
                 self._offer()
             elif is_late:
                 self._end(Outcome.ROBOT_FAILED, 'the robot has no skill server')
+        elif self._phase is Phase.STORING:
+            self._report_end(may_wait=not is_late)
         elif self._phase is not Phase.IDLE and is_late:
             raise SkillServerSilentError(
                 f'the skill server has not been heard of for {SILENCE_S:.0f} s after attempt '
@@ -166,8 +175,13 @@ class SkillClient:
 
     def _end(self, outcome: Outcome, detail: str, trouble: int = Trouble.NONE) -> None:
         assert self._task is not None
-        task, self._task, self._handle = self._task, None, None
-        self._phase = Phase.IDLE
         how = outcome, detail, trouble == Trouble.NOT_POSSIBLE, HELP_CAUSES.get(trouble, '')
-        result = self._results.take(task.task_id, task.attempt)
-        self._on_event(SkillEnded(task.task_id, task.attempt, *how, result))
+        self._ended, self._handle = SkillEnded(self._task.task_id, self._task.attempt, *how), None
+        self._enter(Phase.STORING, STOPPING_S if self._stop_reason else STORING_S)
+        self._report_end(may_wait=True)
+
+    def _report_end(self, may_wait: bool) -> None:
+        assert self._ended is not None
+        if (end := self._results.settle(self._ended, may_wait)) is not None:
+            self._phase, self._task, self._ended = Phase.IDLE, None, None
+            self._on_event(end)

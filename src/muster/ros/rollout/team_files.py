@@ -8,6 +8,7 @@ The coordinator's thread says what is needed, and takes the sites that have been
 
 from __future__ import annotations
 
+import contextlib
 import math
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -19,6 +20,7 @@ from muster.core.model_versions import ModelFile
 from muster.core.transfer.pacing import TokenBucket
 from muster.models.rollout.file_shelf import FileShelf
 from muster.models.rollout.folder import ModelFolder
+from muster.models.rollout.older_copies import OlderCopies
 from muster.ros.base.file_needs import FileNeeds
 
 EXPIRE_S = 60.0
@@ -27,7 +29,10 @@ TAKEN_S = 3.0
 """[s] after which a site that the coordinator still asks for is read again."""
 LEAST_AGE_S = 3600.0
 """[s] for which a file stays at least, unless there are too many."""
-MOST_SITE_BYTES, MOST_RESULT_BYTES = 500_000_000, 2_000_000_000
+MOST_SITE_BYTES, MOST_RESULT_BYTES = 1_500_000_000, 2_000_000_000
+"""The first holds all versions that the ledger lists, at the largest size of a world file."""
+QUIET_S = 10.0
+"""[s] without a refusal by the disk after which the alert ends, if there is room again."""
 
 
 class TeamFiles:
@@ -50,23 +55,33 @@ class TeamFiles:
     ) -> None:
         self.shelves: tuple[FileShelf, ...] = ()
         self._folders = ModelFolder(data, robot, 'sites'), ModelFolder(data, robot, 'results')
+        self._robot = robot
         self._needs = needs
         self._own_site: tuple[str, bytes] | None = own_site
         self._read = read
         self._results_s = max(results_s, LEAST_AGE_S)
         self._warn = warn
-        self._reader = ThreadPoolExecutor(1, 'sites')
+        self._reader = ThreadPoolExecutor(2, 'files')
         self._reading: Future[SitePrepared] | None = None
         self._delivered_at: dict[str, float] = {}
         """When sites were handed to the coordinator, by hash. It may have had to drop one."""
-        self._copied: set[ModelFile] = set()
         self._expires_at = -math.inf
-        self._trouble = ''
+        self._named: tuple[ModelFile, ...] = ()
+        self._lacking: list[ModelFile] = []
+        """Those of the named results that fit the bound and are not here yet."""
+        self._troubled_at: float | None = None
+        self._refused_bytes = 0
         self._has_results = self._folders[1].files.is_dir()
 
     def open(self, budgets: tuple[TokenBucket, TokenBucket]) -> None:
         """Begin to work, within the robot's budgets for receiving and sending."""
-        self.shelves = tuple(FileShelf(folder, budgets) for folder in self._folders)
+        results = FileShelf(self._folders[1], budgets, MOST_RESULT_BYTES)
+        self.shelves = FileShelf(self._folders[0], budgets, MOST_SITE_BYTES), results
+        self._older = OlderCopies(self._robot, results, self._reader)
+        for folder in self._folders:
+            with contextlib.suppress(OSError):  # the next file will say that the disk is broken
+                if folder.files.is_dir():
+                    folder.create()
 
     def close(self) -> None:
         """Stop reading sites."""
@@ -82,36 +97,64 @@ class TeamFiles:
     def follow(self, now: float) -> None:
         """Store, fetch and read what is needed."""
         needs, (sites, results) = self._needs, self.shelves
-        self._has_results = self._has_results or bool(needs.results or needs.produced)
+        older = self._older.wanted(getattr(needs, 'keepers', None), now)
+        self._has_results = self._has_results or bool(needs.results or needs.produced or older)
         if not self.is_in_use:
             return
-        self._store_own(sites, results)
-        sites.want((*needs.sites, *reversed(needs.versions)), now)
-        self._copied &= {*needs.results}
-        self._copied.update(x for x in {*needs.results} - self._copied if results.path(x).exists())
-        results.want([one for one in needs.results if one not in self._copied], now)
+        sites.used = versions = sites.fitting((*needs.sites, *reversed(needs.versions)))
+        if (named := needs.results) != self._named or now >= self._expires_at:
+            self._named = named
+            results.used = self._lacking = results.fitting(named)
+        self._store_own(sites, results, now)
+        sites.want(versions, now)
+        self._lacking = [one for one in self._lacking if not results.path(one).exists()]
+        results.want([*self._lacking, *older], now)
         self._read_sites(sites, now)
         if now >= self._expires_at:
             self._expires_at = now + EXPIRE_S
             if needs.versions:  # until then, the ledger may not have been replayed
-                sites.expire((*needs.sites, *needs.versions), 24 * LEAST_AGE_S, MOST_SITE_BYTES)
-            results.expire(needs.results, self._results_s, MOST_RESULT_BYTES)
+                sites.expire(versions, 24 * LEAST_AGE_S, MOST_SITE_BYTES)
+            results.expire(results.used, self._results_s, MOST_RESULT_BYTES)
+        self._watch_disk(results, now)
 
-    def _store_own(self, sites: FileShelf, results: FileShelf) -> None:
-        trouble, needs = '', self._needs
-        try:
-            if self._own_site is not None and (needs.sites or needs.versions):
+    def _store_own(self, sites: FileShelf, results: FileShelf, now: float) -> None:
+        needs = self._needs
+        if self._own_site is not None and (needs.sites or needs.versions):
+            try:
                 sites.add(*self._own_site)
                 self._own_site = None
-            while needs.produced:
-                results.add(*needs.produced[0])
-                needs.produced.popleft()
-        except OSError as error:
-            trouble = f'{results.folder.path.parent} cannot be written ({error.strerror}), so '
-            trouble += 'files of sites and results are not kept; check the disk'
-        if trouble != self._trouble:
-            self._trouble = trouble
-            self._warn(Warn('files_unwritable', bool(trouble), trouble or 'files are kept again'))
+            except OSError as error:
+                self._raise_alert(_unwritable(sites, error), now)
+        while needs.produced:
+            self._has_results, files = True, needs.produced.popleft()
+            try:
+                for name, data in files.contents.items():
+                    results.add(name, data)
+            except OSError as error:
+                self._refused_bytes = sum(map(len, files.contents.values()))
+                files.failure = _unwritable(results, error)
+                self._raise_alert(files.failure, now)
+            else:
+                files.failure = ''
+
+    def _watch_disk(self, results: FileShelf, now: float) -> None:
+        for shelf in self.shelves:
+            if shelf.refusal is not None:
+                self._raise_alert(_unwritable(shelf, shelf.refusal), now)
+                shelf.refusal = None
+        with contextlib.suppress(OSError):  # the alert stays
+            if results.give_way():
+                deleted = f'the oldest files in {results.folder.path} were deleted'
+                self._raise_alert(f'{deleted}, because the log needs the space; make room', now)
+            if self._troubled_at is not None and now - self._troubled_at > QUIET_S:
+                results.folder.require_room(self._refused_bytes)
+                self._troubled_at, self._refused_bytes = None, 0
+                self._warn(Warn('files_unwritable', False, 'files are kept again'))
+
+    def _raise_alert(self, text: str, now: float) -> None:
+        if self._troubled_at is None or now - self._troubled_at > QUIET_S:
+            self._warn(Warn('files_unwritable', True, text))
+        self._troubled_at = now
 
     def _read_sites(self, sites: FileShelf, now: float) -> None:
         recent = {key: at for key, at in self._delivered_at.items() if now - at < TAKEN_S}
@@ -123,3 +166,7 @@ class TeamFiles:
         unread = (one for one in needed if one.sha256 not in recent and sites.has(one))
         if self._reading is None and (file := next(unread, None)) is not None:
             self._reading = self._reader.submit(self._read, file, sites.path(file))
+
+
+def _unwritable(shelf: FileShelf, error: OSError) -> str:
+    return f'{shelf.folder.path} cannot be written ({error.strerror}); make room or check the disk'

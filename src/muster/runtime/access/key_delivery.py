@@ -9,6 +9,7 @@ import shlex
 import subprocess
 from pathlib import Path
 
+from muster.core.formats import FIELD, KEYS
 from muster.core.types import ConfigurationError
 from muster.runtime.access.key_file import read_keys, write_keys
 
@@ -41,11 +42,17 @@ def deliver(path: Path, place: str) -> str:
             return str(error)
         return ''
     fresh, target = shlex.quote(f'{target}.new'), shlex.quote(target)
+    stated = shlex.quote(rf's/.*"{FIELD}" *: *\([0-9][0-9]*\).*/\1/p')
+    refusal = shlex.quote(f'{place} was written by a newer release: install that release')
+    guard = (
+        f'v=$(sed -n {stated} 2>/dev/null < {target}); '
+        f'if [ "${{v:-1}}" -gt {KEYS.version} ]; then echo {refusal} >&2; exit 1; fi'
+    )
     # A file that is left over could have been opened up to others.
-    command = f'umask 077 && rm -f {fresh} && cat > {fresh} && mv {fresh} {target}'
+    command = f'{guard}; umask 077 && rm -f {fresh} && cat > {fresh} && mv {fresh} {target}'
     try:
         done = subprocess.run(
-            ['ssh', '-o', 'BatchMode=yes', '--', host, command],
+            ['ssh', '-o', 'BatchMode=yes', '--', host, f'sh -c {shlex.quote(command)}'],
             input=path.read_bytes(),
             capture_output=True,
             timeout=PATIENCE_S,

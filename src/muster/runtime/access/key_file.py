@@ -9,6 +9,7 @@ it is told without a word of what it holds.
 
 from __future__ import annotations
 
+import contextlib
 import os
 import stat
 from pathlib import Path
@@ -57,8 +58,10 @@ def write_keys(path: Path, keys: TeamKeys) -> None:
     Raises
     ------
     ConfigurationError
-        it cannot be written.
+        it cannot be written, or a newer release wrote the file that is there.
     """
+    with contextlib.suppress(OSError):
+        formats.KEYS.check(formats.version_of(path.read_bytes()), path)
     fields = {formats.FIELD: formats.KEYS.version, **msgspec.structs.asdict(keys)}
     content = msgspec.json.format(msgspec.json.encode(fields)) + b'\n'
     fresh = path.with_name(f'{path.name}.new')

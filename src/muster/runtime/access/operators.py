@@ -143,6 +143,7 @@ class OperatorsFile:
     @contextlib.contextmanager
     def _changing(self) -> Iterator[dict[str, Operator]]:
         """What the file holds, to be changed; written as a whole, by one process at a time."""
+        self.all()  # refuses a newer file before a lock is made beside it
         with locked(self.path):
             operators = dict(self.all())
             yield operators

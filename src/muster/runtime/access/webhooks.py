@@ -109,6 +109,7 @@ class WebhooksFile:
 
     @contextlib.contextmanager
     def _changing(self) -> Iterator[dict[str, Webhook]]:
+        self.all()  # refuses a newer file before a lock is made beside it
         with locked(self.path):
             webhooks = self.all()
             yield webhooks

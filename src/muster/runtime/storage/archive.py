@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import sqlite3
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import TypeAlias, TypeVar
 
@@ -20,13 +20,18 @@ import msgspec
 from muster.core.ledger.history import WHOLE_ENTRY, Action, Archive, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task, first_attempt
+from muster.core.model_versions import ModelFile
 from muster.core.time_steps import time_ago
 from muster.core.types import RobotId, StorageError, TaskId, TaskState
+from muster.runtime.storage import reserve
+from muster.runtime.storage.sqlite_version import user_version
 
 FILE_NAME = 'archive.sqlite3'
 MOST_ROWS = 500
 """In one answer: it is one ROS message, and clients ask for more page by page."""
 BUSY = 'the archive is busy; ask again later'
+WRITTEN_PER_BYTE = 4
+"""A record takes room in its table and its indexes, and both again in the journal."""
 MIGRATIONS = (
     """
     CREATE TABLE tasks (
@@ -148,6 +153,7 @@ class ArchiveFile:
         self._head = 0
         """The newest entry of this process. Later rows may be of a log that was replaced."""
         with self._errors():
+            _refuse_newer(path, user_version(path))
             self._db = sqlite3.connect(path)
         try:
             with self._errors():
@@ -158,6 +164,25 @@ class ArchiveFile:
 
     def close(self) -> None:
         self._db.close()
+
+    def has_room(self, batches: Sequence[Archive]) -> bool:
+        """Whether records fit beside the log's reserve, or in the pages of deleted ones."""
+        size, folder = WRITTEN_PER_BYTE * len(msgspec.json.encode(batches)), self._path.parent
+        with self._errors():
+            if size <= reserve.spare_bytes(folder, reserve.ESSENTIAL):
+                return True
+            if size > reserve.spare_bytes(folder, reserve.CLEAN_UP):
+                return False
+            (reusable,) = self._db.execute(
+                'SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size'
+            ).fetchone()
+            return bool(size <= reusable)
+
+    def expire(self, newest: Archive) -> None:
+        """Delete what has expired by the time of a batch that cannot be written yet."""
+        with self._errors(), self._db:
+            if newest.now and reserve.spare_bytes(self._path.parent, reserve.CLEAN_UP) > 0:
+                self._expire(time_ago(newest.now, self._keep_s, newest.time_steps))
 
     def add(self, batches: Iterable[Archive]) -> None:
         """Write records in one transaction, and delete those that have expired."""
@@ -287,11 +312,7 @@ class ArchiveFile:
 
     def _migrate(self) -> None:
         (version,) = self._db.execute('PRAGMA user_version').fetchone()
-        if version > SCHEMA_VERSION:
-            raise StorageError(
-                f'{self._path} has schema version {version}, but this release of muster knows '
-                f'only {SCHEMA_VERSION}: install the newer release, or move the file away'
-            )
+        _refuse_newer(self._path, version)
         # With a write-ahead journal, other programs may read while the robot writes.
         self._db.execute('PRAGMA journal_mode = WAL')
         self._db.execute('PRAGMA synchronous = NORMAL')
@@ -302,10 +323,32 @@ class ArchiveFile:
     def _errors(self) -> Iterator[None]:
         try:
             yield
-        except (sqlite3.Error, UnicodeError) as error:
+        except (sqlite3.Error, UnicodeError, OSError) as error:
             raise StorageError(
                 f'{self._path} cannot be used ({error}): check the disk, or move the file away'
             ) from error
+
+
+def archived_files(path: Path) -> Iterator[tuple[ModelFile, RobotId, float]]:
+    """Yield each file of a result with its task's robot and end, newest first, on any thread.
+
+    An archive that cannot be used yields none; its writer raises the alert.
+    """
+    query = """SELECT record FROM tasks WHERE record LIKE '%"files":[%' ORDER BY ended_at DESC"""
+    with suppress(sqlite3.Error, OSError):
+        if 0 < user_version(path) <= SCHEMA_VERSION:
+            with closing(sqlite3.connect(f'{path.absolute().as_uri()}?mode=ro', uri=True)) as db:
+                for task in _decoded(db.execute(query), Task):
+                    for file in task.result.files if task.result else ():
+                        yield file, task.robot, task.ended_at
+
+
+def _refuse_newer(path: Path, version: int) -> None:
+    if version > SCHEMA_VERSION:
+        raise StorageError(
+            f'{path} has schema version {version}, but this release of muster knows '
+            f'only {SCHEMA_VERSION}: install the newer release, or move the file away'
+        )
 
 
 def _is_within(at: float, period: Period) -> bool:

@@ -9,6 +9,7 @@ until the file can be used again.
 
 from __future__ import annotations
 
+import itertools
 import threading
 from collections import deque
 from collections.abc import Callable
@@ -23,6 +24,8 @@ GATHER_S = 1.0
 """[s] between writes. Records lost in a crash are written again when the log is replayed."""
 MOST_WAITING = 20_000
 """Batches of records in the queue; beyond that the oldest are dropped."""
+MOST_AT_ONCE = 256
+"""Batches in one transaction, so that a long queue needs no long journal."""
 MOST_QUERIES = 32
 STOP_S = 3.0
 """[s] to wait for the last write."""
@@ -86,9 +89,17 @@ class ArchiveWriter:
         trouble = ''
         try:
             self._file = self._file or ArchiveFile(self._path, self._keep_s)
-            if self._unwritten:
-                self._file.add(self._unwritten)
-                self._unwritten.clear()
+            while batches := list(itertools.islice(self._unwritten, MOST_AT_ONCE)):
+                if not self._file.has_room(batches):
+                    self._file.expire(self._unwritten[-1])
+                    trouble = (
+                        f'{self._path} takes no new records, because the rest of the disk is kept '
+                        'for the log: make room, or lower archive_days'
+                    )
+                    break
+                self._file.add(batches)
+                for _ in batches:
+                    self._unwritten.popleft()
         except StorageError as error:
             trouble = str(error)
             self._close()

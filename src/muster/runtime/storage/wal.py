@@ -39,7 +39,7 @@ from muster.runtime.storage.wal_files import (
     write_segment,
 )
 from muster.runtime.storage.wal_format import FORMAT_VERSION, SegmentHeader, encode_frame
-from muster.runtime.storage.wal_survey import Survey, TornTail, survey
+from muster.runtime.storage.wal_survey import Survey, TornTail, refuse_other_format, survey
 
 SEGMENT_BYTES = 8 << 20
 """A segment that has grown beyond this is closed, and the next begun."""
@@ -90,6 +90,7 @@ class WriteAheadLog:
         self._records: list[bytes] = []
         try:
             make_folder(self._calls, folder)
+            refuse_other_format(self._calls, folder)
             self._lock = hold(self._calls, folder)
         except OSError as error:
             raise refused(folder, error) from error

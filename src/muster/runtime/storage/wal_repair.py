@@ -31,7 +31,7 @@ from muster.runtime.storage.wal_files import (
     write_segment,
 )
 from muster.runtime.storage.wal_format import SegmentHeader, encode_frame
-from muster.runtime.storage.wal_report import describe
+from muster.runtime.storage.wal_report import describe, refuse_newer_log
 from muster.runtime.storage.wal_survey import Survey, survey
 
 
@@ -57,6 +57,7 @@ def repair(
         the log is in use or not one of this version of muster, the clock cannot be right, or the
         disk refused.
     """
+    refuse_newer_log(calls, folder)
     try:
         lock = hold(calls, folder)
         try:

@@ -10,14 +10,19 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Iterable
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 import msgspec
 
-from muster.core.coordinator.base.replica import Boot, decode_records
-from muster.core.raft import Entry, HardState, RaftConfig, Snapshot
+from muster.core.coordinator.base.replica import Boot, StoredRecord, decode_records
+from muster.core.formats import SNAPSHOT, version_of
+from muster.core.ledger.commands import EnableFeatures, decode_command
+from muster.core.ledger.features import common
+from muster.core.ledger.ledger import Ledger
+from muster.core.raft import Entry, EntryKind, HardState, RaftConfig, Snapshot
 from muster.core.raft.restore import restore
-from muster.core.types import ConfigurationError, StorageError
+from muster.core.types import UNREADABLE, ConfigurationError, ProtocolError, StorageError
 from muster.runtime.storage.system_calls import SystemCalls
 from muster.runtime.storage.wal_files import ASIDE, SUFFIX, hold_to_read, refused
 from muster.runtime.storage.wal_survey import Survey, records_behind, survey
@@ -147,6 +152,58 @@ def verify(calls: SystemCalls, folder: Path) -> LogReport:
         return LogReport(folder=str(folder), state=LogState.UNREADABLE, detail=str(error))
 
 
+def refuse_newer_log(calls: SystemCalls, folder: Path) -> None:
+    """Raise StorageError if a log is in use or of another release. It changes nothing.
+
+    Other faults are left to whoever opens the log.
+    """
+    with suppress(OSError), ExitStack() as stack:
+        if (lock := hold_to_read(calls, folder)) is not None:
+            stack.callback(calls.close, lock)
+        records = survey(calls, folder).readable
+        try:
+            _understood(records)
+        except StorageError as error:
+            raise StorageError(f'{folder}: {error}') from error
+
+
+def _understood(records: Iterable[bytes]) -> list[StoredRecord]:
+    stored = decode_records(records)
+    for one in stored:
+        if isinstance(one, Snapshot):
+            SNAPSHOT.check(version_of(one.data, 'msgpack'), 'the snapshot', StorageError)
+        if isinstance(one, Entry | Snapshot) and _is_newer(one):
+            raise StorageError(
+                'the ledger uses commands or features that this muster lacks. It was written by '
+                'a newer release: install that release'
+            )
+    return stored
+
+
+def _is_newer(record: Entry | Snapshot) -> bool:
+    """A release may add commands and features without a new version of the log."""
+    features = 0
+    try:
+        if isinstance(record, Snapshot) and record.data:
+            ledger = Ledger()
+            ledger.restore(record.data)
+            features = ledger.enabled
+        elif isinstance(record, Entry) and record.kind is EntryKind.COMMAND and record.data:
+            command = decode_command(record.data)
+            features = command.features if isinstance(command, EnableFeatures) else 0
+    except ProtocolError:
+        return _is_structured(record.data)
+    return bool(features) and features != common([features])
+
+
+def _is_structured(data: bytes) -> bool:
+    """Whether any release could have written it."""
+    try:
+        return isinstance(msgspec.msgpack.decode(data), dict | list)
+    except UNREADABLE:
+        return False
+
+
 def describe(calls: SystemCalls, found: Survey) -> LogReport:
     """Put into words what a survey found.
 
@@ -189,7 +246,7 @@ def contents_of(records: Iterable[bytes]) -> Contents:
     StorageError
         they are not those of this version of muster, or entries are missing among them.
     """
-    stored = decode_records(records)
+    stored = _understood(records)
     raft = [one for one in stored if isinstance(one, Entry | HardState | Snapshot)]
     hard, log = restore(raft, RaftConfig(me='reader', voters=('reader',)))
     has_entries = log.last_index > log.snapshot.index

@@ -17,6 +17,7 @@ another frame or a seal has followed it to the disk.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -148,6 +149,16 @@ def survey(calls: SystemCalls, folder: Path, owner: str = '') -> Survey:
         if found.damage is not None:
             break
     return found
+
+
+def refuse_other_format(calls: SystemCalls, folder: Path) -> None:
+    """Raise StorageError if a segment has a format that this release does not read.
+
+    It needs no lock, since taking that writes to the folder.
+    """
+    with suppress(FileNotFoundError):  # a process that has the log may delete segments
+        for number in segment_numbers(calls, folder):
+            _header(calls, segment_path(folder, number))
 
 
 def records_behind(calls: SystemCalls, found: Survey) -> list[bytes]:

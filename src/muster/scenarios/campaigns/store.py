@@ -16,7 +16,9 @@ from pathlib import Path
 import msgspec
 
 from muster.client.exits import FailedError
+from muster.core.formats import CAMPAIGN
 from muster.core.types import ConfigurationError
+from muster.runtime.storage.sqlite_version import user_version
 from muster.scenarios.campaigns.campaign_file import (
     EARLIER_RELEASES,
     FIRST_METRICS,
@@ -139,6 +141,7 @@ def open_store(folder: Path, plan: Plan, *, to_read: bool = False) -> Iterator[S
     path = folder / 'results.sqlite'
     with ExitStack() as stack:
         try:
+            CAMPAIGN.check(user_version(path), path)
             folder.mkdir(parents=True, exist_ok=True)
             if not to_read:
                 lock = os.open(folder / '.lock', os.O_WRONLY | os.O_CREAT, 0o666)
@@ -158,6 +161,8 @@ def open_store(folder: Path, plan: Plan, *, to_read: bool = False) -> Iterator[S
             store = Store(database, plan)
             if to_read:
                 database.execute('BEGIN')
+            else:
+                database.execute(f'PRAGMA user_version = {CAMPAIGN.version}')
             yield store
         except sqlite3.Error as error:
             if 'disk is full' in str(error) or 'I/O error' in str(error):

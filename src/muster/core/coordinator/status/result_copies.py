@@ -7,25 +7,49 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Collection
+from dataclasses import dataclass
 
 from muster.core.ledger.ledger import Applied, Ledger
 from muster.core.model_versions import ModelFile
 from muster.core.types import RobotId, TaskId
 
-COPIES = 2
-"""The voters of a group that fetch each file, which its maker has anyway."""
+COPIES = 3
+"""The present robots of a squad that keep each file, its maker included."""
 MOST_FILES = 256
-"""For so many of the newest files, another voter steps in when one is lost."""
+"""So many of the newest files are followed in the ledger. The archive names the older ones."""
+
+
+@dataclass(frozen=True)
+class Keepers:
+    """Who keeps which file. Robots are ranked for each file by a hash of both, so all agree."""
+
+    voters: frozenset[RobotId]
+    """Those that are present."""
+    others: frozenset[RobotId] = frozenset()
+    """The present robots without a vote, which step in when voters are too few."""
+    is_above_squads: bool = False
+    """Such a ledger does not say which robots are down, so each of its voters keeps every file."""
+
+    def of(self, file: ModelFile, maker: RobotId) -> Collection[RobotId]:
+        """Return the robots that keep a file of a task that `maker` had last."""
+        if self.is_above_squads:
+            return self.voters
+
+        def rank(robot: RobotId) -> tuple[bool, bool, bytes]:
+            digest = hashlib.sha256(f'{robot} {file.sha256}'.encode()).digest()
+            return robot != maker, robot not in self.voters, digest
+
+        return sorted(self.voters | self.others, key=rank)[:COPIES]
 
 
 class ResultCopies:
-    """Follows one ledger. Voters are ranked for each file by a hash of both, so all agree."""
+    """Follows one ledger."""
 
     def __init__(self, me: RobotId, ledger: Ledger) -> None:
         self._me = me
         self._ledger = ledger
         self._files: dict[ModelFile, TaskId] = {}
-        self._mine: tuple[tuple[RobotId, ...], tuple[ModelFile, ...]] | None = None
+        self._mine: tuple[Keepers, tuple[ModelFile, ...]] | None = None
 
     def applied(self, result: Applied) -> None:
         """Note the files of the tasks that an entry or a snapshot has changed."""
@@ -37,22 +61,24 @@ class ResultCopies:
                 self._files = dict([*self._files.items()][-MOST_FILES:])
                 self._mine = None
 
+    def keepers(self, voters: Collection[RobotId]) -> Keepers:
+        """Return who keeps files, by who is present now."""
+        ledger = self._ledger
+        if ledger.is_of_units:
+            return Keepers(frozenset(voters), is_above_squads=True)
+        present = frozenset(name for name, one in ledger.roster.items() if one.is_present)
+        return Keepers(present.intersection(voters), present.difference(voters))
+
     def mine(self, voters: Collection[RobotId]) -> tuple[ModelFile, ...]:
         """Return the files that this robot is to have, newest first."""
-        ledger = self._ledger
         if not self._files:
             return ()
-        present = tuple(one for one in voters if ledger.is_of_units or ledger.is_present(one))
-        if self._mine is None or self._mine[0] != present:
-            files = (one for one in reversed(self._files) if self._files[one] in ledger.tasks)
-            self._mine = present, tuple(one for one in files if self._me in keepers(one, present))
+        keepers, tasks = self.keepers(voters), self._ledger.tasks
+        if self._mine is None or self._mine[0] != keepers:
+            files = (
+                file
+                for file, task in reversed(self._files.items())
+                if task in tasks and self._me in keepers.of(file, tasks[task].robot)
+            )
+            self._mine = keepers, tuple(files)
         return self._mine[1]
-
-
-def keepers(file: ModelFile, robots: Collection[RobotId]) -> list[RobotId]:
-    """Return the robots that keep a file."""
-
-    def rank(robot: RobotId) -> bytes:
-        return hashlib.sha256(f'{robot} {file.sha256}'.encode()).digest()
-
-    return sorted(robots, key=rank)[:COPIES]

@@ -1,0 +1,59 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The free space that every other store in a robot's data folder leaves to its logs.
+
+Stores stop at different shares of the reserve, so that bulk cannot crowd out what the robot needs
+for its work. Results and models stop first, then old results are deleted, and then the archive,
+the sites and the learning records stop.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import shutil
+from pathlib import Path
+
+from muster.runtime.storage.wal_files import SUFFIX
+
+DISK_SHARE, LEAST_BYTES, MOST_BYTES = 0.05, 16_000_000, 256_000_000
+"""The reserve is this share of the disk, within these limits."""
+BULK, EVICTION, ESSENTIAL, CLEAN_UP = 1.0, 0.75, 0.5, 0.25
+"""The shares of the reserve. The last is for the journal that deleting from the archive needs."""
+
+
+class NoRoomError(OSError):
+    """A write was not made, because it would have used the reserve."""
+
+
+def log_folders(robot_folder: Path) -> list[Path]:
+    """Return where a robot has the log of its squad and those of its parent groups."""
+    return [robot_folder / 'log', *sorted(robot_folder.glob('groups/*'))]
+
+
+def spare_bytes(robot_folder: Path, share: float = BULK) -> int:
+    """Return how much a store may still write; negative if the reserve is already in use.
+
+    The size of the logs stays free too: a checkpoint is written before they are deleted.
+    """
+    folders = robot_folder, *robot_folder.parents
+    disk = shutil.disk_usage(next(one for one in folders if one.exists()))
+    logs = 0
+    for folder in log_folders(robot_folder):
+        for segment in folder.glob(f'*{SUFFIX}'):
+            with contextlib.suppress(FileNotFoundError):
+                logs += segment.stat().st_size
+    # A client's scratch folder has no log that could grow.
+    whole = min(max(DISK_SHARE * disk.total, LEAST_BYTES), MOST_BYTES) if logs else LEAST_BYTES
+    return disk.free - int(share * whole) - logs
+
+
+def require_room(robot_folder: Path, size: int, share: float = BULK) -> None:
+    """Raise NoRoomError unless a store may write so many bytes."""
+    if size > (spare := spare_bytes(robot_folder, share)):
+        raise NoRoomError(
+            errno.ENOSPC,
+            f'the disk is full: {max(size - spare, 1e5) / 1e6:,.1f} MB more must be free, to '
+            'leave the log its reserve',
+        )
