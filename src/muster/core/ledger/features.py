@@ -48,13 +48,16 @@ class Feature(enum.IntFlag):
     """The commands of `muster.core.ledger.controls`, and `Schedule.skips_if_open`."""
     VEHICLES = enum.auto()
     """The command `SetVehicle`, and hand-overs."""
+    KEPT_WAITS = enum.auto()
+    """A correction of team time keeps the waits that were given as durations."""
 
 
 _ALL = sum(Feature)
 SUPPORTED = _ALL - Feature.LEARNING
 """The features that every robot of this release offers."""
-OF_WITNESSES = 2 * Feature.PATCHES - 1
-"""The features of the first release that had witnesses: any witness has at least these."""
+UNHEARD_S = 1.0
+"""[s] after its election for which a leader waits for members that have never been heard. It then
+enables features without them, and they must come with this release."""
 
 
 def common(features: Iterable[int]) -> int:

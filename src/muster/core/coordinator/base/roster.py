@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from muster.core.coordinator.base.config import CoordinatorConfig
-from muster.core.ledger.features import OF_WITNESSES, SUPPORTED, common
+from muster.core.ledger.features import UNHEARD_S, common
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId, RobotProfile
 from muster.core.vehicles.profile import described
@@ -51,14 +51,18 @@ class Roster(Mapping[RobotId, RobotProfile]):
         robots = {robot: has for robot, has in self.staying().items() if not has.is_witness}
         return robots | vehicle_profiles(self._config, self._ledger)
 
-    def common_features(self) -> int:
-        """The ledger features that all members have, present or not. A witness that has never
-        been started does not keep the robots from reserving floor, or from heeding vehicles."""
-        ledger, of_witnesses = self._ledger, SUPPORTED if self._config.vehicles else OF_WITNESSES
-        return ledger.enabled | common(
-            ledger.features.get(robot) or (of_witnesses if has.is_witness else 0)
-            for robot, has in self._present().items()
-        )
+    def common_features(self, led_s: float = 0.0) -> int:
+        """The ledger features of all members that have ever been heard, present or not.
+
+        Parameters
+        ----------
+        led_s : [s] since the election of the leader that asks.
+        """
+        ledger, members = self._ledger, self._present()
+        heard = [robot for robot in members if robot in ledger.roster]
+        has_waited = led_s >= UNHEARD_S * self._config.poll_scale and 2 * len(heard) > len(members)
+        counted = heard if has_waited else members
+        return ledger.enabled | common(ledger.features.get(robot, 0) for robot in counted)
 
     def _present(self) -> Mapping[RobotId, RobotProfile]:
         return self._ledger.members or self._founders

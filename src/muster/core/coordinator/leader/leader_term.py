@@ -199,7 +199,7 @@ class LeaderTerm(abc.ABC):
         return self.timekeeper.is_ready
 
     def _keep_house_for_the_team(self, now: Instant) -> None:
-        if added := self.common_features() & ~self._ledger.enabled:
+        if added := self.common_features(now) & ~self._ledger.enabled:
             self._replica.propose('features', EnableFeatures(added, now.node))
         if self._rescue is not None:
             fallen = self.fallen(now)
@@ -233,7 +233,7 @@ class LeaderTerm(abc.ABC):
             self._replica.propose('learned', SetModel(model, now.node))
 
     @abc.abstractmethod
-    def common_features(self) -> int:
+    def common_features(self, now: Instant) -> int:
         """The ledger features that all the group's robots have, by the roster."""
 
     @abc.abstractmethod

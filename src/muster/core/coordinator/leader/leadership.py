@@ -243,8 +243,8 @@ class Leadership(LeaderTerm):
         self._planner.take_site()
         self._wake()
 
-    def common_features(self) -> int:
-        return self._roster.common_features()
+    def common_features(self, now: Instant) -> int:
+        return self._roster.common_features(now.steady - self._replica.raft.elected_at)
 
     def _count_robots(self) -> int:
         return len(self._roster)

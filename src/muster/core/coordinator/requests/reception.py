@@ -87,6 +87,8 @@ REQUEST_KEY = 'request '
 STARTING_S = 20.0
 """[s] after its election for which a leader waits for the other robots' features, before it
 refuses requests that need them."""
+STOP_WAITS_S = 5.0
+"""[s] likewise, before it holds the whole team in place of a stop that needs them."""
 NO_ROLLOUTS = (
     'roll-outs need every robot of the team to have run a release that knows them: upgrade or '
     'start the others, or have them leave'
@@ -101,7 +103,7 @@ NO_TIME_STEPS = (
 )
 NO_CONTROLS = (
     'this needs every robot of the team to have run release 0.3 or later: upgrade or start the '
-    'others, or have them leave; `muster estop` and `muster pause` work meanwhile'
+    'others, or have them leave; `muster estop`, `pause` and `resume` work meanwhile'
 )
 NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
 STREAM_REQUESTS, STREAM_S = 4, 0.012
@@ -168,9 +170,15 @@ class Reception:
     def _take_up(self, request: Request, now: Instant) -> None:
         ledger, as_asked = self._replica.ledger, self._corrected(request)
         request = with_present_names(as_asked, ledger)
-        is_early = now.steady < self._replica.raft.elected_at + STARTING_S
-        if is_early and self._lacks_feature(request):
-            return  # the operator repeats it
+        if self._lacks_feature(request):
+            led_s = now.steady - self._replica.raft.elected_at
+            if _is_stop(request) and led_s >= STOP_WAITS_S:
+                request = as_asked = self._hold_team(request.request_id)
+            elif _is_stop(request):
+                self._waiting.setdefault(request.request_id, as_asked)
+                return
+            elif led_s < STARTING_S:
+                return  # the operator repeats it
         if self._site and is_behind(self._site[0], ledger) and isinstance(request, NAMING_PLACES):
             return  # likewise
         if self._must_wait_for_site(request):
@@ -189,6 +197,17 @@ class Reception:
             self._consider_site(request, *self._site, now)
         else:
             self._consider(request, now)
+
+    def _hold_team(self, request_id: RequestId) -> Request:
+        """The request that stands in for a stop which some member's release cannot read."""
+        is_under_way = self._replica.is_under_way(REQUEST_KEY + request_id)
+        if not is_under_way and self._recall(request_id) is None:
+            detail = (
+                'a member was last heard with release 0.2 or older, so all robots stand still '
+                'instead; `muster resume` ends that'
+            )
+            self._outbox.report('team_held_instead', severity=Severity.WARNING, detail=detail)
+        return types.SetPause(request_id, types.Pause.HOLDING)
 
     def _must_wait_for_site(self, request: Request) -> bool:
         """A new site is checked against all earlier requests, and later ones against that site."""
@@ -321,6 +340,12 @@ class Reception:
             data={'request_id': request_id[:64]},
         )
         self._outbox.reply(Response(request_id, False, reason=reason))
+
+
+def _is_stop(request: Request) -> bool:
+    if isinstance(request, types.SetEvacuation):
+        return request.is_evacuating
+    return isinstance(request, types.PauseRobot) and request.is_paused
 
 
 def _ties_tasks(request: Request) -> bool:

@@ -34,7 +34,7 @@ class Unit(Protocol):
         """Who belongs to each of its squads, as far as is known: nobody, to one that is no
         more."""
 
-    def common_features(self) -> int:
+    def common_features(self, now: Instant) -> int:
         """The ledger features that all robots beneath have."""
 
     def headcount(self, now: Instant) -> Headcount | None:

@@ -166,7 +166,7 @@ class Agent:
             lanes = FollowLanes(grant.lanes, now.node)
             self.unit.replica.propose(f'lanes {fingerprint(grant.lanes)}', lanes)
         ledger = self.unit.replica.ledger
-        if added := grant.features & self.unit.common_features() & ~ledger.enabled:
+        if added := grant.features & self.unit.common_features(now) & ~ledger.enabled:
             self.unit.replica.propose('features', EnableFeatures(added, now.node))
         if grant.blockers is not None and ledger.all_have(Feature.BLOCKERS):
             blockers = SetBlockers(
@@ -336,7 +336,7 @@ class Agent:
             blockers=self.unit.blockers(now),
             blockers_known=fingerprint_of_blockers(ledger.blockers, ledger.crowding),
             cargo=recent_notes(ledger, now.node)[:MOST_NEWS],
-            features=self.unit.common_features(),
+            features=self.unit.common_features(now),
             steps=self._uncleared(),
             rollouts=ledger.rollouts.number,
             models=self.unit.model_reports(now),

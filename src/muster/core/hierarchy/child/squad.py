@@ -98,9 +98,9 @@ class Squad:
         gone |= (ledger.leaving - ledger.moving.keys()) | ledger.tickets.keys()
         return {self.name: {one: has for one, has in self._roster.items() if one not in gone}}
 
-    def common_features(self) -> int:
+    def common_features(self, now: Instant) -> int:
         """The ledger features that all its robots have."""
-        return self._roster.common_features()
+        return self._roster.common_features(now.steady - self.replica.raft.elected_at)
 
     def headcount(self, now: Instant) -> Headcount:
         """Who is there, and who is too many."""

@@ -12,7 +12,7 @@ from __future__ import annotations
 from muster.core.coordinator.base.replica import Replica
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.ledger.commands import JoinRobot, LoseRobot
-from muster.core.ledger.features import common
+from muster.core.ledger.features import UNHEARD_S, common
 from muster.core.ledger.ledger import RosterEntry
 from muster.core.membership.messages import Heartbeat
 from muster.core.membership.units import Summary, UnitReport
@@ -56,10 +56,15 @@ class Attendance:
             if self._replica.ledger.is_present(unit) and self._watch.is_alive(unit, now.steady)
         )
 
-    def common_features(self) -> int:
-        """The ledger features that all robots of all units have, by the roster."""
+    def common_features(self, now: Instant) -> int:
+        """The ledger features that all robots have, in the units that have ever been heard."""
         ledger = self._replica.ledger
-        units = (unit for unit in self.units if not ledger.is_dissolved(unit))
+        units = [unit for unit in self.units if not ledger.is_dissolved(unit)]
+        if (
+            now.steady - self._replica.raft.elected_at
+            >= UNHEARD_S + self._group.membership.detection_s
+        ):
+            units = [unit for unit in units if unit in ledger.roster] or units
         return ledger.enabled | common(ledger.features.get(unit, 0) for unit in units)
 
     def is_alive(self, unit: GroupId, now: Instant) -> bool:

@@ -203,8 +203,8 @@ class Directorate(LeaderTerm):
             found.update({unit: {}} if lost else self._crews.get(unit, {}))
         return found
 
-    def common_features(self) -> int:
-        return self.attendance.common_features()
+    def common_features(self, now: Instant) -> int:
+        return self.attendance.common_features(now)
 
     def headcount(self, now: Instant) -> None:
         """The group keeps its squads in size itself."""
