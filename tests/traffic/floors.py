@@ -108,6 +108,8 @@ class Site:
         has_neighbours=True,
         has_old_member=False,
         pose_error_m=0.0,
+        faults=(),
+        programs=REAL_SKILLS,
         **more,
     ):
         robots = [
@@ -124,11 +126,11 @@ class Site:
         if has_old_member:
             configs['r0'] = replace(configs['r0'], features=SUPPORTED - Feature.FLOOR)
         poses = {name: team.start_pose(name) for name in configs}
-        real = {'world': self.world, 'skills': REAL_SKILLS} if is_kinematic else {}
+        real = {'world': self.world, 'skills': programs} if is_kinematic else {}
         real['has_neighbours'] = has_neighbours
         real |= {'pose_error_m': pose_error_m, 'pose_lag_s': 0.1 if pose_error_m else 0.0}
         given = GivenTeam(configs, upper_groups(team), poses, batteries or {}, **real)
-        self.run = run = GivenTeamRun(given, seed, 1e9)
+        self.run = run = GivenTeamRun(given, seed, 1e9, faults)
         self.rng, self.asked = random.Random(seed), 0
         run.begin()
         run.agenda.run(5.0)

@@ -18,8 +18,8 @@ from muster.simulation.bodies.legs import KinematicLegs
 from .floors import Site, hall, shelves, two_rooms
 
 
-def site_of(folder, world, starts, seed=0):
-    return Site(folder, world, starts, seed, has_neighbours=False, pose_error_m=0.02)
+def site_of(folder, world, starts, seed=0, **more):
+    return Site(folder, world, starts, seed, has_neighbours=False, pose_error_m=0.02, **more)
 
 
 def body_of(site, name='r0'):
@@ -148,11 +148,11 @@ def test_a_pose_that_jumps_back_needs_no_operator(tmp_path):
 
 
 def test_drifting_odometry_stops_the_robot_at_the_bound(tmp_path):
-    site = site_of(tmp_path, hall(4, 1), [(0, 0)])
+    site = site_of(tmp_path, hall(4, 1), [(0, 0)], body={'pose_limit_m': 0.05})
     body = body_of(site)
     body.odometry.drift = 0.0125
     site.submit('p3_0')
-    site.until(lambda: 'pose_error_m' in body.unfit_reason, 20)
+    site.until(lambda: 'pose_limit_m' in body.unfit_reason, 20)
     assert 3.9 < max(watch(site, 10, lambda: body.pose.x)) < 4.4
     body.locate()
     site.until_all_done(60)

@@ -54,7 +54,7 @@ from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.dead_man import DeadMan, path_for_doors
 from muster.execution.safeguards.drive_bounds import DriveBounds
-from muster.execution.safeguards.obstacle_stop import stop_before_obstacles
+from muster.execution.safeguards.obstacle_stop import WAITING, stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
@@ -145,10 +145,16 @@ class SkillExecutor:
         self._outdated: OutdatedAttempt | None = None
         self._body = floor or FloorConfig()
         self._rules = RuleKeeper(world, self._body)
-        self.guard = FloorGuard(floor, zones, authority.floor, self._rules) if floor else None
         self._keeper = PlaceKeeper()
-        self.pose_check = PoseCheck(self._body.pose_error_m)
+        self.pose_check = PoseCheck(self._body)
         """While it has a problem, the robot is unfit."""
+        self.guard = (
+            FloorGuard(floor, zones, authority.floor, self._rules, self.pose_check)
+            if floor
+            else None
+        )
+        self.waits_unseeing = False
+        """Only an obstacle that has left the field of view stops the body."""
         self.keeps_place = True
         """The driver clears this while nothing may be commanded, as in an emergency stop."""
 
@@ -258,7 +264,10 @@ class SkillExecutor:
         self._follow_site()
         self._access.status.expire(site_now)
         if self._access.is_riding or view.is_localising:
-            self.pose_check.accept()
+            self.pose_check.excuse(site_now)
+        if not self.pose_check.is_checked and math.isfinite(view.sensed_age_s):
+            permit = self._authority.floor
+            self.pose_check.heed(permit.grant if permit else None, now)
         pose = view.pose if self.guard is None else self.pose_check.update(view, site_now)
         if pose is not view.pose:
             view = replace(view, pose=pose)
@@ -267,8 +276,16 @@ class SkillExecutor:
         output = self._advance(view, now, site_now)
         step = self._keep_place(output.step, view, site_now)
         is_keeping_place = step is not output.step
+        self.waits_unseeing = False
         if view.ranges is not None:
-            step = stop_before_obstacles(step, view.ranges, self._body)
+            wish, step = step, stop_before_obstacles(step, view.ranges, self._body)
+            if step.activity == WAITING:
+                in_view = replace(view.ranges, remembered=None)
+                self.waits_unseeing = (
+                    stop_before_obstacles(wish, in_view, self._body).activity != WAITING
+                )
+        if step.command != STANDING:
+            self.pose_check.commanded_at = site_now
         if step is output.step:
             return output
         return replace(output, step=step, is_keeping_place=is_keeping_place)
@@ -348,6 +365,8 @@ class SkillExecutor:
             view = replace(view, conditions=outdated.in_old_names(view.conditions))
             if outdated.is_affected(view.pose, execution.last.path):
                 execution.stop_reason = execution.stop_reason or CHANGED
+        if self.guard is not None and self.guard.awaits_check and execution.spec.stops:
+            view = replace(view, is_localising=not self.pose_check.problem)
         step = execution.step(view, now, self.pose_check.problem)
         if outdated is not None and step.outcome is Outcome.TASK_FAILED:
             detail = f'{step.detail}; the site has changed since it began'

@@ -24,6 +24,8 @@ from muster.execution.itinerary import Itinerary, ItineraryReader
 from muster.execution.pilot import STANDING
 from muster.execution.route_follower import steer
 from muster.execution.route_obstacles import RouteObstacles
+from muster.execution.safeguards.implied_stops import ImpliedStops
+from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
 from muster.execution.skills import BodyView, SkillStep, Twist2D
 from muster.execution.values import replace
@@ -49,6 +51,7 @@ class FloorGuard:
         zones: Zones,
         permit: GrantFloor | None,
         rules: RuleKeeper | None = None,
+        pose_check: PoseCheck | None = None,
     ) -> None:
         self.request: FloorRequest | None = None
         """For the coordinator. Replaced as a whole, so any thread may read it."""
@@ -60,11 +63,13 @@ class FloorGuard:
         self._config = config
         self._zones = zones
         self._rules = rules
+        self._pose_check = pose_check
+        self._stops = ImpliedStops()
         self._reader = ItineraryReader(zones)
         self._permit = permit
         self._number = permit.grant.number if permit and permit.grant else 0
         self._itinerary = Itinerary([], [])
-        self._is_enforced = self._has_lapsed = False
+        self._is_enforced = self._has_lapsed = self._is_recalled = False
         self._command = STANDING
         self._walked_at = self._wished_at = self._held_until = -math.inf
         self._refused_since = math.inf
@@ -74,6 +79,12 @@ class FloorGuard:
     def holds_skill(self) -> bool:
         """The skill is not to expect that its commands are obeyed."""
         return self.is_led or self._held_until > -math.inf
+
+    @property
+    def awaits_check(self) -> bool:
+        """The team controls its floor, and has not accepted a pose of this process yet."""
+        check = self._pose_check
+        return self._permit is not None and check is not None and not check.is_checked
 
     @property
     def is_beside(self) -> bool:
@@ -96,9 +107,11 @@ class FloorGuard:
         here, self._permit = view.pose, permit
         held = self.held = self.held or HeldFloor(self._config, here)
         self._has_lapsed = permit is None or now >= permit.until
-        self._is_enforced = permit is not None and not (self._has_lapsed and view.senses_others)
+        walks_alone = self._has_lapsed and view.senses_others and not self.awaits_check
+        self._is_enforced = permit is not None and not walks_alone
         held.follow(here, self._itinerary.next_stop)
         grant = permit.grant if permit is not None else None
+        self._is_recalled = grant is not None and grant.is_recalled
         if grant is not None and grant.number > self._number:
             self._number, self._held_until = grant.number, -math.inf
             if grant.strip is not None and not self._has_lapsed:
@@ -113,7 +126,10 @@ class FloorGuard:
         """Replace the skill's command if the body is to follow a planned route."""
         held, here = self.held, view.pose
         assert held is not None
-        before, self._itinerary = self._itinerary.goals, self._reader.read(step, here, zone, now)
+        route, must_steer = self._stops.read(step, view, self.is_waiting, now)
+        before, self._itinerary = self._itinerary.goals, self._reader.read(route, here, zone, now)
+        if must_steer and not self._itinerary.waits:
+            self._itinerary = replace(self._itinerary, goals=[])
         goals, grant = self._itinerary.goals, self._permit.grant if self._permit else None
         may_lead = self._is_enforced and bool(goals) and not self._obstacles.skill_steers
         self.is_led = may_lead and grant is not None and grant.is_led
@@ -163,8 +179,11 @@ class FloorGuard:
         held, here, wish = self.held, view.pose, step.command
         assert held is not None
         spec, share = spec if step.outcome is None else None, 1.0
+        if spec is None:
+            self._stops.reset()
         if self._is_enforced and (wish.vx or wish.vy):
-            share = 0.0 if self._has_lapsed else held.allowed_share(here, wish)
+            must_stand = self._has_lapsed or self._is_recalled
+            share = 0.0 if must_stand else held.allowed_share(here, wish)
         self._command = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
         if self._command.vx or self._command.vy:
             self._walked_at = now
@@ -174,7 +193,7 @@ class FloorGuard:
         if wish != STANDING or self.holds_skill or not path:
             self._wished_at = now
         is_pausing = now - self._wished_at > STOPS_S  # for a zone, a door or a reason of its own
-        is_idle = not path or is_pausing or is_shut_in or self._has_lapsed
+        is_idle = not path or is_pausing or is_shut_in or self._has_lapsed or self._is_recalled
         may_ask = bool(path) and not (self.is_led or is_pausing)
         if (is_idle or must_narrow) and now - self._walked_at > STOPS_S:
             held.shrink(here)
@@ -183,7 +202,7 @@ class FloorGuard:
             share == 0.0 or (self.is_led and len(held.line) == 1) or self._held_until > now
         )
         is_coupled = spec is not None and spec.robots_needed > 1 and view.is_holding
-        itinerary = self._itinerary
+        itinerary, check = self._itinerary, self._pose_check
         must_steer = not itinerary.goals or self._obstacles.skill_steers
         self.request = FloorRequest(
             held.strip,
@@ -202,6 +221,8 @@ class FloorGuard:
             obstacles=self._obstacles.points(view, self.is_led, now),
             shut_in=zone[1] if is_shut_in else '',
             rules=self._rules.packed if self._rules is not None else b'',
+            doubt=check.doubt if check is not None else None,
+            unchecked=here if check is not None and not check.is_checked else None,
         )
         if not (self.is_waiting and spec is not None):
             return step if share == 1.0 else replace(step, command=self._command)

@@ -58,6 +58,14 @@ class Ranges:
     age_s: float = 0.0
     clearance_m: float = 0.15
     """[m] that the body keeps between itself and a point ahead."""
+    remembered: NDArray[np.complex128] | None = None
+    """Points that have left the field of view, in the same form."""
+
+
+class PathWithStops(tuple[Pose2D, ...]):
+    """A path that keeps its stops when another skill copies only `SkillStep.path`."""
+
+    stops: tuple[Pose2D, ...] = ()
 
 
 class PilotAccess(Protocol):
@@ -170,7 +178,8 @@ class SkillStep:
     records it, and where it is left if the attempt ends early."""
     stops: tuple[Pose2D, ...] = ()
     """The points of `path` that the body must visit, in order, if it is led by another route. The
-    last point of `path` always counts."""
+    last point of `path` always counts. If a skill names none and goes on steering while it is led,
+    all points count."""
     joints: JointCommand | None = None
     """Joint positions to publish once. A step with an outcome publishes none."""
     wake_s: float | None = None

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
 from muster.execution.skill_parameters import YAW, final_yaw
-from muster.execution.skills import BodyView, SkillStep, Trouble
+from muster.execution.skills import BodyView, PathWithStops, SkillStep, Trouble
 from muster.runtime.files.world_file import WAYPOINT, World
 from muster.skills.arrival import Arrival, tolerance_m
 from muster.skills.fitness import failed, unfit_step
@@ -73,14 +73,16 @@ class GoTo:
             self._navigator = Navigator(self._router, self._goals[self._at], self._is_alone)
             return self.step(body)
         self._follow_progress(body.pose, leg.remaining_m)
+        path = PathWithStops(leg.path + self._later_path(body))
+        path.stops = tuple(self._goals[self._at :])
         return SkillStep(
             command=leg.command,
             grip=False if body.is_holding and not self._carries else None,
             progress=self._progress,
             activity=f'walking to {name}',
-            path=leg.path + self._later_path(body),
+            path=path,
             obstacle=leg.obstacle,
-            stops=tuple(self._goals[self._at :]),
+            stops=path.stops,
         )
 
     def _later_path(self, body: BodyView) -> tuple[Pose2D, ...]:

@@ -24,6 +24,7 @@ from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.vehicles.service import VehicleService
+from muster.core.floor.alerts import BLOCKED_S, TEXTS, floor_alerts
 from muster.core.floor.config import LAPSE_S
 from muster.core.floor.controller import TrafficController
 from muster.core.floor.graph import FloorGraph
@@ -45,14 +46,10 @@ SEEK_S = 1.5
 ROUND_S = 0.1
 """[s] between two rounds of the controller, and so between its entries in the ledger."""
 IDLE_ROUND_S = 0.5
-ENABLES_S = 3.0
-"""[s] from its first lease for which a robot of a new team expects traffic control to begin."""
-BLOCKED_S = 20.0
-"""[s] for which a silent robot holds up another before operators are alerted."""
 PROPOSAL = 'floor'
 UNPROTECTED = (
-    'robots do not reserve floor, and can collide, because a member has never been heard or runs '
-    'release 0.2 or older; start or upgrade it, or dismiss it'
+    'robots do not reserve floor, and can collide, because a member was last heard with '
+    'release 0.2 or older; upgrade and start it, or dismiss it'
 )
 
 
@@ -104,7 +101,6 @@ class FloorService:
         self._me, self._graph, self._rng, self._top, self._seats = me, graph, rng, top, seats
         self._starts, self._current = starts, current or (lambda: graph)
         self._life = rng.getrandbits(31)
-        self._gives_up_at = math.inf
         self._request: FloorRequest | None = None
         self._sent: FloorReport | None = None
         self._grant: FloorGrant | None = None
@@ -208,7 +204,7 @@ class FloorService:
 
     def _report(self, coordinator: Coordinator, now: float) -> None:
         request, sent = self._request, self._sent
-        if request is None or not self._is_enabled(coordinator, now):
+        if request is None or not self._is_enabled(coordinator):
             return
         if coordinator.namesake or coordinator.replica.has_left:
             return
@@ -227,13 +223,15 @@ class FloorService:
                 self.outbox.send(contact, report)
         self.due = min(self.due, sent.sent_at + period_s)
 
-    def _is_enabled(self, coordinator: Coordinator, now: float) -> bool:
-        """Whether the team controls its floor. A new team's bodies wait a moment for that."""
+    def _is_enabled(self, coordinator: Coordinator) -> bool:
+        """Whether the team controls its floor. Bodies wait for that, unless the ledger shows that
+        a member's release cannot."""
         ledger = coordinator.ledger
         is_enabled = ledger.all_have(Feature.FLOOR)
-        if not is_enabled and coordinator.has_lease(now):
-            self._gives_up_at = min(self._gives_up_at, now + ENABLES_S)
-        is_enforced = is_enabled or not (ledger.enabled or now >= self._gives_up_at)
+        is_enforced = is_enabled or not (
+            ledger.enabled
+            or any(x in ledger.roster and x not in ledger.features for x in ledger.members)
+        )
         if is_enforced != self._is_enforced:
             self._is_enforced = is_enforced
             self.outbox.grant_floor(GrantFloor(None, -math.inf, is_enforced))
@@ -276,7 +274,8 @@ class FloorService:
             top.is_awake and top.is_settled and top.ledger.all_have(Feature.FLOOR)
         ):
             self.controller, self._clients = None, {}
-            self._warn(Warn('floor_blocked', False, ''))
+            for code in filter(self._alerts.get, TEXTS):
+                self._warn(Warn(code, False, ''))
             return None
         graph, is_new = self._current(), self._term != top.raft.term
         if graph is None or (
@@ -292,6 +291,7 @@ class FloorService:
                 top.ledger.floor,
                 now,
                 self._vehicle_names | top.ledger.vehicles.keys(),
+                self._starts,
             )
             if not top.ledger.floor:
                 self.controller.expect(self._starts, now)
@@ -347,8 +347,8 @@ class FloorService:
                 one.goals or one.path or one.makes_room for one in controller.walkers.values()
             )
             self._round_at = now + (2 * ROUND_S if is_busy else IDLE_ROUND_S)
-            text = _blockage(controller, now)
-            self._warn(Warn('floor_blocked', bool(text), text))
+            for code, text in floor_alerts(controller.walkers, now).items():
+                self._warn(Warn(code, bool(text), text))
             if holds:
                 top.propose(PROPOSAL, SetFloor(holds), concerns_followers=False)
                 self.due = min(self.due, now + 0.02)
@@ -389,8 +389,9 @@ def _is_news(report: FloorReport, sent: FloorReport) -> bool:
     new, old = report.request, sent.request
     return (
         (report.can_make_room, report.intent) != (sent.can_make_room, sent.intent)
-        or (new.number, new.goals, new.zone, new.waits, new.rules)
-        != (old.number, old.goals, old.zone, old.waits, old.rules)
+        or (new.number, new.goals, new.zone, new.waits, new.rules, new.doubt)
+        != (old.number, old.goals, old.zone, old.waits, old.rules, old.doubt)
+        or (new.unchecked is None) != (old.unchecked is None)
         or new.needs_floor > old.needs_floor
         or new.held.room_cm != old.held.room_cm
     )
@@ -405,18 +406,7 @@ def _gist(grant: FloorGrant) -> tuple[object, ...]:
         grant.onward_deg,
         grant.is_barred,
         grant.lifts_in_use,
+        grant.recorded,
+        grant.is_recalled,
         grant.turn and (grant.turn.task, grant.turn.in_s > 0),
-    )
-
-
-def _blockage(controller: TrafficController, now: float) -> str:
-    """The alert about silent robots that hold up others; empty if none does."""
-    walkers = controller.walkers
-    awaited = {one.waits_for for one in walkers.values() if one.goals and not one.is_silent}
-    silent = sorted(x for x in awaited & walkers.keys() if now - walkers[x].heard_at > BLOCKED_S)
-    if not silent:
-        return ''
-    return (
-        f'{", ".join(silent)}: silent, and holding floor that others need; restart it, or take it '
-        'off the floor and run `muster floor clear` with its name'
     )

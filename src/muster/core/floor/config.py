@@ -30,6 +30,8 @@ class FloorConfig:
     """From the last command to the start of braking, when the robot's process dies."""
     deceleration: float = 0.8
     """[m/s^2] with which the body can always brake."""
+    pose_limit_m: float = 0.5
+    """The standard deviation of the position above which the robot stops."""
 
     @property
     def apart_m(self) -> float:

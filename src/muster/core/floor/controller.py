@@ -19,14 +19,17 @@ import itertools
 import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from muster.core.floor import geometry
 from muster.core.floor.admission import Admission
 from muster.core.floor.config import SILENT_S, TRACK_M, WIDE_M
 from muster.core.floor.dispatcher import Dispatcher
 from muster.core.floor.graph import FloorGraph
-from muster.core.floor.messages import FloorGrant, FloorReport, FloorRequest, Hold, Strip
+from muster.core.floor.messages import Doubt, FloorGrant, FloorReport, FloorRequest, Hold, Strip
 from muster.core.floor.passages import PassageUse
 from muster.core.floor.timetable import Step, Timetable
+from muster.core.floor.uncertainty import FirstPoses, Slack, shapes_of, with_earlier_places
 from muster.core.floor.walker import Walker
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Pose2D, RobotId
@@ -46,6 +49,8 @@ BARS_S = 10.0
 """[s] of a robot's silence after which those who wait for it give their other tasks back."""
 NEAR_M = 2 * TRACK_M
 """[m] from a spot within which a body may count as being there."""
+RECALL_CM = 10
+"""[cm] by which a margin must grow at once for floor to be recalled. Less fits into a track."""
 SETTLE_S = 0.6
 """[s] for which new plans wait for a robot that has been told to follow one."""
 
@@ -57,6 +62,7 @@ class TrafficController:
     ----------
     holds : what the ledger records, once it has all entries of earlier terms.
     vehicles : the names of wheeled vehicles.
+    starts : where the team file has the robots.
     """
 
     def __init__(
@@ -65,12 +71,15 @@ class TrafficController:
         holds: Mapping[RobotId, Hold],
         now: float,
         vehicles: Collection[RobotId] = (),
+        starts: Mapping[RobotId, Pose2D] | None = None,
     ) -> None:
         self.walkers: dict[RobotId, Walker] = {}
         self._graph, self._vehicles = graph, vehicles
         self._table = Timetable(graph)
         self.dispatcher = Dispatcher(graph, self._table, self.walkers)
         self._admission = Admission(graph)
+        self._first_poses = FirstPoses(graph, starts or {})
+        self._slack = Slack()
         self._settles_at = -math.inf
         self._opens_at = -math.inf
         self._now = now
@@ -86,13 +95,15 @@ class TrafficController:
         for robot, at in starts.items():
             line = [complex(at.x, at.y)]
             if abs(line[0]) < 1e9:
-                self._admit(robot, Hold(0, (Strip.of(at.level, line, TRACK_M),)), now)
+                number = 0 if robot in self._vehicles else -1
+                self._admit(robot, Hold(number, (Strip.of(at.level, line, TRACK_M),)), now)
 
     def _admit(self, robot: RobotId, hold: Hold, now: float) -> None:
         request = FloorRequest(hold.strips[0], -1, is_working=True)
         self.walkers[robot] = Walker(
             robot, request, now, robot in self._vehicles, number=hold.number, granted=hold.strips
         )
+        self.walkers[robot].doubt = hold.doubt
         self._note_floor(self.walkers[robot])
 
     def heard(self, robot: RobotId, report: FloorReport, now: float) -> None:
@@ -101,7 +112,13 @@ class TrafficController:
         walker = self.walkers.get(robot)
         if walker is None:
             walker = self.walkers[robot] = Walker(robot, request, now, robot in self._vehicles)
-        before, walker.request = walker.request, request
+        elif request.unchecked is not None and self._disputes(
+            walker, request, request.unchecked, now
+        ):
+            return
+        before, walker.request, walker.is_disputed = walker.request, request, False
+        if walker.is_vehicle or (len(request.held.centimetres) == 2 and walker.is_acknowledged):
+            walker.is_recalled = False  # A vehicle cannot return what was released to it.
         was_silent, walker.is_silent = walker.is_silent, False
         walker.heard_at, walker.can_make_room = now, report.can_make_room
         walker.was_recorded, walker.intent = False, report.intent
@@ -115,6 +132,10 @@ class TrafficController:
             or (before.held, before.number) != (request.held, request.number)
         ):
             self._note_floor(walker)
+        doubt = request.doubt
+        if doubt is not None and doubt.needs_operator:
+            doubt = with_earlier_places(doubt, walker.doubt)
+        self._note_doubt(walker, doubt)
         walker.path = graph.line(request.path) if request.path else []
         goals = graph.line(request.goals) if request.goals else []
         if goals != walker.goals:
@@ -140,10 +161,40 @@ class TrafficController:
         if is_hindered or has_lost_zone or has_refused:
             self.dispatcher.drop_plan(walker)
 
+    def _disputes(self, walker: Walker, request: FloorRequest, pose: Pose2D, now: float) -> bool:
+        """Judge a first pose. If it is not accepted, the robot holds its old floor and the new."""
+        strips = self._strips(walker)
+        if self._first_poses.accepts(walker, strips, pose):
+            return False
+        walker.heard_at, walker.was_recorded = now, False
+        if walker.is_silent or not walker.is_disputed:
+            walker.request = FloorRequest(walker.request.held, -1, is_working=True)
+            walker.granted, walker.goals, walker.path, walker.intent = strips, [], [], None
+            walker.is_disputed, walker.is_silent, walker.can_make_room = True, False, False
+            self._note_floor(walker)
+        doubt = replace(walker.doubt or Doubt(), elsewhere=(request.held,))
+        self._note_doubt(walker, with_earlier_places(doubt, walker.doubt))
+        return True
+
+    def _note_doubt(self, walker: Walker, doubt: Doubt | None) -> None:
+        """Change a robot's doubt, and recall granted floor on which it could now be touched."""
+        if doubt == walker.doubt:
+            return
+        before, walker.doubt = walker.doubt or Doubt(), doubt
+        self._note_floor(walker)
+        if doubt and (doubt.elsewhere or doubt.margin_cm >= before.margin_cm + RECALL_CM):
+            for one in self.walkers.values():
+                one.is_recalled |= any(
+                    self._in_the_way(one, self._graph.line(strip), strip.room_m, True)
+                    for strip in self._strips(one)
+                    if len(strip.centimetres) > 2
+                )
+
     def forget(self, robot: RobotId) -> None:
         """Free the floor of a robot that the ledger no longer has on it."""
         if self.walkers.pop(robot, None) is not None:
             self._table.replace(robot, 0)
+            self._table.block(robot, [])
 
     def decide(
         self, recorded: Mapping[RobotId, Hold], conditions: RouteConditions, now: float
@@ -155,6 +206,10 @@ class TrafficController:
         if now < self._opens_at and any(x.request.number < 0 for x in self.walkers.values()):
             return {}
         self.dispatcher.heed(conditions)
+        if self._slack.update(self.walkers.values(), now):
+            for walker in self.walkers.values():
+                self.dispatcher.drop_plan(walker)
+            self._table.set_slack(self._slack.metres)
         for walker in self.walkers.values():
             if not walker.is_silent and now - walker.heard_at > SILENT_S:
                 walker.is_silent = True
@@ -167,12 +222,15 @@ class TrafficController:
         self.dispatcher.round(now, is_settling)
         self._admission.update(self.walkers.values(), now)
         changed: dict[RobotId, Hold] = {}
+        unplaced = next((one.name for one in self.walkers.values() if one.may_be_anywhere), '')
         for walker in self.walkers.values():
             if walker.was_recorded and walker.name not in recorded:
                 continue  # it is forgotten once it is silent, unless it reports again
             walker.was_recorded = walker.name in recorded
             strip = None
-            if walker.is_acknowledged and not walker.is_silent:
+            if unplaced:
+                walker.waits_for = unplaced
+            elif walker.is_acknowledged and not (walker.is_silent or walker.is_recalled):
                 follow = self._follow_nodes if walker.is_vehicle else self._follow_path
                 strip = self._extend(walker) if walker.is_led else follow(walker, now)
             if strip is not None:
@@ -209,6 +267,8 @@ class TrafficController:
             self._passages.lifts_in_use(robot),
             self._passages.unheard(robot),
             self._admission.turns.get(robot),
+            walker.request.held if walker.is_disputed else None,
+            walker.is_recalled,
         )
 
     # What robots hold
@@ -216,9 +276,15 @@ class TrafficController:
     def _note_floor(self, walker: Walker) -> None:
         """Bring the shapes and the held steps in line with the report and the open grant."""
         graph, strips = self._graph, self._strips(walker)
-        walker.shapes = [(graph.line(strip), strip.room_m) for strip in strips]
-        shapes = list(walker.shapes)
-        walker.shapes += [([at], TRACK_M) for x, _ in shapes for at in graph.other_cabins(x)]
+        walker.shapes = shapes_of(graph, strips, walker.doubt)
+        shapes = [(line, x.room_m) for (line, _), x in zip(walker.shapes, strips, strict=False)]
+        is_lost = walker.doubt is not None and (walker.doubt.elsewhere or walker.is_silent)
+        blocked = [
+            Step(walker.name, a, b, room_m=room_m, is_held=True)
+            for line, room_m in (walker.shapes if is_lost else ())
+            for a, b in geometry.segments(line)
+        ]
+        self._table.block(walker.name, blocked)
         heard = (one for one in self.walkers.values() if not one.is_silent)
         stands = walker.is_silent and not walker.is_vehicle
         if stands and all(one.request.senses_others for one in heard):
@@ -272,12 +338,20 @@ class TrafficController:
         return False
 
     def _hold(self, walker: Walker) -> Hold:
-        return Hold(walker.number, self._strips(walker))
+        return Hold(walker.number, self._strips(walker), walker.doubt)
 
     def _is_misplaced(self, walker: Walker, recorded: Hold | None) -> bool:
         """The robot stands, and the ledger has it elsewhere or on more floor than it needs."""
         held = walker.request.held
-        if recorded is None:
+        if (
+            recorded is None
+            or recorded.doubt != walker.doubt
+            or recorded.number < 0 <= walker.number
+        ):
+            return True
+        first, origins_at = recorded.strips[0], self._first_poses.origins_at
+        has_moved = walker.is_acknowledged and not walker.is_vehicle and first != held
+        if has_moved and origins_at(walker.name, first) != origins_at(walker.name, held):
             return True
         stands = len(held.centimetres) == 2 and not (walker.goals or walker.makes_room)
         if stands or held.level != recorded.strips[-1].level:
@@ -296,8 +370,7 @@ class TrafficController:
         new = [shape for robot in changed for shape in self.walkers[robot].shapes]
         for robot, hold in recorded.items():
             if robot not in changed and hold.strips != self._strips(self.walkers[robot]):
-                old = [(graph.line(strip), strip.room_m) for strip in hold.strips]
-                old += [([at], TRACK_M) for line, _ in old for at in graph.other_cabins(line)]
+                old = shapes_of(graph, hold.strips, hold.doubt)
                 if any(self._touch(*one, *other) for one in old for other in new):
                     yield self.walkers[robot]
 
@@ -318,6 +391,7 @@ class TrafficController:
         may_escape : the line begins on what the robot holds. It may then lead away from somebody
             who is too near already.
         """
+        room_m += walker.margin_m
         if other_name := self._left_at_lift(walker, line, room_m):
             return other_name
         for other in self._others(walker):
@@ -450,7 +524,7 @@ class TrafficController:
         for number in range(1, parts):
             at = step.a + (step.b - step.a) * number / parts
             (at,) = graph.line(graph.strip(level, [at], 0.0))
-            reach_m = graph.config.spacing_m + 0.02
+            reach_m = self._table.spacing_m + 0.02
             if any(geometry.is_near(step.a, at, x.a, x.b, reach_m) for x in earlier):
                 break
             if self._in_the_way(walker, (step.a, at), TRACK_M + 0.02, False):

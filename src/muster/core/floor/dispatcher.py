@@ -132,9 +132,9 @@ class Dispatcher:
 
     def clear_way(self, walker: Walker, line: Sequence[complex]) -> None:
         """Have those who stand on a line make room, for a robot whose skill steers."""
-        reach_m = self._graph.config.spacing_m + 2 * TRACK_M
+        reach_m = self._table.spacing_m + 2 * TRACK_M
         if walker.is_vehicle:
-            reach_m = self._graph.config.apart_m + TRACK_M + walker.request.held.room_m + 0.05
+            reach_m = self._table.apart_m + TRACK_M + walker.request.held.room_m + 0.05
         way = segments(line)
         self._retime()
         self._make_room(
@@ -275,7 +275,7 @@ class Dispatcher:
 
     def _claims(self, walker: Walker, goals: Sequence[complex]) -> bool:
         """Whether a robot's plan ends with a long stay at one of some goals."""
-        end, spacing_m = self._table.plans[walker.name][-1].b, self._graph.config.spacing_m
+        end, spacing_m = self._table.plans[walker.name][-1].b, self._table.spacing_m
         return walker.stays_long and any(abs(end - goal) < spacing_m for goal in goals)
 
     def _lead(self, walker: Walker, query: Query) -> list[Segment] | None:
@@ -371,7 +371,7 @@ class Dispatcher:
     def _blockers(self, walker: Walker, steps: Sequence[Step]) -> list[Walker]:
         """The robots whose plans end in the way of some steps before those are taken."""
         found = []
-        reach_m = self._graph.config.spacing_m + 0.01
+        reach_m = self._table.spacing_m + 0.01
         for other in self._walkers.values():
             end = self._table.plans[other.name][-1]
             is_last = (x is steps[-1] or end.is_held or x.starts > end.starts for x in steps)
@@ -389,7 +389,7 @@ class Dispatcher:
 
     def _clear_lanes(self, walker: Walker, way: Sequence[Segment]) -> None:
         """Make room for a robot that has failed to get a plan, now that it steps aside itself."""
-        blockers = self._ending_on(way, self._graph.config.spacing_m + 0.01)
+        blockers = self._ending_on(way, self._table.spacing_m + 0.01)
         if self._now - walker.fails_since > STUCK_S:
             graph, plans = self._graph, self._table.plans
             others = (x for x in self._walkers.values() if x not in blockers)
@@ -429,7 +429,7 @@ class Dispatcher:
 
     def _spots_near(self, way: Iterable[Segment], reach_m: float = 0.0) -> set[int]:
         graph = self._graph
-        keys = (graph.conflicts(a, b, reach_m or graph.config.spacing_m) for a, b in way)
+        keys = (graph.conflicts(a, b, reach_m or self._table.spacing_m) for a, b in way)
         return {key - graph.moves for near in keys for key in near if key >= graph.moves}
 
     def _is_taken_by_crew(self, walker: Walker) -> bool:
@@ -441,7 +441,7 @@ class Dispatcher:
             at = self._table.plans[mate.name][-1].b
             if mate.goals:
                 at = mate.goals[-1] if self.serves_goals(mate) else complex(math.inf)
-            if abs(at - goal) < self._graph.config.spacing_m:
+            if abs(at - goal) < self._table.spacing_m:
                 return True
         return False
 
@@ -502,7 +502,7 @@ class Dispatcher:
             metres.reshape(-1, 2)[[key for key in step.keys if key < graph.moves]] = np.inf
         to_goals: list[list[float]] = []
         for goal in goals:
-            reach_m = graph.config.apart_m + TRACK_M
+            reach_m = self._table.apart_m + TRACK_M
             on_goal = [x for x in fixed if is_near(goal, goal, x.a, x.b, reach_m + x.room_m)]
             if not on_goal:
                 to_goals.append(self._to(goal, replace(query, metres=metres)))
@@ -525,7 +525,8 @@ class Dispatcher:
 
     def _fixed(self, walker: Walker) -> list[Step]:
         """The steps at which other robots will stay for long, as far as they concern a robot."""
-        fixed = []
+        blocks = self._table.blocks.items()
+        fixed = [step for robot, steps in blocks if robot != walker.name for step in steps]
         for other in self._walkers.values():
             plan = self._table.plans[other.name]
             if other is walker or self._is_movable(other):

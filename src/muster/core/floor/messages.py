@@ -14,6 +14,9 @@ import msgspec
 from muster.core.types import Pose2D, RobotId
 
 MOST_POINTS = 48
+MOST_PLACES = 4
+UNKNOWN_LEVEL = '?'
+"""The level in the ledger's record of a robot that may be anywhere, as after a restore."""
 Centimetres = Annotated[int, msgspec.Meta(ge=-(2**40), le=2**40)]
 Seconds = Annotated[float, msgspec.Meta(ge=0.0, le=1e9)]
 
@@ -54,12 +57,24 @@ def _points(numbers: tuple[int, ...]) -> tuple[complex, ...]:
     return tuple([complex(x / 100, y / 100) for x, y in pairs])
 
 
-class Hold(msgspec.Struct, frozen=True, array_like=True):
+class Doubt(msgspec.Struct, frozen=True, array_like=True):
+    """What is not known of a robot's position. Release 0.3 ignores it."""
+
+    margin_cm: Annotated[int, msgspec.Meta(ge=0, le=1000)] = 0
+    """By which its floor is wider, because it reports an uncertain position."""
+    elsewhere: Annotated[tuple[Strip, ...], msgspec.Meta(max_length=MOST_PLACES)] = ()
+    """Other places where it may be."""
+    needs_operator: bool = False
+    """If its process restarts, somebody must say where it is."""
+
+
+class Hold(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
     """The ledger's record of all floor that one robot may be on."""
 
     number: int
-    """Of the newest grant to the robot."""
+    """Of the newest grant to the robot; -1 for the start of one that has never reported."""
     strips: tuple[Strip, ...]
+    doubt: Doubt | None = None
 
 
 class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
@@ -95,6 +110,9 @@ class FloorRequest(msgspec.Struct, frozen=True, array_like=True):
     """A zone that it is in and does not hold. It stands until it gets that zone."""
     rules: Annotated[bytes, msgspec.Meta(max_length=4096)] = b''
     """The areas and restrictions that apply to it, as `Rulebook.packed` gives them."""
+    doubt: Doubt | None = None
+    unchecked: Pose2D | None = None
+    """The pose of a new process, until the controller or an operator has accepted it."""
 
 
 class Intent(msgspec.Struct, frozen=True, array_like=True):
@@ -153,6 +171,10 @@ class FloorGrant(msgspec.Struct, frozen=True, array_like=True):
     """All floor of robots that have not been heard lately. Only one robot is told: the one that is
     to release the doors and lifts which teammates have abandoned."""
     turn: Turn | None = None
+    recorded: Strip | None = None
+    """Where the team has the robot, if it does not accept the unchecked pose."""
+    is_recalled: bool = False
+    """Another robot may be on the floor ahead, so the body is to stop and return it."""
 
 
 class FloorRedirect(msgspec.Struct, frozen=True, array_like=True):

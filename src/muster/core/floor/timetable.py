@@ -57,8 +57,34 @@ class Timetable:
         self.plans: dict[RobotId, list[Step]] = {}
         """The steps that a robot holds come first."""
         self._graph = graph
-        self._apart_m = graph.config.apart_m
+        self.apart_m, self.spacing_m = graph.config.apart_m, graph.config.spacing_m
+        """As in `FloorConfig`, with the slack for uncertain positions."""
+        self.blocks: dict[RobotId, list[Step]] = {}
+        """Floor outside their plans on which robots may stay."""
         self._users: dict[int, dict[Step, bool]] = defaultdict(dict)
+
+    def set_slack(self, metres: float) -> None:
+        """Keep all steps so much further apart. Only held steps may be left in the plans."""
+        config = self._graph.config
+        self.apart_m, self.spacing_m = config.apart_m + metres, config.spacing_m + metres
+        for plan in self._all():
+            for step in plan:
+                self._unlink(step)
+                self._link(step)
+
+    def block(self, robot: RobotId, steps: list[Step]) -> None:
+        """Replace a robot's entry in `blocks`."""
+        for step in self.blocks.pop(robot, ()):
+            self._unlink(step)
+        for step in steps:
+            step.ends = math.inf
+            self._link(step)
+        if steps:
+            self.blocks[robot] = steps
+
+    def _all(self) -> Iterable[list[Step]]:
+        plans = self.plans.values()
+        return (*plans, *self.blocks.values()) if self.blocks else plans
 
     def at(self, key: int) -> Mapping[Step, bool]:
         """The steps that conflict with a move or spot, each with whether its end does."""
@@ -66,9 +92,9 @@ class Timetable:
 
     def near(self, a: complex, b: complex, room_m: float = TRACK_M) -> dict[Step, bool]:
         """The same for any segment."""
-        found, base_m = {}, self._apart_m + room_m + TOLERANCE_M
+        found, base_m = {}, self.apart_m + room_m + TOLERANCE_M
         twice, bound = a + b, abs(b - a) + 2 * base_m
-        for plan in self.plans.values():
+        for plan in self._all():
             for step in plan:
                 c, d = step.a, step.b
                 if abs(twice - c - d) < bound + abs(d - c) + 2 * step.room_m and is_near(
@@ -154,7 +180,7 @@ class Timetable:
         for step in waiting:
             starts = max(ready[step.robot], step.not_before)
             for other in step.conflicts:
-                if other.ends + HEADWAY_S > starts:
+                if math.inf > other.ends + HEADWAY_S > starts:
                     starts = other.ends + HEADWAY_S
             last[step.robot].leaves = step.starts = starts
             last[step.robot], step.ends = step, starts + step.seconds
@@ -181,9 +207,11 @@ class Timetable:
             end = plan[-1]
             for step in end.conflicts:
                 is_later = not step.is_held and (end.is_held or step.starts > end.starts)
-                reach_m = self._apart_m + step.room_m + end.room_m
+                reach_m = self.apart_m + step.room_m + end.room_m
                 if is_later and is_near(step.a, step.b, end.b, end.b, reach_m):
                     yield step.robot
+        for steps in self.blocks.values():
+            yield from (x.robot for step in steps for x in step.conflicts if not x.is_held)
 
     def _link(self, step: Step) -> None:
         step.ends = max(step.ends, step.starts + step.seconds)
@@ -191,13 +219,13 @@ class Timetable:
         for other in others:
             if other.robot != step.robot and not self.is_escape(step, other):
                 step.conflicts[other] = other.conflicts[step] = None
-        step.keys = self._graph.conflicts(step.a, step.b, self._apart_m + step.room_m + TRACK_M)
+        step.keys = self._graph.conflicts(step.a, step.b, self.apart_m + step.room_m + TRACK_M)
         for key, at_end in step.keys.items():
             self._users[key][step] = at_end
 
     def is_escape(self, step: Step, other: Step) -> bool:
         """Whether a step leads away from a held one that is too near to its start."""
-        reach_m = self._apart_m + step.room_m + other.room_m + TOLERANCE_M
+        reach_m = self.apart_m + step.room_m + other.room_m + TOLERANCE_M
         return (
             other.is_held
             and not step.is_held

@@ -9,7 +9,7 @@ import math
 from dataclasses import dataclass, field
 
 from muster.core.floor.config import TRACK_M
-from muster.core.floor.messages import FloorRequest, Intent, Strip
+from muster.core.floor.messages import UNKNOWN_LEVEL, Doubt, FloorRequest, Intent, Strip
 from muster.core.types import RobotId
 
 LONG_STAY_S = 5.0
@@ -41,6 +41,10 @@ class Walker:
     was_recorded: bool = False
     """The ledger has had a record of it since its last report. If that record is gone, an operator
     has cleared its floor."""
+    doubt: Doubt | None = None
+    is_disputed: bool = False
+    """Its first pose is not accepted, so its request still says where the ledger has it."""
+    is_recalled: bool = False
 
     is_led: bool = False
     """It follows a planned route. Otherwise its skill steers."""
@@ -67,6 +71,14 @@ class Walker:
     makes_room: bool = False
     is_beside: bool = False
     waits_for: RobotId = ''
+
+    @property
+    def margin_m(self) -> float:
+        return self.doubt.margin_cm / 100 if self.doubt else 0.0
+
+    @property
+    def may_be_anywhere(self) -> bool:
+        return self.request.held.level == UNKNOWN_LEVEL
 
     @property
     def is_acknowledged(self) -> bool:

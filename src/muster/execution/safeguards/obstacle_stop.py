@@ -29,6 +29,8 @@ def stop_before_obstacles(step: SkillStep, ranges: Ranges, body: FloorConfig) ->
     if not velocity:
         return step
     points = ranges.points[np.abs(ranges.points) > body.radius_m]  # Others are the body itself.
+    if ranges.remembered is not None:
+        points = np.concatenate((points, ranges.remembered))
     seen = points * (abs(velocity) / velocity)
     seen = seen[(seen.real > 0.0) & (np.abs(seen.imag) < body.radius_m)]
     if not len(seen):

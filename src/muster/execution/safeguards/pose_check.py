@@ -3,8 +3,9 @@
 
 """Decides whether a body's pose can be trusted within the bound that invariant I9 rests on.
 
-After a jump nobody knows whether the old or the new pose is right. The body then stands, and keeps
-the floor of its old pose, until the pose jumps back or an operator says where the robot is.
+After a jump nobody knows whether the old or the new pose is right. The body then stands, and holds
+both places, until the pose jumps back or an operator says where the robot is. A new process has no
+old pose, so the traffic controller judges its first one by the ledger.
 """
 
 from __future__ import annotations
@@ -13,13 +14,22 @@ import cmath
 import math
 from dataclasses import dataclass
 
+from muster.core.floor.config import TRACK_M, FloorConfig
+from muster.core.floor.messages import UNKNOWN_LEVEL, Doubt, FloorGrant, Strip
 from muster.core.types import Pose2D
+from muster.execution.held_floor import HeldFloor
 from muster.execution.skills import BodyView
 
 JUMP_M, JUMP_RAD = 0.25, 0.5
 """[m] and [rad] between two readings that count as a jump, beyond what a body moves meanwhile."""
 SPARE_SPEED, TURN_RATE = 0.5, 2.0
 """[m/s] above its usual speed, and [rad/s], at which a body may move when it is pushed."""
+GAP_S, CREEPS_S = 1.5, 0.6
+"""After a gap of so long [s] in the readings, only the time in which the body was commanded counts
+as time to walk. It may have been pushed for the second time [s]."""
+FALLS_S = 2.0
+"""[s] before a fall or a change of level in which a jump is a part of that."""
+MARGIN_STEP_CM = 2
 
 
 @dataclass(frozen=True)
@@ -42,27 +52,49 @@ class Shift:
 
 
 class PoseCheck:
-    """Follows the readings of one body.
+    """Follows the readings of one body."""
 
-    Parameters
-    ----------
-    error_m : [m] by which its pose may be wrong.
-    """
-
-    def __init__(self, error_m: float) -> None:
+    def __init__(self, body: FloorConfig) -> None:
         self.problem = ''
         """Why the pose cannot be trusted, with the remedy; empty if it can."""
-        self._error_m = error_m
-        self._jump_m = max(JUMP_M, 2.0 * error_m)
-        self._last: tuple[Pose2D, float, float] | None = None
-        """The newest reading, its time, and the body's speed then."""
+        self.doubt: Doubt | None = None
+        """For the traffic controller."""
+        self.is_checked = False
+        """The traffic controller or an operator has accepted a pose of this process."""
+        self.commanded_at = -math.inf
+        """When the body was last told to move."""
+        self.is_lost = False
+        """The driver knows that the body is not localised."""
+        self._body = body
+        self._jump_m = max(JUMP_M, 2.0 * body.pose_error_m)
+        self._limit_m = max(body.pose_limit_m, body.pose_error_m)
+        self._last: tuple[Pose2D, float, float, float] | None = None
+        """The newest reading, its time, the body's speed then, and when it arrived."""
         self._undo: Shift | None = None
         """Takes readings to where they would be without the jump."""
-        self._jump = ''
+        self._jump = self._dispute = ''
+        self._jumped_at = -math.inf
+        self._asked_at = math.inf
+        self._reported: HeldFloor | None = None
 
     def accept(self) -> None:
         """Trust the next reading, wherever it is."""
         self._last = self._undo = None
+        self.is_checked, self._dispute = True, ''
+
+    def excuse(self, now: float) -> None:
+        """The body is being lifted, by people or by a lift. That ends no earlier doubt."""
+        self._last = None
+        if now - self._jumped_at < FALLS_S:
+            self._undo = None
+
+    def heed(self, grant: FloorGrant | None, steady_now: float) -> None:
+        """Take the controller's verdict on a pose that is not checked yet."""
+        self._asked_at = min(self._asked_at, steady_now)
+        if grant is None or grant.heard_at < self._asked_at:
+            return
+        self.is_checked = grant.recorded is None
+        self._dispute = '' if grant.recorded is None else _dispute(grant.recorded)
 
     def update(self, view: BodyView, now: float) -> Pose2D:
         """Check a reading. Returns the pose whose floor the body is to hold."""
@@ -71,21 +103,45 @@ class PoseCheck:
         if not math.isfinite(view.sensed_age_s + pose.x + pose.y):
             return pose
         if view.is_fallen or (self._last is not None and self._last[0].level != pose.level):
-            self.accept()  # The body is being lifted, by people or by a lift.
-        if self._last is not None and pose is not self._last[0]:
-            before, then, speed = self._last
-            seconds = max(time - then, 0.0)
-            reach_m = seconds * (max(view.top_speed, speed) + SPARE_SPEED)
+            self.excuse(now)
+        if self._last is not None and pose is not self._last[0] and not self._dispute:
+            before, then, speed, arrived_at = self._last
+            seconds, speed = max(time - then, 0.0), max(view.top_speed, speed)
+            pushed_s = seconds
+            if seconds > GAP_S:
+                stops_s = self._body.reaction_s + speed / self._body.deceleration
+                seconds = min(seconds, max(self.commanded_at + stops_s - arrived_at, 0.0))
+                pushed_s = CREEPS_S
+            reach_m = seconds * speed + pushed_s * SPARE_SPEED
             if self._differ(before, pose, reach_m, seconds * TURN_RATE):
+                self._jumped_at = now if self._undo is None else self._jumped_at
                 self._note_jump(before, pose)
-        self._last = (pose, time, math.hypot(view.velocity.vx, view.velocity.vy))
-        self.problem = self._jump if self._undo is not None else ''
-        if view.pose_sigma_m > self._error_m and not self.problem:
+        speed = math.hypot(view.velocity.vx, view.velocity.vy)
+        self._last = (pose, time, speed, now - view.sensed_age_s)
+        self.problem = self._dispute or (self._jump if self._undo is not None else '')
+        if not (view.pose_sigma_m <= self._limit_m or self.problem):
             self.problem = (
-                f'its pose is uncertain by more than pose_error_m ({self._error_m:g} m): run '
-                '`muster locate`, improve its localisation, or raise that bound in the team file'
+                f'its pose is uncertain by more than pose_limit_m ({self._limit_m:g} m): run '
+                '`muster locate`, improve its localisation, or raise that limit in the team file'
             )
+        self.doubt = self._doubt(view)
         return pose if self._undo is None else self._undo.apply(pose)
+
+    def _doubt(self, view: BodyView) -> Doubt | None:
+        needs_operator = self._undo is not None or view.is_localising or self.is_lost
+        excess_m = min(self._limit_m, view.pose_sigma_m) - self._body.pose_error_m
+        if excess_m <= 0.0 and not (needs_operator or self.problem):
+            self._reported = None
+            return None
+        margin_cm = MARGIN_STEP_CM * max(math.ceil(200 * excess_m / MARGIN_STEP_CM - 1e-6), 0)
+        if self._undo is None and view.pose_sigma_m <= self._limit_m:
+            return Doubt(margin_cm, (), needs_operator)
+        # The body stands, so its margin concerns only the routes that pass it.
+        spot = self._reported = self._reported or HeldFloor(self._body, view.pose)
+        spot.follow(view.pose, None)
+        place = Strip.of(spot.level, spot.line, TRACK_M + margin_cm / 100)
+        is_on_site = abs(spot.line[0]) < 1e9
+        return Doubt(margin_cm if self._undo else 0, (place,) * is_on_site, needs_operator)
 
     def _differ(self, a: Pose2D, b: Pose2D, spare_m: float = 0.0, spare_rad: float = 0.0) -> bool:
         is_far = math.hypot(b.x - a.x, b.y - a.y) > self._jump_m + spare_m
@@ -100,3 +156,15 @@ class PoseCheck:
             f'{degrees:.0f} degrees, to ({pose.x:.1f}, {pose.y:.1f}): say where the robot stands '
             'with `muster locate`, or accept this pose with `muster locate --confirm`'
         )
+
+
+def _dispute(recorded: Strip) -> str:
+    at, level = recorded.line[0], f' on {recorded.level}' if recorded.level else ''
+    place = f'({at.real:.1f}, {at.imag:.1f}){level}'
+    cause = f'it has restarted, and the team was last sure of it at {place}'
+    if recorded.level == UNKNOWN_LEVEL:
+        cause = 'the team was restored, and trusts no position'
+    return (
+        f'{cause}: say where the robot stands with `muster locate`, or accept its pose with '
+        '`muster locate --confirm`'
+    )

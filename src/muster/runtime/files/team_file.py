@@ -81,6 +81,9 @@ class BodyBounds(Strict):
     """[m] of a circle around the body and its load."""
     pose_error_m: float = Field(default=0.05, ge=0, le=2)
     """[m] by which a robot's reported position may be wrong."""
+    pose_limit_m: float = Field(default=0.5, ge=0, le=4)
+    """[m] reported standard deviation of its position above which a robot stops. Between
+    `pose_error_m` and this, it holds wider floor."""
     reaction_s: float = Field(default=0.6, ge=0, le=5)
     """[s] from the last velocity command until the body brakes: its command timeout, the lag of
     its odometry, and the longest step of a skill."""
@@ -129,6 +132,8 @@ class RobotEntry(MemberEntry):
     """The gait file of that ladder; empty: it has the interface of the simulator's policy."""
     ladders: tuple[str, ...] | None = None
     """Ladder files that its inference node serves; left out, the team's."""
+    sensors: tuple[Literal['scan', 'points', 'battery'], ...] = ()
+    """Topics without whose valid data it does not work."""
     max_speed: float | None = Field(default=None, ge=0.1, le=10, allow_inf_nan=False)
     """[m/s] that no command of any skill exceeds."""
     walking_states: tuple[Annotated[int, Field(ge=0)], ...] = ()
