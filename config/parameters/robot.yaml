@@ -22,3 +22,5 @@
     obstacle_clearance_m: 0.15
     obstacle_min_height_m: 0.15
     obstacle_max_height_m: 1.8
+    load_reach_m: 0.7
+    points_may_be_empty: false

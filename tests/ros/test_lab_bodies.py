@@ -108,8 +108,8 @@ def test_plain_odometry_serves_once_an_operator_has_located_the_robot(wire, robo
     assert muster(wire, 'locate', 'r1', '--confirm')[0] == 0
     fit_at(wire, 2, 0)
 
-    body.variance = 0.1**2
-    unfit(wire, 'pose_error_m')
+    body.variance = 0.6**2
+    unfit(wire, 'pose_limit_m')
     message = PoseWithCovarianceStamped()
     message.header.frame_id, message.pose.pose.position.y = 'map', 1.0
     publisher = wire.node.create_publisher(type(message), '/r1/initialpose', 1)

@@ -112,7 +112,8 @@ def test_what_nobody_tells_is_no_fault_unless_the_tree_says_so() -> None:
     one = health(EMPTY)
     one.note('battery', 0.0, 1.0)
     assert one.judge(1.0).mode is Mode.LIMP
-    assert one.judge(1.1 + STALE_S).mode is Mode.NOMINAL
+    assert one.judge(1.1 + STALE_S).mode is Mode.LIMP, 'silence clears no fault'
+    assert told(one, 'battery', {20.0: 1.0}).mode is Mode.NOMINAL
     silent = health(Silence('lidar', 3.0))
     assert silent.judge(1.0).mode is Mode.NOMINAL
     assert silent.judge(4.1).handicap.reason == 'lidar was last told 3 s ago'

@@ -4,11 +4,13 @@
 """What several sources say keeps a body below its best, taken together.
 
 The strictest counts. A source has to repeat itself: one that has fallen silent, perhaps because
-its process ended, must not hold a robot back for ever.
+its process ended, must not hold a robot back for ever. The silence of an expected source, such as
+a model that guards the body, lifts nothing.
 """
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 
 SILENCE_S = 3.0
@@ -32,6 +34,21 @@ class Handicaps:
 
     def __init__(self) -> None:
         self._by_source: dict[str, tuple[float, Handicap]] = {}
+        self._safe_factors: dict[str, float] = {}
+
+    def expect(self, source: str, safe_factor: float) -> None:
+        """While a source is silent, keep its last speed factor, and at most this one."""
+        self._safe_factors[source] = min(safe_factor, self._safe_factors.get(source, 1.0))
+
+    def silent(self, now: float) -> list[Handicap]:
+        """What the silence of expected sources imposes."""
+        found = []
+        for source, safe_factor in tuple(self._safe_factors.items()):
+            said_at, last = self._by_source.get(source, (-math.inf, Handicap()))
+            factor = min(safe_factor, last.speed_factor)
+            if now - said_at > SILENCE_S and factor < 1.0:
+                found.append(Handicap(factor, last.lost_capabilities, f'{source} is silent'))
+        return found
 
     def note(self, source: str, handicap: Handicap, now: float) -> None:
         """A source has spoken, at this steady time [s]."""
@@ -47,6 +64,7 @@ class Handicaps:
             and now - said_at <= SILENCE_S
             and (one.speed_factor < 1.0 or one.lost_capabilities or one.is_limping)
         ]
+        present += self.silent(now)
         if not present:
             return Handicap()
         return Handicap(

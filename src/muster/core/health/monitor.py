@@ -20,7 +20,7 @@ from muster.core.health.handicaps import Handicap
 from muster.core.health.trend import Trend
 
 STALE_S = 10.0
-"""[s] after which a number that nobody repeats says nothing any more."""
+"""[s] after which a number that nobody repeats neither raises nor clears a fault."""
 RELIEF = 2.0
 """Times `Limit.within_s` from which on a fault is foreseen no more. Trends waver."""
 
@@ -134,8 +134,8 @@ class Health:
     def _measure(self, name: str, limit: Limit, fact: Trend, now: float) -> Finding:
         latch, foreseen = self._latches[name], self._foreseen[name]
         if now - fact.heard_at > STALE_S:
-            latch.update(False, True, 0.0, now)
-            foreseen.update(False, True, 0.0, now)
+            if latch.update(False, False, 0.0, now) | foreseen.update(False, False, 0.0, now):
+                return Finding(True, f'{limit.fact} was {fact.value:.4g}, and has fallen silent')
             return Finding(False, f'{limit.fact} is not told')
         left_s = fact.seconds_until(limit.bound) if limit.within_s else math.inf
         is_beyond = limit.is_beyond(fact.value, limit.bound)

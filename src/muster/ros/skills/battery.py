@@ -26,6 +26,7 @@ class BatteryGauge:
         """[0..1] the last valid reading, for planning; full until there is one."""
         self.scale = 1.0
         """The `percentage` of a full battery, as detected so far."""
+        self.was_known = False
         self._read_at = -math.inf
         self._omits_present = False
 
@@ -48,6 +49,6 @@ class BatteryGauge:
         if message.present or (is_valid and charge > 0.0):
             self._omits_present = not message.present
         if is_valid and (message.present or self._omits_present):
-            self.charge, self._read_at = min(charge, 1.0), now
+            self.charge, self._read_at, self.was_known = min(charge, 1.0), now, True
         else:
             self._read_at = -math.inf

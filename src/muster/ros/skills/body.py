@@ -26,6 +26,7 @@ from muster.core.types import LEVEL_MARK, Pose2D, RobotReport, separation
 from muster.execution.skills import BodyView, Sight, Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.stamps import Stamps
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.battery import BatteryGauge
 from muster.ros.skills.localisation import MAP, TIMEOUT_S, Localisation
@@ -84,6 +85,7 @@ class Body:
         self._track: deque[tuple[float, Pose2D]] = deque()
         """The newest poses, on a clock that is at least as fast as their stamps."""
         self._stamp_s = math.inf
+        self._stamps = Stamps()
         self.frame_problem = ''
         """Why the newest odometry could not be placed in the map."""
         self.base_frame = 'base_link'
@@ -95,6 +97,8 @@ class Body:
         """Those that its skills have met recently."""
         self._velocity = Twist2D()
         self.battery = BatteryGauge()
+        self.needs_battery = False
+        """The team file names the battery among its sensors."""
         self._battery_scale = battery_scale
         self.battery_temperature = math.nan
         """[C]; nan where nobody tells."""
@@ -107,7 +111,7 @@ class Body:
         self._neighbours_at = -math.inf
         self._objects: dict[str, Pose2D] = {}
         self._sight: Sight | None = None
-        self._handicaps = Handicaps()
+        self.handicaps = Handicaps()
         self._node = node
         self._fuse = fuse
         self._detector: Subscription | None = None
@@ -134,11 +138,11 @@ class Body:
 
     def handicap(self) -> Handicap:
         """What keeps the body below its best at present."""
-        return self._handicaps.together(steady_now())
+        return self.handicaps.together(steady_now())
 
     def note(self, source: str, handicap: Handicap) -> None:
         """Somebody in this process says what keeps the body below its best."""
-        self._handicaps.note(source, handicap, steady_now())
+        self.handicaps.note(source, handicap, steady_now())
 
     def look(self, looks: bool) -> None:
         """Whether pictures are to be looked at from now on: detectors work for those alone who
@@ -165,6 +169,10 @@ class Body:
     @property
     def is_fallen(self) -> bool:
         return self._is_fallen
+
+    @property
+    def is_holding(self) -> bool:
+        return self._is_holding
 
     def motion(self) -> str:
         """How the body moves, in words; empty if it stands, or has no current odometry."""
@@ -200,7 +208,7 @@ class Body:
         What health says is lost counts for work to come alone: a robot that limps ends what it is
         at.
         """
-        bodily = self._handicaps.together(steady_now(), without=names.HEALTH)
+        bodily = self.handicaps.together(steady_now(), without=names.HEALTH)
         return BodyView(
             now_s=now_s,
             pose=self._pose,
@@ -254,6 +262,8 @@ class Body:
             return 'fallen'
         if self.lost:
             return self.lost
+        if self.needs_battery and not self.battery.is_known(self.time()):
+            return f'its charge is unknown: check the driver of {names.BATTERY}'
         if self.battery.charge < least_battery:
             return f'battery below {least_battery:.0%}'
         handicap = self.handicap()
@@ -271,6 +281,8 @@ class Body:
         self.frame_problem = ''
         twist = message.twist.twist
         velocity = Twist2D(twist.linear.x, twist.linear.y, twist.angular.z)
+        if self._stamps.repeats(message.header.stamp, pose):
+            return
         if pose is not None and all(map(math.isfinite, (velocity.vx, velocity.vy, velocity.wz))):
             level, self.locator.restored_level = self.locator.restored_level, ''
             level = level if level in self.levels else self._pose.level
@@ -313,7 +325,7 @@ class Body:
         with suppress(TransformError):
             frame = message.header.frame_id
             poses = [self.localisation.in_map(one, frame) for one in message.poses]
-            self._neighbours_at = steady_now()
+            self._neighbours_at = -math.inf if None in poses else steady_now()
         self._neighbours = tuple(pose for pose in poses if pose is not None)
 
     def _on_objects(self, message: SensedObjects) -> None:
@@ -330,10 +342,12 @@ class Body:
         self._is_sitting = message.data
 
     def _on_limits(self, message: BodyLimits) -> None:
-        if math.isfinite(message.speed_factor):
-            speed = min(max(float(message.speed_factor), 0.0), 1.0)
-            lost = frozenset(message.lost_capabilities)
-            self.note(message.source, Handicap(speed, lost, message.reason))
+        speed, reason = min(max(float(message.speed_factor), 0.0), 1.0), message.reason
+        if math.isnan(message.speed_factor):
+            speed, reason = 0.0, f'the speed_factor of {message.source!r} is not a number'
+        if message.source.startswith(f'{names.INFERENCE_NODE}/'):
+            self.handicaps.expect(message.source, 1.0)
+        self.note(message.source, Handicap(speed, frozenset(message.lost_capabilities), reason))
 
     def _on_holding(self, message: Bool) -> None:
         self._is_holding = message.data

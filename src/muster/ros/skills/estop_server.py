@@ -40,7 +40,7 @@ class EstopServer:
     verifier : None where releases need no signature.
     archive : queues records for the robot's archive.
     motion : says how the body moves; nothing if it stands.
-    rival : says who else can command the body; nothing if nobody can.
+    rival : says why the body may move all the same, such as who else commands it; or nothing.
     """
 
     def __init__(

@@ -19,6 +19,7 @@ from geometry_msgs.msg import PoseWithCovarianceStamped
 from nav_msgs.msg import Odometry
 from rclpy.node import Node
 
+from muster.core import formats
 from muster.core.types import UNREADABLE, Pose2D
 from muster.execution.safeguards.pose_check import Shift
 from muster.ros.base import names, qos
@@ -43,6 +44,7 @@ class Fix(msgspec.Struct, frozen=True):
     """[m^2] of the odometry at that moment. Only its growth counts."""
     publishers: list[str]
     """The ids of the odometry's publishers. A saved fix is valid only while they stay the same."""
+    format_version: int = formats.LOCATED.version
 
 
 class Locator:
@@ -109,7 +111,8 @@ class Locator:
             return None
         # Odometry that a localiser corrects is not as uncertain as it says.
         is_corrected = error is None and frame not in ('', self._localisation.map_frame)
-        variance = 0.0 if is_corrected else _variance(message.pose.covariance)
+        before = self._reading[2] if self._reading is not None else 0.0
+        variance = 0.0 if is_corrected else _variance(message.pose.covariance, before)
         self._note(frame if error else '', pose, variance)
         fix = self._fix
         if fix is not None and fix.frame == (frame if error else ''):
@@ -178,7 +181,7 @@ class Locator:
         return sorted(bytes(one.endpoint_gid).hex() for one in found)
 
     def _on_estimate(self, message: PoseWithCovarianceStamped) -> None:
-        self._estimate_variance = _variance(message.pose.covariance)
+        self._estimate_variance = _variance(message.pose.covariance, self._estimate_variance)
         self._awaits_estimate = False
 
     def _message(self, pose: Pose2D) -> PoseWithCovarianceStamped:
@@ -193,18 +196,25 @@ class Locator:
         return message
 
 
-def _variance(covariance: Any) -> float:
-    """[m^2] of a position in its least certain direction; 0 where the matrix states none."""
+def _variance(covariance: Any, before: float) -> float:
+    """[m^2] of a position in its least certain direction; 0 where the matrix states none. A
+    source that stated one before, and now gives NaN, has diverged."""
     xx, xy, yy = float(covariance[0]), float(covariance[1]), float(covariance[7])
-    if math.inf in (xx, yy):
+    if math.inf in (xx, yy) or (before and math.isnan(xx + xy + yy)):
         return math.inf
     largest = (xx + yy) / 2 + math.hypot((xx - yy) / 2, xy)
     return largest if largest > 0.0 else 0.0
 
 
 def _read(file: Path | None) -> Fix | None:
-    """A file that cannot be used only means that the robot has to be located again."""
+    """A file that cannot be used only means that the robot has to be located again. One of a
+    newer release raises ConfigurationError."""
     try:
-        return None if file is None else msgspec.json.decode(file.read_bytes(), type=Fix)
-    except (OSError, *UNREADABLE):
+        data = file.read_bytes() if file is not None else b''
+    except OSError:
+        return None
+    formats.LOCATED.check(formats.version_of(data), file)
+    try:
+        return msgspec.json.decode(data, type=Fix)
+    except UNREADABLE:
         return None

@@ -85,6 +85,7 @@ class OperationServer:
         self._robot = robot
         self._body = body
         self.world = world
+        self.on_located: Callable[[], None] = lambda: None
         self._brake = brake
         self._event_log = event_log
         self._executor = executor
@@ -254,6 +255,7 @@ class OperationServer:
     def _trust(self, by: str) -> str:
         body, pose = self._body, self._body.pose
         body.lost, body.is_localising = '', False
+        self.on_located()
         if (executor := self._executor()) is not None:
             executor.pose_check.accept()
         data = {'by': by, 'x': round(pose.x, 3), 'y': round(pose.y, 3), 'yaw': round(pose.yaw, 3)}

@@ -3,8 +3,8 @@
 
 """Turns a robot's laser scans and point clouds into the points that its body must stop before.
 
-A sensor counts from its first message on, or from the start if it is required. When it then falls
-silent or cannot be read, the robot is unfit.
+A sensor counts from its first usable message on, or from the start if it is required. When it then
+falls silent or has no valid data, the robot is unfit.
 """
 
 from __future__ import annotations
@@ -19,13 +19,25 @@ import numpy as np
 from numpy.typing import NDArray
 from rclpy.node import Node
 from rclpy.qos import QoSProfile, ReliabilityPolicy
-from sensor_msgs.msg import LaserScan, PointCloud2, PointField
+from sensor_msgs.msg import LaserScan, PointCloud2
 
+from muster.core.floor.config import FloorConfig
+from muster.core.floor.geometry import Points
 from muster.core.types import ConfigurationError
+from muster.execution.safeguards.range_memory import (
+    Cloud,
+    CloudView,
+    Load,
+    Mask,
+    RangeMemory,
+    flat,
+)
 from muster.execution.skills import Ranges
 from muster.ros.base import names
-from muster.ros.base.parameters import Number, number
+from muster.ros.base.parameters import Number, Switch, number, switch
+from muster.ros.base.stamps import Stamps
 from muster.ros.skills.body import Body
+from muster.ros.skills.range_messages import ScanReader, read_cloud
 from muster.ros.skills.transform_tree import Matrix, TransformError
 from muster.runtime.files.units import parse_angle, parse_number
 
@@ -38,11 +50,16 @@ LOWEST = Number(
 HIGHEST = Number(
     'obstacle_max_height_m', 1.8, -3.0, 5.0, '[m] above the base frame; the body passes below.'
 )
+LOAD_REACH = Number(
+    'load_reach_m', 0.7, 0.0, 3.0, '[m] around the base within which points can be its load.'
+)
+MAY_BE_EMPTY = Switch('points_may_be_empty', False, 'An empty cloud means free floor.')
 TOPICS = (names.SCAN, names.POINTS)
 NEWEST = QoSProfile(depth=1, reliability=ReliabilityPolicy.BEST_EFFORT)
 REACH_M = 6.0
 """[m] beyond which no point matters."""
-_FORMATS = {PointField.FLOAT32: 'f4', PointField.FLOAT64: 'f8'}
+HEAD = np.array((0.0, 0.0, 1.2))
+"""Where the sensor of a cloud is taken to be that arrives in the base frame."""
 
 
 @dataclass
@@ -53,6 +70,9 @@ class _Sensor:
     heard_at: float = -math.inf
     problem: str = ''
     points: NDArray[np.complex128] = field(default_factory=lambda: np.empty(0, complex))
+    memory: RangeMemory = field(default_factory=RangeMemory)
+    load: Load = field(default_factory=Load)
+    stamps: Stamps = field(default_factory=Stamps)
 
 
 class RangeSensors:
@@ -63,11 +83,13 @@ class RangeSensors:
     required : those of `TOPICS` without which the robot is unfit.
     mounts : by topic, `x, y, z, roll, pitch, yaw` of the sensor on the body; empty to use tf.
     timeout_s : [s] of silence after which a sensor has failed.
+    radius_m : of the body.
+    own_parts : boxes in the base frame whose points are the body too.
 
     Raises
     ------
     ConfigurationError
-        if a topic is unknown, or a mount cannot be read.
+        if a topic is unknown, or a mount or a box cannot be read.
     """
 
     def __init__(
@@ -78,6 +100,8 @@ class RangeSensors:
         required: Collection[str],
         mounts: Mapping[str, str],
         timeout_s: Callable[[], float],
+        radius_m: float = FloorConfig.radius_m,
+        own_parts: Collection[str] = (),
     ) -> None:
         if unknown := sorted(set(required) - set(TOPICS)):
             raise ConfigurationError(
@@ -87,6 +111,8 @@ class RangeSensors:
         self._node = node
         self._body = body
         self._timeout_s = timeout_s
+        self._radius_m, self._own_parts = radius_m, _boxes(own_parts)
+        self._scanner, self._cloud_view = ScanReader(), CloudView()
         self._sensors: list[_Sensor] = []
         for name, kind in zip(TOPICS, (LaserScan, PointCloud2), strict=True):
             topic = node.resolve_topic_name(name)
@@ -102,6 +128,20 @@ class RangeSensors:
                 return one.problem or f'{one.topic} is silent: check the sensor and its driver'
         return ''
 
+    @property
+    def ignored(self) -> str:
+        """What is wrong with sensors that are not required, and have never been usable."""
+        return '; '.join(x.problem for x in self._sensors if x.problem and not x.is_used)
+
+    def require(self, topics: Collection[str]) -> None:
+        for name, sensor in zip(TOPICS, self._sensors, strict=True):
+            sensor.is_used |= name in topics
+
+    def forget(self) -> None:
+        """Drop the obstacles that are out of view."""
+        for one in self._sensors:
+            one.memory.forget(self._body.pose)
+
     def ranges(self) -> Ranges | None:
         """What all sensors last saw; None on a robot that has none."""
         heard = [one for one in self._sensors if math.isfinite(one.heard_at)]
@@ -109,12 +149,20 @@ class RangeSensors:
             return None
         age_s = self._body.time() - min(one.heard_at for one in heard)
         points = np.concatenate([one.points for one in heard])
-        return Ranges(points, age_s, number(self._node, CLEARANCE))
+        hidden = np.concatenate([flat(one.memory.hidden(self._body.pose)) for one in heard])
+        return Ranges(
+            points, age_s, number(self._node, CLEARANCE), _on_outline(hidden, self._radius_m)
+        )
 
     def _hear(self, name: str, sensor: _Sensor, message: LaserScan | PointCloud2) -> None:
-        sensor.is_used = True
         try:
-            seen = _of_scan(message) if isinstance(message, LaserScan) else _of_cloud(message)
+            if isinstance(message, LaserScan):
+                seen, is_near = self._scanner.read(message)
+            else:
+                seen = read_cloud(message, switch(self._node, MAY_BE_EMPTY))
+                is_near = np.zeros(len(seen), dtype=np.bool_)
+            if sensor.stamps.repeats(message.header.stamp, seen.tobytes()):
+                raise ValueError('it repeats an old measurement')
             mount = sensor.mount
             if mount is None:
                 frame, base = message.header.frame_id, self._body.base_frame
@@ -125,39 +173,53 @@ class RangeSensors:
         except ValueError as error:
             sensor.problem = f'{sensor.topic} cannot be read: {error}; check its driver'
             return
-        x, y, z = mount[:3, :3] @ seen[:, np.isfinite(seen).all(axis=0)] + mount[:3, 3:]
-        counts = np.hypot(x, y) < REACH_M
-        if isinstance(message, PointCloud2):
+        turn, origin = mount[:3, :3], mount[:3, 3]
+        seen, old = seen @ turn.T + origin, sensor.memory.around(self._body.pose)
+        counts = np.abs(flat(seen)) < REACH_M
+        for low, high in self._own_parts:
+            counts &= ((seen < low) | (seen > high)).any(axis=1)
+        if isinstance(message, LaserScan):
+            is_covered = self._scanner.covers((old - origin) @ turn)
+        else:
+            is_beyond_body = np.abs(flat(seen)) > self._radius_m
+            self._cloud_view.learn(seen[is_beyond_body], origin if origin.any() else HEAD)
+            is_covered, z = self._cloud_view.covers(old), seen[:, 2]
             counts &= (z >= number(self._node, LOWEST)) & (z <= number(self._node, HIGHEST))
-        sensor.points, sensor.problem = x[counts] + 1j * y[counts], ''
-        sensor.heard_at = self._body.time()
+        self._take(sensor, seen[counts], is_near[counts], is_covered)
+
+    def _take(self, sensor: _Sensor, seen: Cloud, is_near: Mask, is_covered: Mask) -> None:
+        """Keep the points that are neither the body nor its load."""
+        body, now = self._body, self._body.time()
+        reach_m = number(self._node, LOAD_REACH) if body.is_holding else 0.0
+        counts = is_near | (np.abs(flat(seen)) > self._radius_m)
+        counts &= ~sensor.load.covers(seen, reach_m, body.pose, now)
+        if body.is_localised and body.is_upright:
+            sensor.memory.update(seen[counts & ~is_near], is_covered, body.pose, now)
+        if sensor.load.is_lifting or body.is_fallen:  # A falling sensor takes floor for things.
+            sensor.memory.forget(body.pose, math.inf if body.is_fallen else reach_m)
+        sensor.points = _on_outline(flat(seen[counts]), self._radius_m)
+        sensor.heard_at, sensor.problem, sensor.is_used = now, '', True
 
 
-def _of_scan(scan: LaserScan) -> NDArray[np.float64]:
-    """The points (3, n) of a scan. By REP-117, -inf is too near to measure and NaN is an error."""
-    metres = np.array(scan.ranges, dtype=np.float64)
-    if np.isnan(metres).all() or not math.isfinite(scan.angle_min + scan.angle_increment):
-        raise ValueError('the scan holds no valid measurement')
-    angles = scan.angle_min + scan.angle_increment * np.arange(len(metres))
-    metres[metres == -np.inf] = scan.range_min
-    is_hit = (metres >= scan.range_min) & (metres <= (scan.range_max or REACH_M))
-    is_hit &= np.isfinite(metres)
-    metres, angles = metres[is_hit], angles[is_hit]
-    return np.array((metres * np.cos(angles), metres * np.sin(angles), np.zeros_like(metres)))
+def _on_outline(points: Points, radius_m: float) -> Points:
+    """Move points that are inside the body to just outside it, where they count as obstacles."""
+    return np.asarray(np.maximum(np.abs(points), radius_m + 0.01) * np.exp(1j * np.angle(points)))
 
 
-def _of_cloud(cloud: PointCloud2) -> NDArray[np.float64]:
-    """The points (3, n) of a cloud. `sensor_msgs_py` is not among the ROS wheels."""
-    fields, axes = {one.name: one for one in cloud.fields}, []
-    for name in 'xyz' if cloud.width and cloud.height else '':
-        if name not in fields or fields[name].datatype not in _FORMATS:
-            raise ValueError(f'the cloud has no floating-point field {name}')
-        kind = ('>' if cloud.is_bigendian else '<') + _FORMATS[fields[name].datatype]
-        shape, steps = (cloud.height, cloud.width), (cloud.row_step, cloud.point_step)
-        if not cloud.point_step or len(cloud.data) < math.prod(shape) * cloud.point_step:
-            raise ValueError('the cloud has fewer bytes than its points need')
-        axes.append(np.ndarray(shape, kind, cloud.data, fields[name].offset, steps).ravel())
-    return np.array(axes, dtype=np.float64).reshape(3, -1) if axes else np.empty((3, 0))
+def _boxes(texts: Collection[str]) -> list[tuple[Cloud, Cloud]]:
+    boxes = []
+    for text in texts:
+        try:
+            low, high = np.reshape([*map(parse_number, text.replace(',', ' ').split())], (2, 3))
+        except ValueError:
+            low = high = np.zeros(3)
+        if not (low < high).all():
+            raise ConfigurationError(
+                f'parameter own_parts has {text!r}, but a box is its lowest x, y and z and then '
+                "its highest, such as '0, -0.3, 0.6, 0.4, 0.3, 1.2'"
+            )
+        boxes.append((low, high))
+    return boxes
 
 
 def _mount(name: str, text: str) -> Matrix | None:

@@ -125,7 +125,7 @@ class SkillHost:
     def _link_building(self) -> None:
         """A site may get its first door or lift while the robot works."""
         if self._building is None and (status := self.executor.building) is not None:
-            self._building = BuildingLink(self._node, self._fuse, status)
+            self._building = BuildingLink(self._node, self._fuse, status, self._event_log.warn)
 
     def destroy(self) -> None:
         self._wake.destroy()
@@ -180,6 +180,7 @@ class SkillHost:
         if (attempt := self.executor.execution) is not None and attempt.last.takes_picture:
             view = replace(view, picture=self.take_picture())
         self.executor.keeps_place = self._is_open and not self._is_frozen
+        self.executor.pose_check.is_lost = bool(body.lost)
         output = self.executor.step(view, self.stepped_at, body.time())
         step, execution = output.step, output.execution
         if self.executor.world is not self._level_change.world:

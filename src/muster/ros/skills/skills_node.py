@@ -18,6 +18,7 @@ from rcl_interfaces.msg import ParameterDescriptor
 from rclpy.action import ActionClient
 from rclpy.exceptions import ParameterException
 from rclpy.lifecycle import LifecycleState, TransitionCallbackReturn
+from rclpy.node import Node
 
 from muster.core.coordinator.base.events import BodySensed
 from muster.core.floor.config import FloorConfig
@@ -34,6 +35,7 @@ from muster.ros.base.event_log import EventLog
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.nodes import BaseLifecycleNode
 from muster.ros.base.parameters import AUTOSTART, Number, Switch, declare, number, switch
+from muster.ros.base.publisher_check import PublisherCheck
 from muster.ros.base.steady import steady_now
 from muster.ros.base.steady_timer import steady_timer
 from muster.ros.base.transitions import guarded_transition, wind_down
@@ -41,13 +43,23 @@ from muster.ros.skills.body import Body
 from muster.ros.skills.camera import TOPIC as CAMERA_TOPIC
 from muster.ros.skills.estop_server import EstopServer
 from muster.ros.skills.health_watch import PERIOD_S, HealthWatch
+from muster.ros.skills.input_watch import InputWatch
 from muster.ros.skills.localisation import MAP, TIMEOUT_S
 from muster.ros.skills.nav2 import Nav2, Nav2Interfaces
 from muster.ros.skills.operation_server import OperationServer
-from muster.ros.skills.range_sensors import CLEARANCE, HIGHEST, LOWEST, TOPICS, RangeSensors
+from muster.ros.skills.range_sensors import (
+    CLEARANCE,
+    HIGHEST,
+    LOAD_REACH,
+    LOWEST,
+    MAY_BE_EMPTY,
+    TOPICS,
+    RangeSensors,
+)
 from muster.ros.skills.skill_host import Policies, SkillHost
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import STOPPED, Brake
+from muster.runtime.files.team_file import Team
 from muster.runtime.files.world_file import World
 
 RATE = Number('rate_hz', 20.0, 5.0, 200.0, '[Hz] how often skills are stepped.')
@@ -73,7 +85,7 @@ NAV2_DOCKING = Switch('nav2_docking', True, "Charge by Nav2's docking server, wh
 PARAMETERS = (
     *(AUTOSTART, RATE, SENSING_TIMEOUT, COORDINATOR_TIMEOUT, LEAST_BATTERY),
     *(MOTION_TIMEOUT, TRANSFORM_TIMEOUT, BATTERY_SCALE, NAV2_DOCKING),
-    *(CLEARANCE, LOWEST, HIGHEST),
+    *(CLEARANCE, LOWEST, HIGHEST, LOAD_REACH, MAY_BE_EMPTY),
 )
 STALL_S = 1.0
 """[s] without a step, after which the skill server counts as inactive."""
@@ -138,7 +150,7 @@ class SkillsNode(BaseLifecycleNode):
             verifier,
             archive,
             lambda: self._body.motion(),
-            lambda: self._host.drive.rival if self._host is not None else '',
+            self._why_stop_is_unsure,
         )
         self._body = Body(
             self,
@@ -155,6 +167,7 @@ class SkillsNode(BaseLifecycleNode):
             name: self._declare_text(f'{name}_mount', '', 'Its x, y, z, roll, pitch and yaw.')
             for name in TOPICS
         }
+        own_parts = self._declare_text('own_parts', [''], 'Boxes whose points are the body.')
         self._sensors = RangeSensors(
             self,
             self._body,
@@ -162,7 +175,10 @@ class SkillsNode(BaseLifecycleNode):
             set(required) - {''},
             mounts,
             lambda: number(self, SENSING_TIMEOUT),
+            (floor or FloorConfig()).radius_m,
+            set(own_parts) - {''},
         )
+        self._inputs = InputWatch(self, self._body, self._sensors, event_log.warn)
         self._operations = OperationServer(
             self,
             robot,
@@ -177,6 +193,7 @@ class SkillsNode(BaseLifecycleNode):
                 'camera_topic', CAMERA_TOPIC, 'The picture for a person who helps.'
             ),
         )
+        self._operations.on_located = self._sensors.forget
         devices = self._declare_text('hardware_ids', [''], "This robot's devices on /diagnostics.")
         self._health = HealthWatch(
             self, robot, faults, self._body, event_log, fuse, set(devices) - {''}, roster
@@ -193,6 +210,14 @@ class SkillsNode(BaseLifecycleNode):
     def teach(self, skills: Mapping[str, SkillFactory]) -> None:
         """Have tasks of these kinds done this way from the next configuration on."""
         self._skills |= skills
+
+    def expect_inputs(self, team: Team, team_file: Path, robot: str, *nodes: Node) -> None:
+        """Require the sensors and ladders of the team file, and watch other nodes' inputs too."""
+        sensors = team.robot(robot).sensors
+        self._sensors.require(sensors)
+        self._body.needs_battery = names.BATTERY in sensors
+        self._inputs.expect_ladders(team.ladders_of(robot), team_file.parent)
+        self._inputs.publishers += map(PublisherCheck, nodes)
 
     def use_nav2(
         self, interfaces: Nav2Interfaces, connect: Callable[..., Any] = ActionClient
@@ -231,7 +256,7 @@ class SkillsNode(BaseLifecycleNode):
             return self._body.report('the skill server is not active')
         flaw = self._body.flaw(number(self, SENSING_TIMEOUT), number(self, LEAST_BATTERY))
         flaw = flaw or host.executor.pose_check.problem or self._sensors.problem
-        return self._body.report(flaw or host.drive.flaw)
+        return self._body.report(flaw or self._inputs.flaw or host.drive.flaw)
 
     def sense(self) -> BodySensed:
         """The same, and where the body is among the zones. Any thread."""
@@ -257,6 +282,17 @@ class SkillsNode(BaseLifecycleNode):
                 self._piloting.world = self._world
         self._operations.step()
         self._host.step()
+
+    def _look(self) -> None:
+        self._health.look()
+        self._inputs.look(self._host is not None and self._host.executor.waits_unseeing)
+
+    def _why_stop_is_unsure(self) -> str:
+        if self._host is not None and self._host.drive.rival:
+            return self._host.drive.rival
+        if self._body.is_localised and self._body.sensed_age() > number(self, SENSING_TIMEOUT):
+            return 'its odometry is silent, so nothing shows that the body stands: look at it'
+        return ''
 
     def _follow_brake(self) -> None:
         if self._host is None:
@@ -294,7 +330,7 @@ class SkillsNode(BaseLifecycleNode):
     def on_activate(self, state: LifecycleState) -> TransitionCallbackReturn:
         assert self._host is not None
         step = self.fuse.guard(self._step)
-        look = self.fuse.guard(self._health.look)
+        look = self.fuse.guard(self._look)
         self._clockwork = (
             steady_timer(self, 1.0 / number(self, RATE), step),
             steady_timer(self, PERIOD_S, look),

@@ -1,0 +1,4 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What happens when an input fails."""

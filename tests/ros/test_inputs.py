@@ -1,0 +1,103 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Inputs on real DDS: their QoS, and the drivers of each release's manual."""
+
+import itertools
+import math
+import os
+import subprocess
+import sys
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+from conftest import ROBOTS
+from muster_msgs.msg import Stop, TaskRequest, TaskSpec
+from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
+from std_msgs.msg import Bool, String
+from tests.inputs.lone_robot import FUSE
+from tests.inputs.sensors import scan
+
+from muster.ros.base import names, qos
+from muster.ros.base.publisher_check import PublisherCheck
+from muster.ros.coordinator.fire_alarm import FireAlarm
+
+pytestmark = pytest.mark.ros
+
+DRIVERS = sorted((Path(__file__).parents[1] / 'releases' / 'programs').glob('*/Body.txt'))
+LIBRARY = """
+import cmath, os
+
+class Robot:
+    at, yaw, velocity, turn = complex(os.environ['START']), 0.0, 0j, 0.0
+
+    def walk(self, ahead, left, turn):
+        self.velocity, self.turn = complex(ahead, left), turn
+
+    def pose(self):
+        self.at += self.velocity * cmath.rect(0.02, self.yaw)
+        self.yaw += 0.02 * self.turn
+        return self.at.real, self.at.imag, self.yaw
+"""
+
+
+@pytest.mark.parametrize('durability', ['VOLATILE', 'TRANSIENT_LOCAL'])
+@pytest.mark.parametrize('reliability', ['RELIABLE', 'BEST_EFFORT'])
+def test_the_fire_alarm_is_heard_with_any_ordinary_qos(wire, reliability, durability):
+    profile = QoSProfile(
+        depth=1,
+        reliability=ReliabilityPolicy[reliability],
+        durability=DurabilityPolicy[durability],
+    )
+    publisher, requests = wire.node.create_publisher(Bool, names.FIRE_ALARM, profile), []
+    FireAlarm(wire.node, FUSE, requests.append, bool)
+    wire.repeat(lambda: publisher.publish(Bool(data=True)), lambda: requests, 'a request')
+    assert requests[0].is_evacuating
+    assert not PublisherCheck(wire.node).problems()
+
+
+def test_a_latched_state_is_heard_and_a_weaker_qos_is_named(wire):
+    node, heard = wire.node, []
+    node.create_publisher(Bool, 'is_fallen', qos.STATE).publish(Bool(data=True))
+    node.create_subscription(Bool, 'is_fallen', heard.append, qos.SENSORS)
+    node.create_publisher(Bool, 'fixed', qos.SENSORS)
+    node.create_subscription(Bool, 'fixed', heard.append, qos.STATE)
+    check = PublisherCheck(node, ['is_fallen'])
+    wire.until(lambda: check.problems() and heard, 'the latched state')
+    (problem,) = check.problems()
+    assert '/observer' in problem and '/fixed' in problem
+
+
+@pytest.mark.team
+def test_the_drivers_of_all_releases_work_in_one_team(wire, robots, tmp_path):
+    (tmp_path / 'my_robot.py').write_text(LIBRARY)
+    gaps = []
+
+    def is_done():
+        places = [(one.x, one.y) for one in wire.status.values()]
+        gaps.extend(math.dist(*pair) for pair in itertools.combinations(places, 2))
+        return wire.team.tasks_done == len(ROBOTS)
+
+    with ExitStack() as stack:
+        for number, (robot, driver) in enumerate(zip(ROBOTS, DRIVERS, strict=True)):
+            path = os.pathsep.join((str(tmp_path), os.environ.get('PYTHONPATH', '')))
+            variables = os.environ | {'PYTHONPATH': path, 'START': str(2 * number)}
+            command = [sys.executable, driver, '--ros-args', '-r', f'__ns:=/{robot}']
+            stack.callback(stack.enter_context(subprocess.Popen(command, env=variables)).kill)
+            robots.start(robot)
+        scanner = wire.node.create_publisher(type(scan()), '/r1/scan', qos.SENSORS)
+        wire.node.create_timer(0.2, lambda: scanner.publish(scan(frame='laser')))
+        wire.node.create_publisher(String, names.FIRE_ALARM, 1)
+        wire.until(
+            lambda: wire.team and sum(x.is_fit for x in wire.status.values()) == 3, 'a team'
+        )
+        for number, robot in enumerate(ROBOTS):
+            spec = TaskSpec(kind='go_to', stops=[Stop(x=2.0 * number + 0.6, y=0.0)])
+            assert wire.ask(TaskRequest(request_id=robot, spec=spec)).accepted
+        wire.until(is_done, 'three walks')
+        wire.until(
+            lambda: {'sensor_ignored', 'input_incompatible'} <= {*wire.warnings()}, 'alerts'
+        )
+    assert min(gaps) > 0.5
+    assert names.FIRE_ALARM in wire.warnings()['input_incompatible']
