@@ -53,6 +53,8 @@ SITE_STORE = Format('site store', 1)
 RESULT_STORE = Format('result store', 1)
 LOCATED = Format('location file', 1)
 CAMPAIGN = Format('campaign results', 1)
+BACKUP = Format('backup', 1)
+GENERATION = Format('generation file', 1)
 YAML = Format('YAML file', 1)
 
 

@@ -9,7 +9,9 @@ from collections import deque
 from dataclasses import dataclass, field
 
 from muster.core.coordinator.base.sites import SitePrepared
+from muster.core.coordinator.status.result_copies import Keepers
 from muster.core.model_versions import ModelFile
+from muster.execution.results import ResultFiles
 
 
 @dataclass
@@ -24,5 +26,7 @@ class FileNeeds:
     """The files of results of which this robot is to have a copy."""
     prepared: deque[SitePrepared] = field(default_factory=deque)
     """For the coordinator."""
-    produced: deque[tuple[str, bytes]] = field(default_factory=deque)
-    """The files that the robot's skills have made, by name, until they are stored."""
+    produced: deque[ResultFiles] = field(default_factory=deque)
+    """The files that the robot's skills have made, until they are stored."""
+    keepers: Keepers | None = None
+    """Which robots keep the files of results; None until the robot has a ledger."""

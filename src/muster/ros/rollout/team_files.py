@@ -97,7 +97,7 @@ class TeamFiles:
     def follow(self, now: float) -> None:
         """Store, fetch and read what is needed."""
         needs, (sites, results) = self._needs, self.shelves
-        older = self._older.wanted(getattr(needs, 'keepers', None), now)
+        older = self._older.wanted(needs.keepers, now)
         self._has_results = self._has_results or bool(needs.results or needs.produced or older)
         if not self.is_in_use:
             return
