@@ -13,7 +13,7 @@ from muster_msgs.msg import BuildingRequest, BuildingState
 from rclpy.experimental import EventsExecutor
 from rclpy.lifecycle import LifecycleNode
 from rclpy.logging import get_logger
-from rclpy.qos import DurabilityPolicy, QoSProfile
+from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy
 from rclpy.signals import SignalHandlerOptions
 from tests.waiting import wait_until
 
@@ -56,7 +56,8 @@ class Bench:
         self.fuse = Fuse(get_logger('bench'), folder / 'crash.txt')
         self.access = BuildingAccess(SITE, SITE.one_at_a_time())
         self.status = self.access.status
-        self.link = BuildingLink(self.robot, self.fuse, self.status)
+        self.alerts = []
+        self.link = BuildingLink(self.robot, self.fuse, self.status, self.alerts.append)
         self.now = 0.0
         self.executor = EventsExecutor()
         self.executor.add_node(self.robot)
@@ -131,6 +132,32 @@ def test_a_controller_hears_needs_and_their_end_and_is_heard(bench):
     assert bench.status == BuildingStatus({'a': True, 'b': False}, {'Lift1': 'L2'})
     bench.status.expire(time.monotonic())
     assert bench.status == BuildingStatus({'a': False, 'b': False}, {'Lift1': ''})
+
+
+def test_states_of_any_ordinary_qos_are_heard_and_an_unknown_door_is_an_alert(bench):
+    here, step = Pose2D(-0.9, 0, 0, 'ground'), SkillStep(Twist2D(0.5))
+    for now in (0.0, 6.0, 7.0):
+        bench.access.heed(None, here, now)
+        bench.access.let(step, here, '', now)
+    bench.until(lambda: bench.alerts)
+
+    reliabilities = ReliabilityPolicy.RELIABLE, ReliabilityPolicy.BEST_EFFORT
+    durabilities = DurabilityPolicy.VOLATILE, DurabilityPolicy.TRANSIENT_LOCAL
+    profiles = [
+        QoSProfile(depth=1, reliability=a, durability=b)
+        for a in reliabilities
+        for b in durabilities
+    ]
+    telling = [
+        (
+            bench.building.create_publisher(BuildingState, '/building/state', qos),
+            BuildingState(open_doors=[door]),
+        )
+        for door, qos in zip(('gate', 'b', 'c', 'd'), profiles, strict=True)
+    ]
+    bench.until(lambda: sum(bench.status.is_door_open.values()) == 4, telling=telling)
+    bench.access.heed(None, here, 8.0)
+    bench.until(lambda: [one.is_active for one in bench.alerts] == [True, False])
 
 
 def test_open_rmf_is_asked_for_a_door(bench):

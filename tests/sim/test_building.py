@@ -159,6 +159,13 @@ def test_a_door_that_stays_shut_is_never_walked_into_and_becomes_an_obstacle(acc
     assert (late.command, late.obstacle.x, late.obstacle.level) == (Twist2D(), 2.0, 'top')
 
 
+def test_a_skill_that_shows_no_path_is_held_before_a_shut_door_too(access):
+    access.status.is_door_open['ward_door'] = False
+    assert access.let(SkillStep(WALK), Pose2D(3, 0, 3.1, 'top'), '', 0.0).command == Twist2D()
+    assert access.needs.doors == {'ward_door'}
+    assert access.let(SkillStep(WALK), Pose2D(3, 0, 0.0, 'top'), '', 1.0).command == WALK
+
+
 def test_a_door_on_another_level_is_left_alone(access):
     access.status.is_door_open['ward_door'] = False
     step = SkillStep(WALK, path=(Pose2D(0, 0, 0, 'ground'),))

@@ -18,10 +18,12 @@ from typing import Any
 
 import numpy as np
 from geometry_msgs.msg import Pose, PoseArray, Twist, Vector3
+from muster_msgs.msg import BuildingState
 from nav_msgs.msg import Odometry
 from rclpy.qos import qos_profile_sensor_data
 
 from muster.core.types import Pose2D, RobotId
+from muster.ros.base.names import BUILDING_STATE
 from muster.ros.base.nodes import BaseNode
 from muster_sim.gazebo.bridge import GAZEBO_COMMAND
 from muster_sim.gazebo.crowd import Crowd
@@ -39,6 +41,7 @@ class GazeboBodies(BaseNode):
     ----------
     on_look : told `RATE_HZ` times a simulated second where the robots are, once that is known.
     command_timeout_s : [s] without a command after which a body is stopped.
+    doors : the automatic ones. The scene has no leaves, so they are reported as open.
     """
 
     def __init__(
@@ -47,6 +50,7 @@ class GazeboBodies(BaseNode):
         crowd: Crowd,
         on_look: Callable[[Whereabouts], None],
         command_timeout_s: float = COMMAND_TIMEOUT_S,
+        doors: tuple[str, ...] = (),
     ) -> None:
         super().__init__('gazebo_bodies')
         self._robots = robots
@@ -68,6 +72,9 @@ class GazeboBodies(BaseNode):
                 PoseArray, f'/{name}/neighbours', qos_profile_sensor_data
             )
         self.create_timer(1 / RATE_HZ, self._look_after)
+        if doors:
+            states = self.create_publisher(BuildingState, BUILDING_STATE, qos_profile_sensor_data)
+            self.create_timer(0.2, partial(states.publish, BuildingState(open_doors=doors)))
 
     def _on_command(self, name: str, message: Twist) -> None:
         self._commanded_at[name] = self._now()

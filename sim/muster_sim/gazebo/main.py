@@ -66,7 +66,8 @@ def _run(
     services = rclpy.create_node('services', namespace='sim', parameter_overrides=no_clock)
     failures = FailurePort(services, robots, world, ReentrantCallbackGroup(), _unbreakable)
     waiters = threading.Thread(target=serve, args=(services, stop))
-    bodies = GazeboBodies(robots, crowd, failures.tick, command_timeout_s)
+    doors = tuple(door.name for door in world.doors if door.automatic)
+    bodies = GazeboBodies(robots, crowd, failures.tick, command_timeout_s, doors)
     with closing(failures), executor_for(bodies) as executor:
         waiters.start()
         try:

@@ -25,6 +25,7 @@ from muster.core.types import Outcome, Pose2D, separation
 from muster.execution.abandoned_sessions import AbandonedSessions
 from muster.execution.building_status import BuildingStatus, Needs
 from muster.execution.route_follower import steer
+from muster.execution.safeguards.dead_man import path_for_doors
 from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import World
 
@@ -46,6 +47,12 @@ LIFT_LATE_S = 20.0
 """[s] beyond the longest journey of a cabin, after which the team is told to avoid its lift."""
 LIFT_PATIENCE_S = 120.0
 """[s] of waiting for lifts without a ride, after which the attempt fails."""
+ALERT_S = 5.0
+"""[s] of waiting for a door or a lift whose state is not known, after which operators are told."""
+REMEDY = (
+    'Check the controller, and that it uses the names of the world file. Robots pass a door that '
+    'has never been reported, unless it has `has_controller: true`; `false` ends this alert'
+)
 
 
 @dataclass(frozen=True)
@@ -54,6 +61,7 @@ class _Door:
     at: Pose2D
     """Its middle, facing through it."""
     half_m: float
+    has_controller: bool | None
 
     def local(self, pose: Pose2D) -> tuple[float, float]:
         """[m] ahead of the leaf, and along it."""
@@ -125,7 +133,9 @@ class BuildingAccess:
         """The body waits for something that is expected to come."""
         self._zones = zones
         self._doors = [
-            _Door(door.name, world.door_pose(door), world.leaf(door).size[1] / 2)
+            _Door(
+                door.name, world.door_pose(door), world.leaf(door).size[1] / 2, door.has_controller
+            )
             for door in world.doors
             if door.automatic
         ]
@@ -148,6 +158,8 @@ class BuildingAccess:
         """Where the body is being led to, out of a lift."""
         self._lifts_in_use: tuple[str, ...] = ()
         self._abandoned = AbandonedSessions(self._may_block)
+        self._alerted: set[tuple[str, bool]] = set()
+        """Names, and whether each is a lift's."""
 
     def __bool__(self) -> bool:
         return bool(self._doors or self._cabins)
@@ -167,13 +179,17 @@ class BuildingAccess:
         self._lifts_in_use = grant.lifts_in_use if grant is not None else ()
         own_lift = self.needs.lift or self._lift_around(here, THRESHOLD_M)
         self._abandoned.update(self.status, permit, own_lift, now)
+        self._alerted = {one for one in self._alerted if self._doubt(*one)}
+        doubts = '; '.join(f'{one[0]}: {self._doubt(*one)}' for one in sorted(self._alerted))
+        self.status.alert = doubts and f'{doubts}. {REMEDY}'
 
     def shut(self, level: str) -> frozenset[str]:
         """The doors and lifts that a body on a level cannot walk into at present."""
         status = self.status
         doors = (name for name, is_open in status.is_door_open.items() if not is_open)
         lifts = (name for name in self._late_s if status.lift_open_at.get(name) != level)
-        return frozenset((*doors, *lifts))
+        unheard = (door.name for door in self._doors if not self._is_open(door))
+        return frozenset((*doors, *unheard, *lifts))
 
     def arrival(self) -> str:
         """The level at which a ride has just ended; otherwise empty."""
@@ -226,7 +242,8 @@ class BuildingAccess:
         zone : that the robot has leased at present.
         """
         path = (here, *(at if at.level else _on(at, here.level) for at in step.path))
-        doors, shut = self._doors_ahead(path)
+        heading = () if step.path else path_for_doors(here, step.command)
+        doors, shut = self._doors_ahead((*path, *heading))
         lift, level, must_wait = self._lift_ahead(path, zone)
         call = (lift, level) if self._may_call(lift, here) else ('', '')
         self.needs = Needs(doors, *call, self._abandoned.doors, self._abandoned.lifts)
@@ -247,6 +264,10 @@ class BuildingAccess:
         doing = f'riding {name} to {level}' if self._ride else f'waiting for {name}'
         is_out = must_wait and lift in self.status.out_of_service
         doing = f'waiting for {name}, which is out of service' if is_out else doing
+        if doubt := self._doubt(name, must_wait):
+            doing = f'{doing}: {doubt}'
+            if waited_s > ALERT_S:
+                self._alerted.add((name, must_wait))
         held = dataclasses.replace(step, command=Twist2D(), activity=doing)
         if must_wait and self._lifts_s + waited_s > LIFT_PATIENCE_S:
             self._waits, self._lifts_s = None, 0.0
@@ -265,6 +286,12 @@ class BuildingAccess:
             return dataclasses.replace(held, obstacle=shut.at)
         return held
 
+    def _doubt(self, name: str, is_lift: bool) -> str:
+        level = self.status.lift_open_at.get(name) if is_lift else ''
+        if level and not any((x.lift, x.at.level) == (name, level) for x in self._cabins):
+            return f'it reports the level {level[:64]!r}, where the world file gives it no stop'
+        return self.status.doubt(name, is_lift)
+
     def _entrance(self, lift: str, here: Pose2D) -> Pose2D:
         """A point just inside a lift's cabin, on the side of a body that waits for it."""
         cabins = (one.at for one in self._cabins if one.lift == lift)
@@ -282,10 +309,16 @@ class BuildingAccess:
                 DOORWAY_M if door.name in self.needs.doors else THRESHOLD_M
             ):
                 wanted.add(door.name)
-            is_open = self.status.is_door_open.get(door.name, True)
-            if is_crossed and distance < HOLDS_M and not is_open:
+            if not is_crossed or distance >= HOLDS_M:
+                continue
+            if not self._is_open(door):
                 shut = door
+            elif door.has_controller is None and door.name not in self.status.is_door_open:
+                self._alerted.add((door.name, False))
         return frozenset(wanted), shut
+
+    def _is_open(self, door: _Door) -> bool:
+        return self.status.is_door_open.get(door.name, not door.has_controller)
 
     def _lift_ahead(self, path: Sequence[Pose2D], zone: str) -> tuple[str, str, bool]:
         """The lift that it needs, at which level, and whether the body has to wait for it."""

@@ -28,6 +28,8 @@ from muster.vda5050.reading import state_of
 
 CLOCK_SET_BACK_S = 2.0
 """[s] of nothing but older messages in rising order, after which they are taken as the newest."""
+COPY_S = 2.0
+"""[s] after which a copy of the newest message is stale, as from a gateway that hangs."""
 UNCONFIRMED_S = 10.0
 """[s] after which a state that does not show another system's order means that it was lost."""
 Stamp = tuple[float, int]
@@ -45,16 +47,23 @@ class Freshness:
         self.newest: Stamp = (-math.inf, 0)
         self._stale: Stamp | None = None
         self._stale_since = 0.0
+        self._last: tuple[Message | None, float] = None, 0.0
+        """The newest message, and when it came first."""
 
-    def require(self, stamp: Stamp, now: float) -> None:
+    def require(self, message: Message, now: float) -> None:
         """Note a message, and raise ValueError if it is stale."""
+        stamp, (last, came_at) = _stamp(message), self._last
+        if message == last and message.timestamp is not None:
+            if now - came_at > COPY_S:
+                raise ValueError('it repeats an earlier one, with the same timestamp and headerId')
+            return
         if stamp < self.newest:
             if self._stale is None or stamp <= self._stale:
                 self._stale_since = now
             self._stale = stamp
             if now - self._stale_since < CLOCK_SET_BACK_S:
                 raise ValueError('it is older than one that came before')
-        self.newest, self._stale = stamp, None
+        self.newest, self._stale, self._last = stamp, None, (message, now)
 
 
 class Tracker:
@@ -88,7 +97,7 @@ class Tracker:
         pose = self._pose(position, message.last_node_id, layout)
         _require_near(message.node_states, layout)
         state, stamp = state_of(message, pose, ()), _stamp(message)
-        self._states.require(stamp, now)
+        self._states.require(message, now)
         if 0 < self._positions.newest[0] - stamp[0] < CLOCK_SET_BACK_S:
             state = replace(state, pose=self._state.pose)
         if (order := self._order) is not None:
@@ -107,7 +116,7 @@ class Tracker:
             return None
         pose = self._pose(position, self._message.last_node_id if self._message else '', layout)
         if message.timestamp is not None:
-            self._positions.require(_stamp(message), now)
+            self._positions.require(message, now)
             if 0 < self._states.newest[0] - _stamp(message)[0] < CLOCK_SET_BACK_S:
                 return None  # A state has overtaken it.
         self._state = replace(self._state, pose=pose)
@@ -125,10 +134,11 @@ class Tracker:
             order = replace(order, nodes=(earlier + order.nodes)[-MOST_NODES:])
         self._order, self._order_at = order, now
         self._is_pending = state.order_id != order.order_id or state.update < order.order_update_id
-        return self._with_base(layout) if self._is_pending else None
+        return replace(self._with_base(layout), is_inferred=True) if self._is_pending else None
 
     def _with_base(self, layout: Layout) -> VehicleState:
         base: list[Pose2D] = []
+        lacks_nodes = False
         before = self._message.last_node_id if self._message is not None else ''
         for node in self._released():
             at = node.node_position
@@ -139,8 +149,8 @@ class Tracker:
                 pose = layout.pose_of(node.node_id)
             base += layout.bends(before, node.node_id)
             base += [pose] if pose is not None else []
-            before = node.node_id
-        return replace(self._state, base=tuple(base))
+            before, lacks_nodes = node.node_id, lacks_nodes or pose is None
+        return replace(self._state, base=tuple(base), lacks_nodes=lacks_nodes)
 
     def _released(self) -> Iterator[Node]:
         """The released nodes ahead: those of the state, then those of an order that it lacks."""

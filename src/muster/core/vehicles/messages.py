@@ -65,6 +65,10 @@ class VehicleState(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """[0..1]"""
     is_charging: bool = False
     errors: tuple[VehicleError, ...] = ()
+    lacks_nodes: bool = False
+    """The position of a released node is not known, so `base` is incomplete."""
+    is_inferred: bool = False
+    """Its last report with another system's new order. This is no sign of life."""
 
 
 class Factsheet(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, tag='factsheet'):

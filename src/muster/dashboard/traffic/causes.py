@@ -104,6 +104,9 @@ class Classifier:
         cause = self._kind_of(name) or (Cause.ZONE if queued.get(ZONE) == name else None)
         if cause is not None:
             return Wait(cause, name, is_stated=True)
+        passage = name.partition(': ')[0]  # why its state is not known may follow
+        if (cause := self._kind_of(passage)) is not None:
+            return Wait(cause, passage, is_stated=True)
         if name == 'an aisle':
             return Wait(Cause.AISLE, is_stated=True)
         if name.startswith('its turn at '):

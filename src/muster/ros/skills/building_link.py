@@ -5,19 +5,23 @@
 
 Its needs go out in muster's own messages, and in Open-RMF's too where those are installed. States
 are taken from either. Requests are repeated while they stand, so a lost one costs half a second.
+Subscriptions are best effort and volatile, which matches publishers of any reliability and
+durability.
 """
 
 from __future__ import annotations
 
 import math
+from collections.abc import Callable
 
 from muster_msgs.msg import BuildingRequest, BuildingState
 from rclpy.lifecycle import LifecycleNode
 
+from muster.core.coordinator.base.effects import Warn
 from muster.execution.building_status import BuildingStatus, Needs
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
-from muster.ros.skills.rmf_building import RmfBuilding
+from muster.ros.skills.rmf_building import RmfBuilding, stamp_of
 
 REPEAT_S = 0.5
 RELEASES = 3
@@ -27,7 +31,14 @@ RELEASES = 3
 class BuildingLink:
     """On the skills node's executor."""
 
-    def __init__(self, node: LifecycleNode, fuse: Fuse, status: BuildingStatus) -> None:
+    def __init__(
+        self,
+        node: LifecycleNode,
+        fuse: Fuse,
+        status: BuildingStatus,
+        warn: Callable[[Warn], None] = lambda _: None,
+    ) -> None:
+        self._warn, self._alert = warn, ''
         self._node = node
         self._status = status
         self._robot = node.get_namespace().rpartition('/')[2]
@@ -38,7 +49,7 @@ class BuildingLink:
             BuildingState,
             names.of_team(node, names.BUILDING_STATE),
             fuse.guard(self._on_state),
-            qos.SENSORS,
+            qos.SQUAD,
         )
         self._rmf = RmfBuilding.if_installed(node, fuse, status)
         self._needs = Needs()
@@ -53,6 +64,9 @@ class BuildingLink:
 
     def ask(self, needs: Needs, now: float) -> None:
         """Tell what the robot needs, if that has changed or is due again."""
+        if (text := self._status.alert) != self._alert:
+            self._alert = text
+            self._warn(Warn('building_unknown', bool(text), text or 'doors and lifts are heard'))
         if needs != self._needs:
             self._needs, self._due, self._releases = needs, now, RELEASES
         if now < self._due or (needs == Needs() and not self._releases):
@@ -71,5 +85,5 @@ class BuildingLink:
             self._rmf.ask(needs)
 
     def _on_state(self, state: BuildingState) -> None:
-        doors = dict.fromkeys(state.open_doors, True) | dict.fromkeys(state.shut_doors, False)
-        self._status.hear(doors, dict(zip(state.lifts, state.lift_levels, strict=False)))
+        lists = state.open_doors, state.shut_doors, state.lifts, state.lift_levels
+        self._status.hear_lists(*lists, stamp_of(names.BUILDING_STATE, state.stamp))

@@ -17,13 +17,18 @@ from typing import Any
 from builtin_interfaces.msg import Time
 from rclpy.lifecycle import LifecycleNode
 
-from muster.execution.building_status import BuildingStatus, DoorSession, Needs
+from muster.execution.building_status import BuildingStatus, DoorSession, Needs, Stamp
 from muster.ros.base import names, qos
 from muster.ros.base.fuse import Fuse
 from muster.ros.base.steady import steady_now
 
 PROBE_S = 5.0
 """[s] between two questions to the door supervisor, while a door is open for nobody known."""
+
+
+def stamp_of(topic: str, time: Time) -> Stamp:
+    """The stamp of a state."""
+    return Stamp(topic, time.sec + 1e-9 * time.nanosec)
 
 
 class RmfBuilding:
@@ -120,8 +125,10 @@ class RmfBuilding:
         qos.try_publish(self._lift_requests, request)
 
     def _on_door(self, state: Any) -> None:
-        is_open = state.current_mode.value == self._doors.DoorMode.MODE_OPEN
-        self._status.hear({state.door_name: is_open}, {})
+        modes = self._doors.DoorMode
+        known = {modes.MODE_OPEN: True, modes.MODE_MOVING: False, modes.MODE_CLOSED: False}
+        is_open, stamp = known.get(state.current_mode.value), stamp_of('doors', state.door_time)
+        self._status.hear({state.door_name: is_open}, {}, None, stamp)
         now = steady_now()
         if is_open and state.door_name not in self._held_doors and now > self._probed_at + PROBE_S:
             # The supervisor lists its sessions only after a request. This one changes nothing.
@@ -148,7 +155,15 @@ class RmfBuilding:
         is_out = state.current_mode in (state.MODE_FIRE, state.MODE_OFFLINE, state.MODE_EMERGENCY)
         is_moving = state.motion_state in (state.MOTION_UP, state.MOTION_DOWN)
         is_open = (is_ours or is_out) and state.door_state == state.DOOR_OPEN and not is_moving
-        status.hear({}, {lift: state.current_floor if is_open else ''}, [lift] if is_out else [])
+        level = state.current_floor if is_open else ''
+        is_invalid = is_open and not (
+            level and (is_out or state.motion_state == state.MOTION_STOPPED)
+        )
+        is_in_service = state.current_mode in (state.MODE_HUMAN, state.MODE_AGV)
+        out = [lift] if is_out else [] if is_in_service else None
+        status.hear(
+            {}, {lift: None if is_invalid else level}, out, stamp_of('lifts', state.lift_time)
+        )
         if is_ours:
             status.lift_sessions.add(lift)
         else:

@@ -9,14 +9,22 @@ routes. Lengths in metres, angles in radians, all in the `map` frame.
 
 from __future__ import annotations
 
+import json
 import math
+import zlib
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any, Literal
 
 import numpy as np
-from pydantic import Field, field_validator, model_validator
+from pydantic import (
+    Field,
+    SerializerFunctionWrapHandler,
+    field_validator,
+    model_serializer,
+    model_validator,
+)
 
 from muster.core.site.regions import Floats, Points
 from muster.core.site.roadmap import Roadmap
@@ -151,6 +159,17 @@ class Door(Strict):
     """Of a door that names no lane."""
     automatic: bool = False
     """It opens when a robot asks for that, so it closes no lane."""
+    has_controller: bool | None = None
+    """If so, an automatic door counts as shut until it is reported. Otherwise it is taken to open
+    by itself until then, with an alert if this is not stated."""
+
+    @model_serializer(mode='wrap')
+    def _without_unstated(self, serialize: SerializerFunctionWrapHandler) -> Any:
+        """Programs of release 0.3 refuse a door with a field that they do not know."""
+        fields = serialize(self)
+        if self.has_controller is None:
+            fields.pop('has_controller', None)
+        return fields
 
     @model_validator(mode='after')
     def _has_a_position(self) -> Door:
@@ -371,6 +390,17 @@ class World(Strict):
         width = door.width if door.posts is None else math.dist(*door.posts)
         size = (DOOR_THICKNESS_M, width, DOOR_HEIGHT_M)
         return Box(name=door.name, center=(at.x, at.y), size=size, yaw=at.yaw, level=at.level)
+
+    def digests(self) -> dict[str, int]:
+        """Of the sections that keep a body from floor, whatever the order of their entries."""
+        sections = {'walls', 'boxes', 'stairs', 'doors', 'areas', 'restrictions', 'maps'}
+        given, digests = self.model_dump(include=sections, exclude_defaults=True), {}
+        for name in sorted(sections):
+            section = given.get(name, ())
+            entries = section.items() if isinstance(section, dict) else section
+            texts = sorted(json.dumps(one, sort_keys=True, default=str) for one in entries)
+            digests[name] = zlib.crc32(''.join(texts).encode())
+        return digests
 
     def bends(self) -> frozenset[str]:
         """The waypoints along the layout's curves, which vehicles do not know as nodes."""

@@ -247,7 +247,9 @@ def _is_barred(robot: SimulatedRobot, task: Task) -> bool:
 def _lacks_site(robot: SimulatedRobot) -> bool:
     """A robot may not move until it has the team's version of the site."""
     machine = robot.coordinator
-    return machine is not None and is_behind(machine.config, machine.ledger)
+    return machine is not None and (
+        is_behind(machine.config, machine.ledger) or bool(machine.file_check.unfit_reason)
+    )
 
 
 def _is_held_up(robot: SimulatedRobot) -> bool:

@@ -5,8 +5,8 @@
 the ledger, and raises an alert that names the difference.
 
 Such differences are normal while files are changed robot by robot. Those that endanger leases or
-prices (timing, places, lanes) take a robot out of work in `accord`; the rest only make it decline
-single tasks.
+prices (timing, places, lanes) take a robot out of work in `accord`. Other obstacles, doors or
+rules than most teammates have make it unfit. The rest only make it decline single tasks.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ from __future__ import annotations
 import dataclasses
 import math
 import zlib
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
 import msgspec
@@ -25,6 +26,8 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.sites import is_behind
 from muster.core.coordinator.planning.unknown import UnknownWork, missing_capability
+from muster.core.ledger.commands import DescribeRobot
+from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.types import RobotId
 
@@ -32,6 +35,8 @@ PERIOD_S, PER_TASK_S = 1.0, 0.001
 """[s] between comparisons: at least, and for each open task, since each goes through them all."""
 MOST_NAMED = 5
 """Differences in one alert; the rest are counted."""
+OF_SITE = "the world file's section "
+"""What the entries that `with_site` adds begin with."""
 
 
 def file_digests(config: CoordinatorConfig) -> dict[str, int]:
@@ -42,6 +47,19 @@ def file_digests(config: CoordinatorConfig) -> dict[str, int]:
     for kind, names in (('tool', config.tools), ('dock', docks), ('cost', config.costs)):
         entries |= {f'{kind} {name!r}': 0 for name in names}
     return dict(sorted(entries.items()))
+
+
+def with_site(
+    described: DescribeRobot, config: CoordinatorConfig, ledger: Ledger
+) -> DescribeRobot:
+    """Add the digests of the robot's own world file, while the team works with such files.
+
+    A robot of release 0.3, which lacks `KEPT_WAITS`, would report them as differences.
+    """
+    if ledger.duty.sites is not None or not ledger.all_have(Feature.KEPT_WAITS):
+        return described
+    entries = {f'{OF_SITE}{name!r}': digest for name, digest in config.site_digests.items()}
+    return msgspec.structs.replace(described, files=described.files | entries)
 
 
 def _digest(skill: SkillProfile) -> int:
@@ -76,22 +94,28 @@ class FileCheck:
         self.ledgers_above: Sequence[Ledger] = ()
         """Of the parent groups in which the robot has a seat."""
         self.unknown = UnknownWork(config)
+        self.unfit_reason = ''
         self._config = config
         self._ledger = ledger
         self._outbox = outbox
         self._own = config.site_version, file_digests(config)
         self._due = -math.inf
+        self._described: Mapping[str, int] | None = None
         self._of_peers = self._of_tasks = ''
 
     def tick(self, now: float) -> None:
         """Compare, if it is time. Call it only while the ledger follows a leader."""
+        if (described := self._ledger.files.get(self._config.me)) is not self._described:
+            self._described, self._due = described, now  # before it sets out with a wrong file
         if now < self._due or is_behind(self._config, self._ledger):
             return
         if any(one.duty.sites != self._ledger.duty.sites for one in self.ledgers_above):
             return  # their tasks name places differently for a moment
         open_tasks = len(self._ledger.tasks) - self._ledger.count_ended
         self._due = now + self._config.poll_scale * max(PERIOD_S, PER_TASK_S * open_tasks)
-        if (text := _listed(self._peer_differences())) != self._of_peers:
+        sites = self._sites()
+        self.unfit_reason = _minority(sites, self._config.me)
+        if (text := _listed(self._peer_differences(sites))) != self._of_peers:
             self._of_peers = text
             text = f'{text}. Give all robots the same files' if text else ''
             self._outbox.warn(Warn('files_differ', bool(text), text or 'the files agree'))
@@ -100,14 +124,23 @@ class FileCheck:
             text = f'{text}. Restore that and restart, or cancel the task' if text else ''
             self._outbox.warn(Warn('unknown_work', bool(text), text or 'all open tasks are known'))
 
-    def _peer_differences(self) -> list[str]:
+    def _sites(self) -> dict[RobotId, dict[str, int]]:
+        """The digests of the world files that are in use. Those of absent robots count too, so
+        that silence makes no outdated file the team's."""
+        files = self._ledger.files if self._ledger.duty.sites is None else {}
+        return {robot: site for robot, one in files.items() if (site := _part(one, True))}
+
+    def _peer_differences(self, sites: Mapping[RobotId, Mapping[str, int]]) -> list[str]:
         peers: dict[str, list[RobotId]] = {}
         if self._own[0] != self._config.site_version:
             self._own = self._config.site_version, file_digests(self._config)
-        own = self._own[1]
+        own, me = self._own[1], self._config.me
         for robot, files in sorted(self._ledger.files.items()):
-            if files != own and robot != self._config.me and self._ledger.is_present(robot):
-                for difference in _differences(own, files):
+            if robot != me and self._ledger.is_present(robot):
+                differences = [*_differences(own, _part(files, False))]
+                if me in sites and robot in sites:
+                    differences += _differences(sites[me], sites[robot])
+                for difference in differences:
                     peers.setdefault(difference, []).append(robot)
         return [f'{difference} {", ".join(robots)}' for difference, robots in peers.items()]
 
@@ -129,9 +162,25 @@ class FileCheck:
         return [f'{task_id} needs {missing}' for missing, task_id in first.items()]
 
 
+def _part(files: Mapping[str, int], is_of_site: bool) -> dict[str, int]:
+    return {key: one for key, one in files.items() if key.startswith(OF_SITE) == is_of_site}
+
+
+def _minority(sites: Mapping[RobotId, Mapping[str, int]], me: RobotId) -> str:
+    """Why a robot must not walk by its world file; empty if that is more common than any other."""
+    others = sorted(robot for robot, site in sites.items() if site != sites.get(me, site))
+    counts = Counter(frozenset(sites[robot].items()) for robot in others)
+    if not others or max(counts.values()) < len(sites) - len(others):
+        return ''
+    return (
+        f'its world file has other obstacles, doors or rules than that of {others[0]}; restart '
+        'them with the same file, or run `muster site apply` with the right one'
+    )
+
+
 def _differences(own: Mapping[str, int], theirs: Mapping[str, int]) -> Iterable[str]:
     """Phrases that are completed by the name of the peer."""
-    for entry in sorted({*own, *theirs}):
+    for entry in sorted({*own, *theirs}) if own != theirs else ():
         if entry not in theirs:
             yield f'{entry} is missing on'
         elif entry not in own:

@@ -10,7 +10,8 @@ recorded the grant of its edge. Floor is given back only when the vehicle has re
 from __future__ import annotations
 
 import math
-from itertools import takewhile
+from collections.abc import Sequence
+from itertools import pairwise, takewhile
 from typing import NamedTuple
 
 from muster.core.coordinator.vehicles.courtesy import Courtesy
@@ -21,7 +22,7 @@ from muster.core.floor.messages import FloorReport, FloorRequest, Hold
 from muster.core.types import Pose2D, RobotId
 from muster.core.vehicles import orders
 from muster.core.vehicles.lanes import VehicleLanes
-from muster.core.vehicles.messages import VehicleState
+from muster.core.vehicles.messages import AT_NODE_M, VehicleState
 from muster.core.vehicles.records import Release, VehicleRecord
 from muster.core.vehicles.routes import Mover, RoutePlanner
 
@@ -33,6 +34,9 @@ STILL_M = 0.05
 """[m] by which a reported position may differ without counting as another."""
 PLAN_S = 1.0
 """[s] between attempts to find a route."""
+JUMP_M, JUMP_S = 2.0, 30.0
+"""A position is doubted for this long if it is so much farther from the vehicle's floor than twice
+its top speed explains."""
 
 
 class Aim(NamedTuple):
@@ -65,24 +69,43 @@ class Driver:
         """The aim and the rank of the last route that was planned for an aim."""
         self._plans_at = -math.inf
         self._courtesy = Courtesy(name, controller, planner)
+        self._state_at = self._jumped_at = -math.inf
+        self._left: list[complex] = []
+        """The floor from which its position has jumped away."""
+
+    @property
+    def has_jumped(self) -> bool:
+        return bool(self._left)
 
     @property
     def is_on_lanes(self) -> bool:
         return self._mover is not None and bool(self._mover.entries)
 
     def locate(
-        self, record: VehicleRecord, state: VehicleState, pose: Pose2D, lanes: VehicleLanes
+        self,
+        record: VehicleRecord,
+        state: VehicleState,
+        pose: Pose2D,
+        lanes: VehicleLanes,
+        state_at: float,
     ) -> None:
         """Work out the floor that the vehicle may be on."""
         graph, order = lanes.floor, record.order
+        if pose.level != self._level:
+            self._left = []
+        elif state_at > self._state_at:
+            self._check_jump(graph.point(pose), state_at)
+        self._state_at = state_at
         self._level, self._speed = pose.level, min(max(record.speed, 0.01), 100.0)
-        self._room_m = (
-            TRACK_M + math.ceil(100 * max(record.radius_m - graph.config.radius_m, 0)) / 100
-        )
+        self._room_m = _room_m(record, lanes)
         at, mover = graph.point(pose), self._mover
         if order is not None and not order.is_over:
             base = orders.ahead_of(order, state)
             line, end = [graph.point(node.pose) for node in base], base[-1].pose
+            if state.order_id != order.id:
+                # After a restart, only its position shows which floor it has given back.
+                gaps = (geometry.to_segment(at, *edge) for edge in pairwise(line))
+                del line[: next((n for n, gap in enumerate(gaps) if gap <= AT_NODE_M), 0)]
             foot = geometry.foot(at, line[0], line[min(1, len(line) - 1)])
             # Grants are in whole centimetres, and `_extend` looks for this point in them.
             line[0] = graph.point(graph.pose(self._level, foot))
@@ -107,6 +130,38 @@ class Driver:
         mover.lanes, mover.held, mover.entries = lanes, held, entries
         mover.reach_m = graph.config.apart_m / 2 + self._room_m + 0.01
 
+    def _check_jump(self, at: complex, state_at: float) -> None:
+        reach_m = JUMP_M + 2 * self._speed * (state_at - self._state_at)
+        if self._mover is not None and geometry.to_line(at, self._mover.held) > reach_m:
+            left = dict.fromkeys((*self._left, *self._mover.held))
+            self._left, self._jumped_at = list(left)[:MOST_POINTS], state_at
+        elif state_at - self._jumped_at >= JUMP_S:
+            self._left = []
+
+    def presume(
+        self, record: VehicleRecord, base: Sequence[Pose2D], lanes: VehicleLanes, now: float
+    ) -> None:
+        """Add to the floor of a vehicle whose position is not known: its size, and the nodes that
+        it has been released. One that has no floor yet is taken to be at its home."""
+        graph, walker = lanes.floor, self._controller.walkers.get(self._name)
+        room_m, on_level = _room_m(record, lanes), lanes.roadmap.on_level
+        if walker is not None:
+            held, number = walker.request.held, walker.request.number
+        elif (home := lanes.roadmap.places.get(self._home)) is not None:
+            held, number = graph.strip(on_level(home).level, [graph.point(home)], room_m), -1
+        else:
+            return
+        line = graph.line(held)
+        level = on_level(graph.pose(held.level, line[0])).level
+        ahead = [graph.point(x) for x in takewhile(lambda x: on_level(x).level == level, base)]
+        middles = ((a + b) / 2 for a, b in pairwise(ahead))
+        if any(geometry.to_line(at, line) > STILL_M for at in (*ahead, *middles)):
+            line = [*line, *ahead]
+        strip = graph.strip(held.level, line, max(room_m, held.room_m))
+        if walker is None or strip != held:
+            request = FloorRequest(strip, number, is_working=True)
+            self._controller.heard(self._name, FloorReport(0, now, request), now)
+
     def stand(self) -> None:
         """The vehicle follows no route, and is in the way of others wherever it may be."""
         self._path, self._needs_floor, self.waits_for, self.must_unplug = [], False, '', False
@@ -117,7 +172,7 @@ class Driver:
     def forget(self) -> None:
         """The vehicle is on the floor no more."""
         self.stand()
-        self._mover = None
+        self._mover, self._left = None, []
         self._planner.movers.pop(self._name, None)
 
     def is_at(self, aim: Aim) -> bool:
@@ -203,7 +258,7 @@ class Driver:
             self._number = walker.number
         graph = mover.lanes.floor
         request = FloorRequest(
-            graph.strip(self._level, mover.held, self._room_m),
+            graph.strip(self._level, [*self._left, *mover.held], self._room_m),
             self._number,
             path=graph.strip(self._level, self._path, 0.0) if self._path else None,
             needs_floor=self._needs_floor,
@@ -281,3 +336,7 @@ class Driver:
         place = next((x for x in mover.entries if lanes.is_at(at, x)), '')
         pose = lanes.roadmap.places[place] if place else lanes.floor.pose(self._level, at)
         return orders.first_release(record, state, place, lanes.roadmap.on_level(pose))
+
+
+def _room_m(record: VehicleRecord, lanes: VehicleLanes) -> float:
+    return TRACK_M + math.ceil(100 * max(record.radius_m - lanes.floor.config.radius_m, 0)) / 100

@@ -78,7 +78,9 @@ class Guest:
         self._counts_from = now if vehicle.is_commanded else -math.inf
         """An earlier state does not count. One from before this term may be outdated in ways that
         the record does not show, and a commanded vehicle can be asked for a new one."""
-        self._has_floor = False
+        self.has_floor = False
+        self._is_new = vehicle.name not in top.ledger.vehicles
+        """It has never held floor, unlike one that an operator has taken away."""
         self._shown = ''
         """The newest of the ledger's orders that a state has had."""
 
@@ -108,7 +110,11 @@ class Guest:
         state = self._fresh_state(record, now.steady)
         pose = state.pose if state is not None else None
         if state is not None and pose is not None:
-            self.driver.locate(record, state, pose, self.plans.lanes())
+            self.driver.locate(record, state, pose, self.plans.lanes(), self._state_at)
+        elif self.has_floor or self._is_new:
+            base = heard.state.base if heard.state and not self.vehicle.is_commanded else ()
+            self.driver.presume(record, base, self.plans.lanes(), now.steady)
+        self._is_new &= not self.has_floor
         self.trouble, self.activity = self._trouble(record, state), ''
         change: dict[str, Any] = {}
         if self.vehicle.is_commanded:
@@ -129,8 +135,8 @@ class Guest:
 
     def _fresh_state(self, record: VehicleRecord, now: float) -> VehicleState | None:
         """None while the vehicle is silent."""
-        had_floor, self._has_floor = self._has_floor, self._name in self._ledger.floor
-        if had_floor and not self._has_floor:  # an operator has taken it away
+        had_floor, self.has_floor = self.has_floor, self._name in self._ledger.floor
+        if had_floor and not self.has_floor:  # an operator has taken it away
             self._counts_from, self.state = now, None
             self.driver.forget()
         heard = self._link.news_of(self._name)
@@ -148,8 +154,17 @@ class Guest:
     def _trouble(self, record: VehicleRecord, state: VehicleState | None) -> str:
         if state is None:
             return SILENT
+        if self.driver.has_jumped:
+            return 'reports a position that it cannot have reached, and holds its former floor too'
         if not self.vehicle.is_commanded:
-            return '' if state.pose is not None else 'is not localised'
+            if state.pose is None:
+                return 'is not localised'
+            is_unknown = state.lacks_nodes or (state.is_driving and not state.is_automatic)
+            return (
+                'drives a route that is not known, so robots cannot keep off it'
+                if is_unknown
+                else ''
+            )
         if broken := self._breakdown(state):
             return broken
         if state.is_estopped or record.is_stopped:

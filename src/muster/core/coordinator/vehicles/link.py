@@ -10,6 +10,8 @@ import math
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
+from msgspec.structs import replace
+
 from muster.core.coordinator.base.effects import TellVehicle
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
@@ -45,7 +47,8 @@ class Heard:
 
     def take(self, news: VehicleNews, now: float) -> None:
         if isinstance(news, VehicleState):
-            self.state, self.state_at = news, now
+            self.state = replace(news, is_inferred=False)
+            self.state_at = self.state_at if news.is_inferred else now
         elif isinstance(news, Factsheet):
             self.factsheet = news
         else:

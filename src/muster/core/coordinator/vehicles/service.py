@@ -30,6 +30,7 @@ ROUND_S, BUSY_S = 0.2, 0.02
 """[s] between rounds, and while a change of a record is under way."""
 ALERT_S = 10.0
 """[s] of silence after which operators are alerted."""
+NOWHERE = ' and holds no floor, so robots do not avoid it'
 
 
 class VehicleService:
@@ -109,7 +110,7 @@ class VehicleService:
         text = 'no member reaches the broker, so vehicles keep their floor; restore the broker'
         yield Warn('broker_unreachable', is_cut, text)
         troubles = [
-            f'{name} {guest.trouble}'
+            f'{name} {guest.trouble}{"" if guest.has_floor else NOWHERE}'
             for name, guest in self._guests.items()
             if guest.trouble and (guest.trouble != SILENT or now - guest.heard_at >= ALERT_S)
         ]
