@@ -63,6 +63,7 @@ nav:
       - vehicles.md
       - integrations.md
       - operations.md
+      - backup.md
       - dashboard.md
       - api.md
       - extending.md

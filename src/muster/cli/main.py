@@ -63,6 +63,8 @@ GROUPS = {
         'webhook',
         'storage',
         'recover',
+        'backup',
+        'restore',
         'clock',
         'completion',
         'version',

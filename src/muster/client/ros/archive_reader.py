@@ -50,15 +50,21 @@ def archived_tasks(
     return link.finish(read_tasks(link, wanted, len(task_ids) or limit))
 
 
-def read_tasks(link: TeamLink, wanted: TaskFilter, limit: int) -> Job[list[Task]]:
-    """The newest tasks that match, oldest first; FailedError if no archive can be read."""
+def read_tasks(
+    link: TeamLink, wanted: TaskFilter, limit: int, errors: dict[RobotId, str] | None = None
+) -> Job[list[Task]]:
+    """The newest tasks that match, oldest first; FailedError if no archive can be read.
+
+    `errors` gets the reason of each robot whose archive could not be read to its end.
+    """
     ids = wanted.task_ids
     fields = msgspec.structs.asdict(wanted)
     queries = [
         Query(**fields | {'task_ids': ids[start : start + MOST_ROWS]})
         for start in range(0, max(len(ids), 1), MOST_ROWS)
     ]
-    tasks = [task for found in (yield from _read(link, queries, limit)) for task in found.tasks]
+    pages = yield from _read(link, queries, limit, errors)
+    tasks = [task for found in pages for task in found.tasks]
     # A squad's view of a task names no request. The team's view has a lower attempt number, and
     # the squad as its robot.
     merged = {task.id: task for task in sorted(tasks, key=lambda task: bool(task.request_id))}
@@ -72,9 +78,15 @@ def read_tasks(link: TeamLink, wanted: TaskFilter, limit: int) -> Job[list[Task]
     return ordered[max(len(ordered) - limit, 0) :]
 
 
-def read_actions(link: TeamLink, task_ids: Collection[TaskId], limit: int) -> Job[list[Action]]:
+def read_actions(
+    link: TeamLink,
+    task_ids: Collection[TaskId],
+    limit: int,
+    errors: dict[RobotId, str] | None = None,
+) -> Job[list[Action]]:
     """The newest actions of operators, on these tasks if any are named; oldest first."""
-    pages = yield from _read(link, [Query(of_actions=True, task_ids=tuple(task_ids))], limit)
+    query = Query(of_actions=True, task_ids=tuple(task_ids))
+    pages = yield from _read(link, [query], limit, errors)
     merged = {(one.at, one.request_id): one for found in pages for one in found.actions}
     return [merged[key] for key in sorted(merged)][-limit:]
 
@@ -133,11 +145,22 @@ def read_events(
     return (), True
 
 
+def has_no_later_events(link: TeamLink, after: Position) -> Job[bool]:
+    """Whether the leader's archive ends here. The newest log entries need not be commands."""
+    leader = (yield from link.found()).leader
+    clients = {leader: link.archive_client(leader)[0]}
+    found = (yield from _ask(link, clients, Query(events_after=after)))[leader]
+    return not (found.error or found.events or found.resumes_at)
+
+
+def _living(link: TeamLink) -> list[RobotId]:
+    team = link.observer.team
+    return [one.robot for one in team.robots if one.is_alive] if team is not None else []
+
+
 def _clients(link: TeamLink) -> Job[dict[RobotId, Any]]:
     """The services of living robots that can be called."""
-    team = link.observer.team
-    robots = [one.robot for one in team.robots if one.is_alive] if team is not None else []
-    made = {robot: link.archive_client(robot) for robot in robots}
+    made = {robot: link.archive_client(robot) for robot in _living(link)}
     yield from until(
         lambda: all(
             client.service_is_ready() or time.monotonic() > since + DISCOVERY_S
@@ -148,10 +171,13 @@ def _clients(link: TeamLink) -> Job[dict[RobotId, Any]]:
     return {robot: client for robot, (client, _) in made.items() if client.service_is_ready()}
 
 
-def _read(link: TeamLink, queries: Sequence[Query], limit: int) -> Job[list[Found]]:
+def _read(
+    link: TeamLink, queries: Sequence[Query], limit: int, errors: dict[RobotId, str] | None
+) -> Job[list[Found]]:
     clients = yield from _clients(link)
     answers: list[Found] = []
-    errors: dict[RobotId, str] = {}
+    errors = {} if errors is None else errors
+    errors |= {robot: 'it offers none' for robot in _living(link) if robot not in clients}
     for query in queries:
         asked = [robot for robot in clients if errors.get(robot) != NO_ANSWER]
         for offset in range(0, limit, MOST_ROWS):

@@ -9,19 +9,20 @@ import contextlib
 import tempfile
 import time
 import uuid
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from pathlib import Path
 
 from rclpy.node import Node
 
 from muster.client.errors import NotFoundError
-from muster.client.ros.team_link import Job
+from muster.client.ros.team_link import Job, until
 from muster.core.model_versions import ModelFile
 from muster.core.transfer.messages import Message, Offer, Outgoing, Query
 from muster.core.transfer.pacing import TokenBucket
 from muster.models.rollout.file_shelf import FileShelf
 from muster.models.rollout.folder import ModelFolder
 from muster.models.rollout.supplier import FIRST_RATE
+from muster.models.rollout.weight_exchange import QUERIES_PER_S
 from muster.ros.rollout.file_link import FileLink
 
 ASK_S = 0.3
@@ -38,6 +39,7 @@ class FileClient:
         self.shelf = FileShelf(ModelFolder(folder, 'client'), budgets)
         self.holders: set[str] = set()
         """The robots that have the whole file about which `ask_holders` has asked."""
+        self._offered: set[str] = set()
         self._counted = ''
         self._asked_at = 0.0
         self.link = FileLink(node, team, f'operator_{uuid.uuid4().hex[:8]}', self._heard)
@@ -47,6 +49,16 @@ class FileClient:
         if time.monotonic() >= self._asked_at + ASK_S:
             self._counted, self._asked_at = file.sha256, time.monotonic()
             self.link.send([('', Query(file.sha256, file.size - 1))])
+
+    def offered(self, files: Collection[ModelFile]) -> Job[set[ModelFile]]:
+        """Find out which of many files some robot has, without waiting for each in turn."""
+        for _ in range(TRIES):
+            for file in files:
+                if file.size and file.sha256 not in self._offered:
+                    self.link.send([('', Query(file.sha256, file.size - 1))])
+                    yield from until(lambda: False, 1 / QUERIES_PER_S)
+            yield from until(lambda: all(one.sha256 in self._offered for one in files), 1.0)
+        return {one for one in files if not one.size or one.sha256 in self._offered}
 
     def fetch(self, file: ModelFile) -> Job[bytes]:
         """Get a file from any robot; NotFoundError if none in reach has it."""
@@ -65,6 +77,8 @@ class FileClient:
         return self.shelf.path(file).read_bytes()
 
     def _heard(self, sender: str, message: Message) -> list[Outgoing]:
+        if isinstance(message, Offer):
+            self._offered.add(message.sha256)
         if isinstance(message, Offer) and message.sha256 == self._counted:
             self.holders.add(sender)
         return self.shelf.heard(sender, message, time.monotonic())

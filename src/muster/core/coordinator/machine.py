@@ -205,7 +205,9 @@ class Coordinator:
         self._accord = Accord(terms, self.replica.ledger, self._outbox)
         self.file_check = FileCheck(config, self.replica.ledger, self._outbox)
         mine = self._rerouting.own_config
-        self._performer = Performer(mine, self.replica, self._outbox, now.steady, self._accord)
+        self._performer = Performer(
+            mine, self.replica, self._outbox, now.steady, self._accord, self.time
+        )
         self.departure = self._performer.departure
         self._name_watch = NameWatch(config.me, now.steady, self.replica, self._outbox)
         self._role = LeaderRole(config.me, self._outbox, self._begin_term)

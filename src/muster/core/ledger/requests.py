@@ -180,6 +180,8 @@ def interrupt(state: LedgerState, command: InterruptTask) -> Applied:
     if task.is_interrupted == command.is_interrupted:
         reason = 'is interrupted already' if task.is_interrupted else 'is not interrupted'
         return reject(state, command.request_id, f'{task.id} {reason}', task.id)
+    if task.may_have_been_done:
+        return _resume_restored(state, command.request_id, task)
     if task.group:
         reason = f'{task.id} sets out with other tasks, which would wait for it; cancel it instead'
         return reject(state, command.request_id, reason, task.id)
@@ -197,6 +199,18 @@ def interrupt(state: LedgerState, command: InterruptTask) -> Applied:
         task.robot,
     )
     return accept(state, command.request_id, task.id, change)
+
+
+def _resume_restored(state: LedgerState, request_id: RequestId, task: Task) -> Applied:
+    """Resume a task together with those that set out with it, and the parts of its hand-over."""
+    mates = (one.id for one in state.setting_out_with(task))
+    changes = []
+    for task_id in (task.id, *mates, *(task.hand_over.parts if task.hand_over else ())):
+        if (one := state.tasks.get(task_id)) is not None and one.may_have_been_done:
+            state.move(one, one.state, is_interrupted=False, detail='')
+            changes.append(Change('task_resumed', one.id, one.attempt, one.robot))
+    accepted = accept(state, request_id, task.id, changes[0])
+    return Applied((*accepted.changes, *changes[1:]), accepted.response)
 
 
 def set_lane(state: LedgerState, command: SetLane) -> Applied:

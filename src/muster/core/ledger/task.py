@@ -26,6 +26,9 @@ ATTEMPTS_PER_ORDER = 1000
 """A group gives a task back before it has used up so many. Three levels of groups fit into the
 32 bits that an attempt has in messages to bodies."""
 
+RESTORED = 'it was open in the backup from which the team was restored, and may have been done'
+"""The detail of such a task until an operator resumes it."""
+
 LIFE: dict[TaskState, frozenset[TaskState]] = {
     TaskState.PENDING: frozenset(
         {TaskState.AWARDED, TaskState.FAILED, TaskState.CANCELLED, TaskState.DONE},
@@ -146,6 +149,11 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
     def is_held(self) -> bool:
         """Some robot has it."""
         return self.state in (TaskState.AWARDED, TaskState.EXECUTING)
+
+    @property
+    def may_have_been_done(self) -> bool:
+        """It has waited for an operator's word since the team was restored."""
+        return self.is_interrupted and self.detail.startswith(RESTORED)
 
     @property
     def is_loaded(self) -> bool:

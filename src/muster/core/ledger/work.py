@@ -276,7 +276,7 @@ def _leave(
     if task.is_returned:
         return Applied((_give_back(state, task, task.trouble, at),))
     if not task.failed_by or task.amended is not None:
-        return Applied((_release(state, task, task.trouble),))
+        return Applied((release(state, task, task.trouble),))
     failures = task.failures + max(failures, 1)
     if task.is_impossible:
         is_worded = state.is_of_units or task.spec.steps
@@ -285,7 +285,7 @@ def _leave(
         return Applied((_of(task, 'task_failed', reason, outcome=Outcome.TASK_FAILED.name),))
     if failures <= task.spec.retries:
         reason = f'attempt {task.attempt} failed: {task.trouble}'
-        return Applied((_release(state, task, reason, failures),))
+        return Applied((release(state, task, reason, failures),))
     reason = f'failed {failures} times, last on {task.failed_by}: {task.trouble}'
     state.move(task, TaskState.FAILED, failures=failures, detail=reason, ended_at=at)
     return Applied((_of(task, 'task_failed', reason, outcome=Outcome.TASK_FAILED.name),))
@@ -305,7 +305,7 @@ def _give_back(state: LedgerState, task: Task, reason: str, at: float) -> Change
     return _of(task, 'task_returned', reason)
 
 
-def _release(state: LedgerState, task: Task, reason: str, failures: int | None = None) -> Change:
+def release(state: LedgerState, task: Task, reason: str, failures: int | None = None) -> Change:
     """The attempt is over, and the task waits for another."""
     failed_on = task.failed_on if failures is None else (*task.failed_on, task.failed_by)
     spec, progress = next_attempt(task, task.amended)

@@ -4,7 +4,7 @@
 """Keeps a robot's archive, and serves it as `read_archive`.
 
 The service has the standard type GetParameters: the one name is a `Query` as JSON, and the one
-value a `Found` as JSON.
+value a `Found` as JSON. For a backup, the names `ledger` and a `PieceQuery` get a `Piece`.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from muster.core.ledger.history import Archive
 from muster.core.types import UNREADABLE
 from muster.ros.base import names
 from muster.ros.base.event_log import EventLog
+from muster.runtime.backup.ledger_copies import LEDGER, LedgerCopies, Piece, PieceQuery
 from muster.runtime.storage.archive import Found, Query
 from muster.runtime.storage.archive_writer import ArchiveWriter
 
@@ -34,7 +35,10 @@ class ArchiveService:
     keep_s : [s] retention; 0: there is no archive.
     """
 
-    def __init__(self, node: LifecycleNode, path: Path, keep_s: float, log: EventLog) -> None:
+    def __init__(
+        self, node: LifecycleNode, path: Path, keep_s: float, log: EventLog, copies: LedgerCopies
+    ) -> None:
+        self._copies = copies
         self._node = node
         self._writer = ArchiveWriter(path, keep_s, log.warn) if keep_s else None
         serve: Any = self._serve  # rclpy takes coroutines, but its annotations do not
@@ -66,12 +70,20 @@ class ArchiveService:
     async def _serve(
         self, request: GetParameters.Request, response: GetParameters.Response
     ) -> GetParameters.Response:
+        words = list(request.names)
+        query: Query | PieceQuery
+        found: Found | Piece
         try:
-            query = msgspec.json.decode(''.join(request.names), type=Query)
+            if words[:1] == [LEDGER]:
+                query = msgspec.json.decode(''.join(words[1:]), type=PieceQuery)
+            else:
+                query = msgspec.json.decode(''.join(words), type=Query)
         except UNREADABLE as error:
             found = Found(error=f'names must be one query as a JSON object: {error}')
         else:
-            found = await self.find(query)
+            found = (
+                await self.find(query) if isinstance(query, Query) else self._copies.piece(query)
+            )
         text = msgspec.json.encode(found).decode()
         response.values = [ParameterValue(type=ParameterType.PARAMETER_STRING, string_value=text)]
         return response

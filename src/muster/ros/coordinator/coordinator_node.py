@@ -41,6 +41,7 @@ from muster.ros.coordinator.driver import Driver
 from muster.ros.coordinator.vehicle_link import VehicleFiles
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
+from muster.runtime.backup.generation import read_generation
 
 TICK_RATE = Number('tick_rate_hz', 50.0, 10.0, 500.0, '[Hz] how often time is let pass.')
 SENSE_RATE = Number('sense_rate_hz', 10.0, 1.0, 50.0, '[Hz] how often the body is looked at.')
@@ -78,6 +79,7 @@ class CoordinatorNode(BaseLifecycleNode):
         verifier: Verifier | None = None,
         vehicles: VehicleFiles | None = None,
     ) -> None:
+        read_generation(log_folder.parent)  # refuses superseded data
         self.fuse = fuse
         self._contacts = contacts
         self._key_file = key_file
@@ -182,6 +184,9 @@ class CoordinatorNode(BaseLifecycleNode):
             self._tick()
 
     def _tick(self) -> None:
+        if self._driver.refusal:
+            self.refusal = self._driver.refusal
+            raise StorageError(self.refusal)
         now = self._driver.now()
         self._tick_late_at = now.steady + 2.0 * self._period_s
         machine = self._driver.machine or self._start(now)

@@ -56,8 +56,15 @@ from muster.ros.coordinator.vehicle_link import ALERTS, VehicleFiles, VehicleLin
 from muster.ros.faults.simulated_computer import SimulatedComputer
 from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
+from muster.runtime.backup.generation import (
+    read_generation,
+    supersede,
+    superseded_text,
+    write_generation,
+)
+from muster.runtime.backup.ledger_copies import LedgerCopies
 from muster.runtime.searcher import Searcher
-from muster.runtime.storage.afresh import open_afresh
+from muster.runtime.storage.afresh import open_afresh, place_of_log
 from muster.runtime.storage.archive import FILE_NAME
 from muster.runtime.storage.log_writer import LogWriter, Outcome
 from muster.runtime.storage.wal import WriteAheadLog
@@ -120,6 +127,11 @@ class Driver:
         self._peers_due = -math.inf
         self.is_listening = False
         """Whether peers and operators are heard."""
+        self.refusal = ''
+        """Why the process must end: a restore has superseded its data."""
+        self._folder = log_folder.parent
+        self._undecided = 0
+        """How many restored tasks its alert has counted."""
         self._node = node
         self._wall_ahead_s: float | None = None
         """By which the wall clock was ahead of the steady one; None where time is simulated."""
@@ -137,7 +149,7 @@ class Driver:
         self._groups = groups
         open_log = open_afresh if contacts else WriteAheadLog
         self._logs = {
-            group: open_log(*_place_of_log(log_folder, config, group))
+            group: open_log(*place_of_log(log_folder, config.team, config.me, group))
             for group in logs_of(config.me, groups)
         }
         self._computer = SimulatedComputer(node, config.me, event_log, fuse)
@@ -152,6 +164,8 @@ class Driver:
         doorkeeper = self._keys.doorkeeper if self._keys is not None else None
         self._mail = Mail(node, config, fuse, event_log, self._hear, doorkeeper)
         self._mail.on_other_release = self._on_other_release
+        self._mail.generation = read_generation(self._folder)
+        self._mail.on_later_generation = self._on_later_generation
         self._keep_alive = KeepAlive(config.raft, self._mail.send, fuse)
         self._skills = SkillClient(node, fuse, self.step, authority.results)
         self._bulletin = Bulletin(node, status_period_s, self._disk_views)
@@ -176,7 +190,8 @@ class Driver:
             ),
         )
         archive_file = log_folder.parent / FILE_NAME
-        self._archive = ArchiveService(node, archive_file, config.archive_s, event_log)
+        copies = LedgerCopies(lambda: self.machine.top_replica() if self.machine else None)
+        self._archive = ArchiveService(node, archive_file, config.archive_s, event_log, copies)
         self._explainer = Explainer(node, config.me, fuse, lambda: self.machine, self._archive)
         self._hands: dict[type[effects.Effect], Callable[[Any], object]] = {
             effects.Persist: lambda effect: self._writers[effect.group].submit(effect),
@@ -260,8 +275,11 @@ class Driver:
         records = {group: log.read() for group, log in self._logs.items()}
         if self._contacts and not records['']:
             self._applicant = Applicant(self._config, self._contacts, random.Random(), now)
-            return None
-        return self._begin(records, now)
+        else:
+            self._begin(records, now)
+        if self._mail.generation and not self._has_history():
+            self._take_generation(0)  # empty logs must not pass for the restored ones
+        return self.machine
 
     def apply(self, now: Instant) -> None:
         """Let time pass for a robot that waits to join."""
@@ -328,6 +346,8 @@ class Driver:
             self._peers_due = now.steady + PEERS_PERIOD_S
             machine.time.wall_set_by_s = self._node_now() - self.now().node
             self._end_alerts_of_former_roles(machine, now)
+            if self._mail.generation:
+                self._watch_restored_tasks(machine)
             if machine.peers != self._peers:
                 self._peers = machine.peers
                 self._mail.serve(self._peers)
@@ -366,6 +386,41 @@ class Driver:
         if self.machine is not None:
             self.machine.coordinator.release_alert.refused(robot, reason, steady_now())
 
+    def _on_later_generation(self, generation: int, sender: RobotId) -> None:
+        if self.refusal or (self.machine is None and self._applicant is None):
+            return
+        if self._has_history():
+            self.refusal, self.is_listening = superseded_text(self._folder), False
+            supersede(self._folder, generation, sender)
+        else:
+            self._take_generation(generation)
+            for replica in self.machine.replicas.values() if self.machine is not None else ():
+                replica.missed_restore(sender, generation, self.now().steady)
+
+    def _has_history(self) -> bool:
+        replicas = self.machine.replicas.values() if self.machine is not None else ()
+        return any(one.raft.log.last_index for one in replicas)
+
+    def _take_generation(self, generation: int) -> None:
+        write_generation(self._folder, generation)
+        self._mail.generation = generation
+
+    def _watch_restored_tasks(self, machine: Host) -> None:
+        top = machine.top_replica() if machine.leads_team else None
+        tasks = top.ledger.open_tasks() if top is not None else ()
+        waiting = [task.id for task in tasks if task.may_have_been_done]
+        if len(waiting) != self._undecided:
+            self._undecided = len(waiting)
+            text = 'none waits, or another robot leads'
+            if waiting:
+                more = f' and {len(waiting) - 5} more' if len(waiting) > 5 else ''
+                text = (
+                    f'{", ".join(waiting[:5])}{more} may have been done after the backup was '
+                    'made: check each, then `muster interrupt TASK --resume` or `muster cancel '
+                    'TASK`'
+                )
+            self._warn(effects.Warn('restored_tasks', bool(waiting), text))
+
     def _is_leader(self) -> bool:
         return self.is_listening and self.machine is not None and self.machine.leads_team
 
@@ -387,9 +442,3 @@ class Driver:
         executor = self._node.executor
         if executor is not None:
             executor.create_task(self._fuse.guard(self.step), event)
-
-
-def _place_of_log(folder: Path, config: CoordinatorConfig, group: GroupId) -> tuple[Path, str]:
-    """Where the log of a group is, and whose name it bears."""
-    owner = f'{config.team}/{config.me}'
-    return (folder.parent / 'groups' / group, f'{owner}/{group}') if group else (folder, owner)

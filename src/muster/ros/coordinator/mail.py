@@ -39,7 +39,12 @@ from muster.ros.base.fuse import Fuse
 from muster.ros.base.names import ROBOT_NAME
 from muster.ros.base.steady import steady_now
 from muster.ros.faults.simulated_radio import SimulatedRadio
+from muster.runtime.backup.generation import generation_in, team_label
 
+NOTICE = 'generation'
+"""The kind of an empty envelope that only tells an earlier generation of the team of this one."""
+NOTICE_S = 0.5
+"""[s] between two of them to one robot."""
 MOST_STRANGERS = 8
 """Robots outside the team that are answered at one time."""
 MAX_PAYLOAD_BYTES = 256 * 1024
@@ -71,6 +76,10 @@ class Mail:
         """Of the protocol, in the envelopes that it sends."""
         self.on_other_release: Callable[[RobotId, str], None] = lambda robot, reason: None
         """Called when a peer is refused for its protocol version."""
+        self.generation = 0
+        """Of the team; see `muster.runtime.backup.generation`."""
+        self.on_later_generation: Callable[[int, RobotId], None] = lambda number, robot: None
+        self._notice_due: dict[RobotId, float] = {}
         self._incarnation = 0
         self._sending = threading.Lock()
         """Guards the publishers, and keeps envelopes in the order of their numbers."""
@@ -157,7 +166,7 @@ class Mail:
         self.sent += 1
         cover = Cover(
             version=self.version,
-            team=self._config.team,
+            team=team_label(self._config.team, self.generation),
             sender=self._config.me,
             recipient=effect.recipient,
             kind=f'{effect.group}/{effect.kind}' if effect.group else effect.kind,
@@ -183,12 +192,18 @@ class Mail:
         reason = self._why_not(message)
         if reason:
             self._drop(message.sender, reason)
-            is_peer = message.team == self._config.team and self._known(message.sender)
+            is_peer = self._generation_of(message) is not None and self._known(message.sender)
             if is_peer and version_refusal(message.version):
                 self.on_other_release(message.sender, reason)
             return
         payload = bytes(message.payload)
         if self.doorkeeper is not None and not self._lets_in(self.doorkeeper, message, payload):
+            return
+        if (generation := self._generation_of(message) or 0) > self.generation:
+            self.on_later_generation(generation, message.sender)
+        elif generation < self.generation:
+            self._turn_away(message)
+        if generation != self.generation or message.kind == NOTICE:
             return
         group, _, kind = message.kind.rpartition('/')
         event = EnvelopeReceived(
@@ -198,6 +213,19 @@ class Mail:
             self._on_envelope(event)
         except ProtocolError as error:
             self._drop(message.sender, str(error))
+
+    def _generation_of(self, message: Envelope) -> int | None:
+        return generation_in(message.team, self._config.team)
+
+    def _turn_away(self, message: Envelope) -> None:
+        """Answer a robot that does not know of the newest restore."""
+        if message.incarnation:  # an applicant has no data
+            self._drop(message.sender, 'its data is not of the newest restore of the team')
+        known, now = self._known(message.sender), steady_now()
+        self._notice_due = {one: due for one, due in self._notice_due.items() if due > now}
+        if known not in self._notice_due:
+            self._notice_due[known] = now + NOTICE_S
+            self.send(Send(message.sender, NOTICE, b''))
 
     def _lets_in(self, doorkeeper: Doorkeeper, message: Envelope, payload: bytes) -> bool:
         cover = Cover(
@@ -210,8 +238,9 @@ class Mail:
             message.sequence,
         )
         now = steady_now()
-        # Two processes of one name number what they say independently.
-        may_repeat = message.sender == self._config.me
+        # Two processes of one name, like two generations, number what they say independently.
+        is_ours = self._generation_of(message) == self.generation
+        may_repeat = message.sender == self._config.me or not is_ours
         refusal = doorkeeper.judge(cover, payload, bytes(message.tag), now, may_repeat)
         if refusal is None:
             return True
@@ -243,7 +272,7 @@ class Mail:
         """Why an envelope is not for this robot; empty when it is."""
         if reason := version_refusal(message.version):
             return reason
-        if message.team != self._config.team:
+        if self._generation_of(message) is None:
             return (
                 f'it is of team {message.team[:64]!r}: several teams need a ROS domain or a '
                 'namespace each'

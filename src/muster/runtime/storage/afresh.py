@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A log for a robot that may have left its team: each membership has a folder of its own."""
+"""The folders of a robot's logs. Each membership of a team has a folder of its own."""
 
 from __future__ import annotations
 
@@ -10,6 +10,12 @@ from pathlib import Path
 from muster.core.coordinator.base.replica import belongs
 from muster.core.types import StorageError
 from muster.runtime.storage.wal import WriteAheadLog
+
+
+def place_of_log(folder: Path, team: str, robot: str, group: str) -> tuple[Path, str]:
+    """Return the folder and the owner of a group's log, given the folder of the squad's log."""
+    owner = f'{team}/{robot}'
+    return (folder.parent / 'groups' / group, f'{owner}/{group}') if group else (folder, owner)
 
 
 def open_afresh(folder: Path, owner: str) -> WriteAheadLog:

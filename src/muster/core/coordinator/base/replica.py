@@ -404,6 +404,10 @@ class Replica:
             self.doubt = Doubt(sender, known.incarnation, message.term, now.steady)
         return False
 
+    def missed_restore(self, peer: RobotId, generation: int, now: float) -> None:
+        """Treat this empty log as a lost one, so that empty logs cannot outvote restored ones."""
+        self.doubt = Doubt(peer, generation, generation, now)
+
     def may_succeed(self, incarnation: int) -> bool:
         """Whether this robot may go on after a recorded incarnation of its name. It may not if the
         name has since gone to another machine."""

@@ -73,6 +73,11 @@ class TeamTime:
         """Whether the moments in a ledger can be compared with the time."""
         return self.epoch == ledger.time_epoch or not self.is_checked(ledger)
 
+    def has_reached(self, start: float, ledger: Ledger) -> bool:
+        """Whether an earliest start has certainly come. The news of a correction may reach the
+        time before it reaches the ledger, or the other way round."""
+        return start <= self.now.node and (not start or self.fits(ledger))
+
     def told(self, level: int, at: float | None, asked_at: float) -> None:
         """A leader has told the time.
 

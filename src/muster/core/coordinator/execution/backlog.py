@@ -14,6 +14,7 @@ from muster.core.allocation.priority import HIGH_PRIORITY, may_interrupt
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Running
+from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.execution.heartbeats import Heartbeats
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.coordinator.leaderless.alone import Alone
@@ -48,7 +49,9 @@ class Backlog:
         state: WorkState,
         alone: Alone,
         heartbeats: Heartbeats,
+        time: TeamTime,
     ) -> None:
+        self._time = time
         self.waits_until = math.inf
         """Steady time until which the next task is put off for the plan of a batch."""
         self._config = config
@@ -141,13 +144,13 @@ class Backlog:
             and not shortcoming(self._state.planner.team, self._state.model(), spec, 0)
         )
 
-    def willing_to_begin(self, now: Instant) -> list[Task]:
+    def willing_to_begin(self) -> list[Task]:
         """Tasks that the body may begin, as far as the team and the clock are concerned."""
         is_paused = bool(self._replica.ledger.duty.team_pause)
         return [
             task
             for task in self._state.schedule
-            if task.spec.earliest_start_s <= now.node
+            if self._time.has_reached(task.spec.earliest_start_s, self._replica.ledger)
             and (self._state.has_lease or not task.spec.exclusive)
             and (not is_paused or task.has_set_out or is_awaited(self._replica.ledger, task))
             and self._is_free(task)

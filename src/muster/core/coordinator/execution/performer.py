@@ -23,6 +23,7 @@ from muster.core.coordinator.base.events import SkillEnded, SkillProgressed, Whe
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Errand, Running
+from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.base.together import next_together
 from muster.core.coordinator.execution.backlog import Backlog
 from muster.core.coordinator.execution.bidding import Bidding
@@ -83,16 +84,19 @@ class Performer:
         outbox: Outbox,
         now: float,
         accord: Accord,
+        time: TeamTime,
     ) -> None:
         self.state = WorkState(config, replica, outbox, accord)
         self.lease = AuthorityLease()
         self.heartbeats = Heartbeats(config, replica, outbox, self.state, now)
         self.bidding = Bidding(config, replica, outbox, self.state)
-        self.alone = Alone(config, replica, outbox, self.state.claims, self._price_alone, now)
+        self.alone = Alone(
+            config, replica, outbox, self.state.claims, self._price_alone, now, time
+        )
         self._config = config
         self._replica = replica
         self._outbox = outbox
-        self._backlog = Backlog(config, replica, self.state, self.alone, self.heartbeats)
+        self._backlog = Backlog(config, replica, self.state, self.alone, self.heartbeats, time)
         self._tools = Tools(config, replica.ledger, self.state.claims)
         self._way = RightOfWay(config, replica.ledger, self.state.claims, outbox)
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
@@ -458,7 +462,7 @@ class Performer:
                 self._tools.equipped([], running, has_promised=False)
             return self.departure.choose(None, ()), NO_WORK
         self._backlog.give_back_the_hopeless(now)
-        willing = self._backlog.willing_to_begin(now)
+        willing = self._backlog.willing_to_begin()
         able = [task for task in willing if not self.state.charging.reason_to_wait(task)]
         for task in willing:
             if task.has_set_out and task not in able:

@@ -28,6 +28,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
+from muster.core.coordinator.base.team_time import TeamTime
 from muster.core.coordinator.leaderless.deeds import Deeds
 from muster.core.ledger.commands import CreditTask
 from muster.core.ledger.task import Task, digest, wants_credit
@@ -51,7 +52,9 @@ class Alone:
         claims: Claims,
         price: PriceAlone,
         now: float,
+        time: TeamTime,
     ) -> None:
+        self._time = time
         self._config = config
         self._replica = replica
         self._ledger = replica.ledger
@@ -82,7 +85,7 @@ class Alone:
             return None
         for task_id in consensus.path:
             task = self._ledger.tasks[task_id]
-            if task.spec.earliest_start_s <= now.node:
+            if self._time.has_reached(task.spec.earliest_start_s, self._ledger):
                 return task, max(task.attempt, self._attempts.get(task_id, 0)) + 1
         return None
 

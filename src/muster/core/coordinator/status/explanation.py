@@ -23,7 +23,7 @@ from muster.core.coordinator.planning.unknown import DECLINED
 from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.missions import awaits_confirmation, awaits_partner
 from muster.core.ledger.state import LedgerState
-from muster.core.ledger.task import Task
+from muster.core.ledger.task import RESTORED, Task
 from muster.core.types import RobotId, TaskId, TaskState
 
 _CHANGING_HANDS = Term.STABILITY.name.lower()
@@ -156,7 +156,9 @@ def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> I
     if task.trouble:
         yield f'{_all_of(_without(task.crew, task.ended))} to stop: {task.trouble}'
         return
-    if task.is_interrupted:
+    if task.may_have_been_done:
+        yield f'an operator to resume or cancel it: {RESTORED}'
+    elif task.is_interrupted:
         yield 'an operator to resume it: it is interrupted'
     if ledger.duty.is_evacuating:
         yield 'an operator to end the evacuation'

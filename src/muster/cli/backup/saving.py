@@ -1,0 +1,176 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Reads a running team into a backup. It only reads, so it needs neither keys nor a signature.
+
+The ledger comes first and fixes the moment. Later records of the archives are left out.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import time
+from collections import deque
+from typing import Any
+
+import msgspec
+from rcl_interfaces.srv import GetParameters
+
+from muster.client.errors import EventsLostError, FailedError, NoTeamError, NotFoundError
+from muster.client.ros.archive_reader import (
+    REPEAT_S,
+    has_no_later_events,
+    read_actions,
+    read_events,
+    read_tasks,
+)
+from muster.client.ros.files import file_client
+from muster.client.ros.team_link import RETURN_S, Job, TeamLink, until
+from muster.core.ledger.history import WHOLE_ENTRY, Archive, Event, position_of
+from muster.core.ledger.ledger import Ledger
+from muster.core.ledger.receipts import task_number
+from muster.core.model_versions import ModelFile
+from muster.core.types import RobotId
+from muster.runtime.backup import ledger_copies
+from muster.runtime.backup.file import ARCHIVE, LEDGER, SITES, Backup, named_files
+from muster.runtime.backup.ledger_copies import Piece, PieceQuery
+from muster.runtime.storage.archive import TaskFilter
+
+ALL = 2**31
+"""More rows than an archive has."""
+
+
+def save(link: TeamLink, backup: Backup, patience_s: float) -> Job[Ledger]:
+    """Fill a backup, and return its ledger. The manifest lists what no robot could give.
+
+    Raises
+    ------
+    NoTeamError, FailedError
+        the ledger, the archives or the present site could not be read.
+    """
+    manifest, ledger = backup.manifest, Ledger()
+    manifest.team, manifest.made_at = (yield from link.found()).team, time.time()
+    whole = yield from _read_ledger(link, patience_s)
+    ledger.restore(whole.data)
+    manifest.index, manifest.term = whole.index, whole.term
+    backup.add(LEDGER, whole.data)
+    history = yield from _read_records(link, ledger, manifest.missing)
+    if history:
+        history += yield from _read_events(link, whole.index, patience_s + RETURN_S)
+    backup.add(ARCHIVE, msgspec.json.encode(history))
+    if files := named_files(ledger, history):
+        yield from _add_files(link, backup, files)
+    sites = ledger.duty.sites
+    if sites is not None and f'{SITES}/{sites.current.file.sha256}' not in manifest.sha256:
+        raise FailedError(
+            f'no robot in reach has version {sites.current.number} of the site, which a restored '
+            'team would need: see `muster alerts`, and try again'
+        )
+    if manifest.missing:
+        yield from link.found()  # a backup that has lost the team must not replace a whole one
+    return ledger
+
+
+def _read_ledger(link: TeamLink, patience_s: float) -> Job[Piece]:
+    """Read the leader's snapshot. It begins anew if that robot stops answering."""
+    deadline = time.monotonic() + patience_s
+    while True:
+        leader = (yield from link.found()).leader
+        client, _ = link.archive_client(leader)
+        piece = first = yield from _ask(link, client, PieceQuery())
+        data = bytearray(first.data)
+        while piece.data and len(data) < first.size:
+            piece = yield from _ask(link, client, PieceQuery(first.sha256, len(data)))
+            data += piece.data
+        if hashlib.sha256(data).hexdigest() == first.sha256:
+            return msgspec.structs.replace(first, data=bytes(data))
+        if time.monotonic() > deadline:
+            raise FailedError(
+                f'the leader, {leader}, did not hand over the ledger ({piece.error}): upgrade it '
+                'if it runs muster 0.3.0 or earlier, and try again'
+            )
+        yield from until(lambda: False, REPEAT_S)
+
+
+def _ask(link: TeamLink, client: Any, query: PieceQuery) -> Job[Piece]:
+    names = [ledger_copies.LEDGER, msgspec.json.encode(query).decode()]
+    calls: list[Any] = []
+    yield from until(client.service_is_ready, REPEAT_S)
+    try:
+        for tries in (1, 2, 3):
+            calls.append(client.call_async(GetParameters.Request(names=names)))
+            calls[-1].add_done_callback(lambda done: link.wake())
+            if (yield from until(lambda: any(one.done() for one in calls), tries * REPEAT_S)):
+                values = next(one for one in calls if one.done()).result().values
+                return msgspec.json.decode(''.join(x.string_value for x in values), type=Piece)
+        return Piece(error='no answer')
+    finally:
+        for call in calls:
+            client.remove_pending_request(call)
+
+
+def _read_records(link: TeamLink, ledger: Ledger, missing: list[str]) -> Job[list[Archive]]:
+    """Read ended tasks and actions. A team that keeps no archive gives an empty list."""
+    errors: dict[RobotId, str] = {}
+    try:
+        tasks = yield from read_tasks(link, TaskFilter(), ALL, errors)
+        actions = yield from read_actions(link, (), ALL, errors)
+    except FailedError:
+        if errors and all('retention.archive_days' in one for one in errors.values()):
+            return []
+        raise
+    missing += (f'what only the archive of {robot} has: {why}' for robot, why in errors.items())
+    made, still_open = ledger.tasks_made, {task.id for task in ledger.open_tasks()}
+    ended = (one for one in tasks if task_number(one.id) <= made and one.id not in still_open)
+    earlier = (one for one in actions if task_number(one.task_id) <= made or not one.accepted)
+    return [Archive(tuple(ended), tuple(earlier))]
+
+
+def _read_events(link: TeamLink, index: int, patience_s: float) -> Job[list[Archive]]:
+    """Read the events up to a log entry, as one record for each stretch without a gap."""
+    stretches = []
+    events: list[Event] = []
+    cursor, heard_at = (0, WHOLE_ENTRY), time.monotonic()
+    begins = 0
+    while cursor[0] <= index:
+        try:
+            page, is_behind = yield from read_events(link, cursor, index)
+        except EventsLostError as gap:
+            stretches.append(Archive(events=tuple(events), span=(begins, cursor[0])))
+            cursor, events = position_of(gap.cursor), []
+            begins = cursor[0]
+            continue
+        except NoTeamError:
+            page, is_behind = (), True
+        if page:
+            if not cursor[0]:
+                begins = position_of(page[0].id)[0] - 1
+            events += (one for one in page if position_of(one.id)[0] <= index)
+            cursor, heard_at = position_of(page[-1].id), time.monotonic()
+        elif not is_behind or (yield from has_no_later_events(link, cursor)):
+            break
+        elif time.monotonic() > heard_at + patience_s:
+            raise FailedError('no robot hands over the events: see `muster alerts`, and try again')
+        else:
+            yield from until(lambda: False, REPEAT_S)
+    return [*stretches, Archive(events=tuple(events), span=(min(begins, index), index))]
+
+
+def _add_files(link: TeamLink, backup: Backup, files: dict[str, ModelFile]) -> Job[None]:
+    with file_client(link.session.node, backup.manifest.team) as client:
+        left, has_surveyed = deque(files), False
+        while left:
+            name = left.popleft()
+            try:
+                backup.add(name, (yield from client.fetch(files[name])))
+                client.shelf.path(files[name]).unlink()
+            except NotFoundError:
+                yield from link.found()
+                if not has_surveyed:  # many older ones may be gone too, and each failure is slow
+                    there = yield from client.offered([files[one] for one in left])
+                    left, has_surveyed = deque(one for one in left if files[one] in there), True
+    backup.manifest.missing += (
+        f'{file.name} ({name}): no robot in reach has it'
+        for name, file in files.items()
+        if name not in backup.manifest.sha256
+    )

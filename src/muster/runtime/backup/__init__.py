@@ -1,0 +1,7 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The backup file, its pieces on the wire, and the generation that a restore gives a team.
+
+May import `core` and the rest of `runtime`.
+"""

@@ -1,0 +1,154 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The backup file: a ZIP archive whose manifest has the version and each member's SHA-256.
+
+manifest.json
+ledger                          a snapshot of the whole team's ledger
+archive.json                    ended tasks, operators' actions and events
+sites/SHA256, results/SHA256    files, as the robots keep them
+"""
+
+from __future__ import annotations
+
+import hashlib
+import lzma
+import zipfile
+import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import msgspec
+
+from muster.core.formats import Format, version_of
+from muster.core.ledger.history import Archive
+from muster.core.ledger.ledger import Ledger
+from muster.core.model_versions import ModelFile
+from muster.core.types import UNREADABLE, ConfigurationError, ProtocolError
+from muster.runtime.backup.whole_file import replacing
+
+BACKUP = Format('backup', 1)
+MANIFEST, LEDGER, ARCHIVE = 'manifest.json', 'ledger', 'archive.json'
+SITES, RESULTS = 'sites', 'results'
+_DAMAGE = (zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError, KeyError, RuntimeError)
+
+
+class Manifest(msgspec.Struct, kw_only=True):
+    """What a backup is of, and what it holds."""
+
+    format_version: int = BACKUP.version
+    team: str = ''
+    made_at: float = 0.0
+    """[s] since 1970, on the operator's computer."""
+    index: int = 0
+    term: int = 0
+    """Of the last log entry that the ledger includes."""
+    missing: list[str] = []
+    """What could not be saved, and why."""
+    sha256: dict[str, str] = {}
+    """By member."""
+
+
+class Backup:
+    """An open backup file."""
+
+    def __init__(self, path: Path, members: zipfile.ZipFile, manifest: Manifest) -> None:
+        self.path, self.manifest, self._members = path, manifest, members
+
+    def add(self, name: str, data: bytes) -> None:
+        """Write a member."""
+        self._members.writestr(_entry(name), data)
+        self.manifest.sha256[name] = hashlib.sha256(data).hexdigest()
+
+    def read(self, name: str) -> bytes:
+        """Return a member. Like the next methods, it raises ConfigurationError on damage."""
+        with _errors(self.path):
+            data = self._members.read(name)
+            if hashlib.sha256(data).hexdigest() != self.manifest.sha256[name]:
+                raise zipfile.BadZipFile(f'{name} has a wrong checksum')
+        return data
+
+    def ledger(self) -> Ledger:
+        """Return the ledger as it was saved."""
+        ledger = Ledger()
+        try:
+            ledger.restore(self.read(LEDGER))
+        except ProtocolError as error:
+            raise ConfigurationError(f'{self.path}: {error}') from error
+        return ledger
+
+    def history(self) -> list[Archive]:
+        """Return the records of the archive."""
+        data = self.read(ARCHIVE)
+        with _errors(self.path):
+            return msgspec.json.decode(data, type=list[Archive])
+
+    def count(self, store: str) -> int:
+        """Return the number of files of `SITES` or of `RESULTS`."""
+        return sum(name.startswith(f'{store}/') for name in self.manifest.sha256)
+
+
+def named_files(ledger: Ledger, history: list[Archive]) -> dict[str, ModelFile]:
+    """Return the files that the records name, by their name in a backup; the newest first."""
+    versions = ledger.duty.sites.versions if ledger.duty.sites else ()
+    files = {f'{SITES}/{one.file.sha256}': one.file for one in reversed(versions)}
+    tasks = (*(task for one in history for task in one.tasks), *ledger.tasks.values())
+    for task in reversed(tasks):
+        for file in task.result.files if task.result else ():
+            files[f'{RESULTS}/{file.sha256}'] = file
+    return files
+
+
+def may_replace(path: Path) -> bool:
+    """Whether there is nothing at `path` but an empty file or an earlier backup."""
+    try:
+        if not path.is_file() or not path.stat().st_size:
+            return path.is_file() or not path.exists()
+        with zipfile.ZipFile(path) as members:
+            return {MANIFEST, LEDGER} <= set(members.namelist())
+    except (*_DAMAGE, OSError, ValueError):
+        return False
+
+
+@contextmanager
+def writing(path: Path) -> Iterator[Backup]:
+    """Make a backup. An earlier file stays until the block has ended well."""
+    with replacing(path) as file, zipfile.ZipFile(file, 'w') as members:
+        backup = Backup(path, members, Manifest())
+        yield backup
+        members.writestr(_entry(MANIFEST), msgspec.json.encode(backup.manifest))
+
+
+@contextmanager
+def reading(path: Path) -> Iterator[Backup]:
+    """Open a backup and check all of it; ConfigurationError if it cannot be used."""
+    with _errors(path):
+        members = zipfile.ZipFile(path)
+    with members:
+        with _errors(path):
+            data = members.read(MANIFEST)
+        BACKUP.check(version_of(data), path)
+        with _errors(path):
+            backup = Backup(path, members, msgspec.json.decode(data, type=Manifest))
+        for name in backup.manifest.sha256:
+            backup.read(name)
+        yield backup
+
+
+def _entry(name: str) -> zipfile.ZipInfo:
+    """An entry without the date, since ZIP has none before 1980."""
+    entry = zipfile.ZipInfo(name)
+    entry.compress_type = zipfile.ZIP_DEFLATED
+    return entry
+
+
+@contextmanager
+def _errors(path: Path) -> Iterator[None]:
+    try:
+        yield
+    except (*_DAMAGE, *UNREADABLE, OSError, ValueError) as error:
+        raise ConfigurationError(
+            f'{path} is damaged, unreadable or not made by `muster backup` ({error}): copy it '
+            'again, or use another backup'
+        ) from error
