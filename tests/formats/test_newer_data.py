@@ -152,6 +152,8 @@ KINDS = {
     'sites': ('sites/format.json', text, start_robot, open_shelf),
     'results': ('results/format.json', text, start_robot, open_shelf),
     'learning records': ('learning/records.json', text, start_robot),
+    'unreadable marker': ('results/format.json', lambda path: path.touch(), start_robot),
+    'generation': ('generation.json', text, start_robot),
     'location': ('located.json', text, start_robot),
     'operators': ('a.json', text, lambda path: OperatorsFile(path).add('b', Right.OBSERVER, 1.0)),
     'webhooks': ('a.json', text, lambda path: WebhooksFile(path).remove('wms')),

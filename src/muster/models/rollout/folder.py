@@ -23,6 +23,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import itertools
+import json
 import os
 from pathlib import Path
 from typing import IO, TypeVar
@@ -31,6 +32,7 @@ import msgspec
 
 from muster.core.formats import (
     FIELD,
+    GENERATION,
     LOCATED,
     MODEL_STORE,
     RESULT_STORE,
@@ -86,9 +88,11 @@ class ModelFolder:
 
     def refuse_newer(self) -> None:
         """Raise ConfigurationError if a newer release wrote any part. It changes nothing."""
-        own = (self.path / name for name in (MARKER, 'orders.json', 'records.json'))
+        own = (self.path / name for name in ('orders.json', 'records.json'))
         for path in (*own, *self._status.glob('*.json')):
-            _refuse_newer(path, _MARKED.get(self.path.name, MODEL_STORE))
+            _refuse_newer(path, MODEL_STORE)
+        if kind := _MARKED.get(self.path.name):
+            kind.check(_marked_version(self.path / MARKER), self.path / MARKER)
 
     def create(self) -> None:
         """Make the folder of files, and the marker of its version, if they are missing."""
@@ -204,6 +208,19 @@ def refuse_newer_data(data: Path, robot: str) -> None:
     for name in ('models', 'learning', *_MARKED):
         ModelFolder(data, robot, name).refuse_newer()
     _refuse_newer(data / robot / 'located.json', LOCATED)
+    _refuse_newer(data / robot / 'generation.json', GENERATION)
+
+
+def _marked_version(path: Path) -> int:
+    try:
+        return int(json.loads(path.read_bytes())[FIELD])
+    except (FileNotFoundError, NotADirectoryError):
+        return 1
+    except (OSError, ValueError, TypeError, KeyError, OverflowError, RecursionError) as error:
+        raise ConfigurationError(
+            f'{path}: its {FIELD} cannot be read ({error}). Delete this file, unless a newer '
+            'release has used the folder'
+        ) from error
 
 
 def _refuse_newer(path: Path, kind: Format) -> None:
