@@ -67,7 +67,7 @@ def submit(state: LedgerState, command: SubmitTask) -> Applied:
         return reject(state, command.request_id, lost)
     spec = _without_dropped(state, command.spec)
     task, others = make_tasks(state, command.request_id, spec, command.at)
-    for made in (task.id, *(one.task_id for one in others)):
+    for made in (task.id, *(one.task_id for one in others)) if command.times else ():
         state.note_stated(made, read_stated(command.times, command.at))
     mates = tuple(mate for mate in command.spec.starts_with if mate in state.tasks)
     if mates:

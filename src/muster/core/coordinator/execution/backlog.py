@@ -146,11 +146,12 @@ class Backlog:
 
     def willing_to_begin(self) -> list[Task]:
         """Tasks that the body may begin, as far as the team and the clock are concerned."""
-        is_paused = bool(self._replica.ledger.duty.team_pause)
+        is_paused, now = bool(self._replica.ledger.duty.team_pause), self._time.now.node
         return [
             task
             for task in self._state.schedule
-            if self._time.has_reached(task.spec.earliest_start_s, self._replica.ledger)
+            if task.spec.earliest_start_s <= now
+            and self._time.has_reached(task.spec.earliest_start_s, self._replica.ledger)
             and (self._state.has_lease or not task.spec.exclusive)
             and (not is_paused or task.has_set_out or is_awaited(self._replica.ledger, task))
             and self._is_free(task)

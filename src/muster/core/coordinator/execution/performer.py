@@ -103,6 +103,7 @@ class Performer:
         self.room = MakeRoom(config, replica.incarnation)
         self.departure = Departure(config, self.state, self._tools)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
+        self._claimed: tuple[object, DescribeRobot] = None, self._description
         self._described_at = -1
         """The ledger's index when it was last compared with the description."""
         self._leader: RobotId = ''
@@ -319,9 +320,12 @@ class Performer:
         self.bidding.tick(now)
         if self._described_at != self._replica.applied_index:
             self._described_at = self._replica.applied_index
-            self.state.claims.make(
-                with_site(self._description, self._config, self._replica.ledger)
-            )
+            ledger = self._replica.ledger
+            basis = self._description, ledger.enabled, ledger.duty.sites
+            if basis != self._claimed[0]:
+                self._claimed = basis, with_site(self._description, self._config, ledger)
+                self.state.claims.withdraw(DescribeRobot)
+            self.state.claims.make(self._claimed[1])
         self.heartbeats.tick(leader, now)
         self.state.claims.tick(leader, now.steady)
 
