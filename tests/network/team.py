@@ -135,7 +135,9 @@ class HostedTeam:
         """They start with what is on their disks; their bodies stand where they stood."""
         for name in names:
             self.hosts[name].plug_in()
-            self._start_body(name, self.robots[name].pose)
+            if name in self._bodies:
+                words = (self.folder / f'{name}.pose').read_text().split()
+                self._start_body(name, Pose2D(*map(float, words)))
         self.start(*names)
 
     @contextlib.contextmanager
@@ -373,6 +375,7 @@ class HostedTeam:
                     sys.executable,
                     str(script),
                     name,
+                    str(self.folder / f'{name}.pose'),
                     str(pose.x),
                     str(pose.y),
                     str(pose.yaw),

@@ -46,7 +46,7 @@ def test_a_leader_that_is_deaf_is_replaced(team: HostedTeam) -> None:
     others = team.others(deaf)
     with team.hosts[deaf].drops(of=[team.hosts[name] for name in others]):
         team.until(lambda: team.leader(others) in others, 'a leader that hears')
-        team.finish(team.submit('b'))
+        team.finish(team.submit(team.farthest_from(team.robots[deaf].pose)))  # it keeps its floor
     team.judge()
 
 

@@ -2,11 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """One body as a process of its own, beside its robot's: it outlives it, and stops when it is told
-nothing more. Prints the steady time of each change between standing (0) and moving (1)."""
+nothing more. Prints the steady time of each change between standing (0) and moving (1), and
+keeps its true pose in a file."""
 
 from __future__ import annotations
 
 import math
+import os
 import sys
 import time
 
@@ -66,15 +68,17 @@ class Body:
         self._odometry.publish(message)
 
 
-def main(robot: str, *start: str) -> None:
+def main(robot: str, pose_file: str, *start: str) -> None:
     rclpy.init()
     node = rclpy.create_node(f'{robot}_body', enable_rosout=False, start_parameter_services=False)
     body = Body(node, robot, Pose2D(*map(float, start)))
     executor = EventsExecutor()
     executor.add_node(node)
     was_moving = None
+    record = os.open(pose_file, os.O_WRONLY | os.O_CREAT)
     while True:
         executor.spin_once(timeout_sec=BODY_PERIOD_S)
+        os.pwrite(record, f'{body.pose.x} {body.pose.y} {body.pose.yaw}'.ljust(80).encode(), 0)
         if body.is_moving != was_moving:
             was_moving = body.is_moving
             print(time.monotonic(), int(was_moving), flush=True)
