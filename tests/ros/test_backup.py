@@ -3,6 +3,7 @@
 
 """Real robots are saved, lose their disks, and are restored, beside one that kept its old disk."""
 
+import hashlib
 import json
 import os
 import shutil
@@ -151,3 +152,18 @@ def test_a_signed_team_is_restored_and_an_old_disk_stays_out(
         kinds = [event.kind for one in backup.history() for event in one.events]
     story = [one for one in kinds if one in ('task_done', 'team_restored', 'task_resumed')]
     assert story == ['task_done', 'team_restored', 'task_resumed', 'task_done']
+
+    first_site = hashlib.sha256((tmp_path / 'hall.yaml').read_bytes()).hexdigest()
+    for copy in list(data.glob(f'*/sites/files/{first_site}')):
+        copy.unlink()
+    partial = muster('backup', file)
+    assert (partial['site_versions'], partial['result_files'], len(partial['missing'])) == (
+        1,
+        1,
+        1,
+    )
+
+    newcomer = '  - {name: r4, squad: alpha, start: [4, 0, 0], capabilities: [walk]}\nskills:'
+    team_file.write_text(team_file.read_text().replace('skills:', newcomer))
+    robots.start('r4', join=('r1',))
+    wire.until(lambda: ('robot_joined', 'r4') in {(x.kind, x.subject) for x in wire.events}, 'r4')

@@ -21,14 +21,13 @@ from pathlib import Path
 
 import msgspec
 
-from muster.core.formats import Format, version_of
+from muster.core.formats import BACKUP, version_of
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
 from muster.core.model_versions import ModelFile
 from muster.core.types import UNREADABLE, ConfigurationError, ProtocolError
 from muster.runtime.backup.whole_file import replacing
 
-BACKUP = Format('backup', 1)
 MANIFEST, LEDGER, ARCHIVE = 'manifest.json', 'ledger', 'archive.json'
 SITES, RESULTS = 'sites', 'results'
 _DAMAGE = (zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError, KeyError, RuntimeError)

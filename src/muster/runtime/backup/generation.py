@@ -16,11 +16,10 @@ from typing import Annotated
 
 import msgspec
 
-from muster.core.formats import Format, version_of
+from muster.core.formats import GENERATION, version_of
 from muster.core.types import UNREADABLE, ConfigurationError, RobotId
 from muster.runtime.backup.whole_file import replacing
 
-GENERATION = Format('generation file', 1)
 FILE_NAME, SUPERSEDED = 'generation.json', 'superseded'
 _NUMBER = re.compile(r'[1-9][0-9]{0,14}')
 
