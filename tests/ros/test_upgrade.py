@@ -39,6 +39,7 @@ pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 RELEASES = {
     '0.1.0': ('866afaf9', 'muster_sim.skills.go_to:GoTo'),
     '0.2.0': ('66696256', 'muster.skills.go_to:GoTo'),
+    '0.3.0': ('e9dfdb56', 'muster.skills.go_to:GoTo'),
 }
 """The commit of each, and where it has the skill `go_to`."""
 ROOT = Path(__file__).parents[2]
@@ -237,6 +238,52 @@ def stored_commands(robots: RobotProcesses, robot: str) -> list[Command]:
     return [decode_command(one.data) for one in commands]
 
 
+@pytest.mark.timeout(400)
+@pytest.mark.parametrize('old', ['0.3.0'], indirect=True)
+def test_a_team_at_work_keeps_its_bodies_apart_while_it_is_upgraded_robot_by_robot(
+    robots: RobotProcesses, wire: Wire, old: str
+) -> None:
+    def has_new_features() -> bool:
+        return any(x.kind == 'features_enabled' and 'kept_waits' in x.detail for x in wire.events)
+
+    def upgrade(robot: str) -> None:
+        assert not has_new_features()
+        assert robots.stop(robot) == 0
+        robots.forks = True
+        robots.start(robot)
+        await_robot(robots, wire, robot)
+
+    shuttle = Shuttle(wire, robots.team_file)
+    for robot in ALL:
+        robots.start(robot, prelude=old)
+    for robot in ALL:
+        await_robot(robots, wire, robot)
+    shuttle.await_entry(*ALL)
+
+    leader = wire.status['r1'].leader
+    first, last = (robot for robot in ALL if robot != leader)
+    upgrade(first)
+    upgrade(leader)
+    shuttle.has_orders = False
+    asked, before = {one for some in shuttle.asked.values() for one in some}, done(wire)
+    wire.until(lambda: done(wire) - before, 'a walk that ends in the mixed team', patience_s=120.0)
+    upgrade(last)
+    wire.until(has_new_features, 'the new features')
+    wire.until(lambda: done(wire) == asked, 'the end of all walks', patience_s=120.0)
+
+    assert not shuttle.contacts
+    assert not {'envelope_dropped', 'task_failed'} & set(wire.kinds())
+    alerts = {one.code for one in wire.alerts if one.is_active}
+    assert not alerts & {
+        'ledger_unreadable',
+        'internal_error',
+        'files_differ',
+        'floor_unprotected',
+    }
+    wire.until(lambda: all(wire.status[robot].is_fit for robot in ALL), 'all robots fit')
+
+
+@pytest.mark.soak
 @pytest.mark.timeout(400)
 @pytest.mark.parametrize('old', ['0.2.0'], indirect=True)
 def test_a_team_at_work_reserves_aisles_until_its_last_robot_is_upgraded_and_then_holds_floor(
