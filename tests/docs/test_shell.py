@@ -21,7 +21,7 @@ from .pages import ROOT, shown_commands
 NOT_RUN = {
     r'muster (up|demo|dashboard|record|open-rmf)\b': 'starts robots, or goes on until Ctrl-C',
     r'muster (submit|amend|cancel|tasks|status|explain|squads|estop|inject)\b': 'asks a team',
-    r'muster (locate|get-up|evacuate|assist|webhook status)\b': 'asks a team',
+    r'muster (backup|restore|locate|get-up|evacuate|assist|webhook status)\b': 'asks a team',
     r'muster (mission|confirm|interrupt|schedule|floor|clock|model (?!ladder))\b': 'asks a team',
     r'muster learning\b': 'asks a team, or needs what one has trained',
     r'muster doctor --(robot|network|broker)\b': 'asks a team',
