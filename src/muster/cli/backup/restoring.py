@@ -9,6 +9,8 @@ import math
 import tempfile
 from pathlib import Path
 
+from msgspec.structs import asdict
+
 from muster.client.errors import RefusedError
 from muster.core.coordinator.base.recovery import TERMS_PER_S
 from muster.core.coordinator.status.result_copies import Keepers
@@ -16,6 +18,7 @@ from muster.core.hierarchy.restored_ledger import restored_ledger
 from muster.core.hierarchy.restored_logs import restored_logs
 from muster.core.ledger.features import common
 from muster.core.ledger.history import Archive, Event
+from muster.core.ledger.state import Change
 from muster.core.time_steps import EARLIEST_DATE
 from muster.core.transfer.pacing import TokenBucket
 from muster.core.types import ConfigurationError, StorageError
@@ -73,12 +76,12 @@ class Restoration:
         """Robots that held floor, and that the team file does not name."""
         self.lost_models = sorted({*saved.rollouts.by_ladder, *saved.learned.own})
         self._backup, self._groups = backup, upper_groups(self.team)
-        told = Event(
-            id=f'{self.generation}.0',
-            kind='team_restored',
+        change = Change(
+            'team_restored',
             detail=f'the team was restored; what it did after entry {manifest.index} is lost',
             data={'last_index': manifest.index, 'made_at': manifest.made_at, 'at': now},
         )
+        told = Event(id=f'{self.generation}.0', **asdict(change))
         # The skipped entries count as covered, so that any older cursor leads to this event.
         skipped = Archive(events=(told,), span=(manifest.index, self.generation))
         self._history = [*backup.history(), skipped]
