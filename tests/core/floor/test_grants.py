@@ -51,6 +51,13 @@ def test_distances_agree_with_dense_sampling():
         assert many[0] == pytest.approx(geometry.between(a, b, c, d))
 
 
+@pytest.mark.parametrize('aside', [0j, 0.1j])
+def test_a_body_on_another_strip_does_not_escape_towards_its_holder(aside):
+    assert not geometry.leads_away(2 + aside, 1 + aside, 0j, 3 + 0j)
+    assert geometry.leads_away(2 + aside, 4 + aside, 0j, 3 + 0j)
+    assert geometry.leads_away(2 + aside, 2 + 1j, 0j, 3 + 0j)
+
+
 class Rover:
     """Follows its line when it is led, and otherwise presses towards its goal."""
 

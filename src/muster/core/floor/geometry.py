@@ -16,6 +16,9 @@ Points: TypeAlias = NDArray[np.complex128]
 Floats: TypeAlias = NDArray[np.float64]
 Segment: TypeAlias = tuple[complex, complex]
 
+ON_M = 0.5
+"""[m] from a segment within which a body would touch one that is on it."""
+
 
 def foot(point: complex, a: complex, b: complex) -> complex:
     """The point of a segment that is nearest to another point."""
@@ -113,5 +116,9 @@ def between_all(a: complex, b: complex, c: Points, d: Points) -> Floats:
 
 
 def leads_away(a: complex, b: complex, c: complex, d: complex) -> bool:
-    """Whether a walk from `a` to `b` never comes nearer to the segment from `c` to `d`."""
-    return ((b - a) * (a - foot(a, c, d)).conjugate()).real >= -1e-9
+    """Whether a walk from `a` to `b` never comes nearer to the segment from `c` to `d`.
+
+    A walk that begins on the segment must not approach `c` either, where the body of a strip is.
+    """
+    offset, back = a - foot(a, c, d), (b - a).conjugate()
+    return (back * offset).real >= -1e-9 and (abs(offset) > ON_M or (back * (a - c)).real >= -1e-9)
