@@ -10,7 +10,7 @@ from tests.simulation.vehicles.yard import Yard
 from tests.vda5050.peer import codec_for, header, hear, node, position, state
 
 from muster.core.coordinator.base.effects import Warn
-from muster.core.types import Pose2D, separation
+from muster.core.types import ClearFloor, Pose2D, separation
 from muster.simulation.faults import Crash
 from muster.simulation.vehicles.faults import RESTART, VehicleTrouble
 from muster.simulation.vehicles.fleet import VehicleSetup
@@ -52,12 +52,13 @@ class Watched(SteppedRun):
         self.run.inflict(Crash(0.0, 0.5, (ROBOT,)))
         assert self.robot.host is None
 
-    def keeps_off(self):
+    def keeps_off(self, remedy=lambda: None):
         """The robot keeps off its goal with an alert, until the vehicle is soundly elsewhere."""
         self.send(ROBOT, 'sw')
         self.always(lambda: separation(self.robot.body.pose, GOAL) > RADIUS_M + 0.25, 18.0)
         assert 'cart' in self.alert('vehicle_unfit')
         self.says = at(12)
+        remedy()
         self.until(self.is_done)
         assert not self.alert('vehicle_unfit')
 
@@ -137,4 +138,6 @@ def contradictory(tmp_path):
     """Its position jumps by 12 m in a second."""
     team = Watched(tmp_path, at(0))
     team.says = at(12)
-    team.keeps_off()
+    team.until(lambda: team.run.ledger.floor['cart'].doubt)
+    team.restart_robot()
+    team.keeps_off(lambda: team.run.operators.ask(ClearFloor('clear', 'cart')))

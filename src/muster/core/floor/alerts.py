@@ -32,7 +32,7 @@ def floor_alerts(walkers: Mapping[RobotId, Walker], now: float) -> dict[str, str
     for name, one in walkers.items():
         if now - one.heard_at > BLOCKED_S and name in awaited:
             named['floor_blocked'].append(name)
-        if one.doubt is not None and one.doubt.elsewhere:
+        if one.doubt is not None and one.doubt.elsewhere and not one.is_vehicle:
             named['pose_doubted'].append(name)
         elif now - one.heard_at > UNHEARD_S and (one.number < 0 or one.may_be_anywhere):
             named['member_unheard'].append(name)

@@ -18,7 +18,7 @@ from muster.core.coordinator.vehicles.courtesy import Courtesy
 from muster.core.floor import geometry
 from muster.core.floor.config import TRACK_M
 from muster.core.floor.controller import TrafficController
-from muster.core.floor.messages import FloorReport, FloorRequest, Hold
+from muster.core.floor.messages import MOST_PLACES, Doubt, FloorReport, FloorRequest, Hold
 from muster.core.types import Pose2D, RobotId
 from muster.core.vehicles import orders
 from muster.core.vehicles.lanes import VehicleLanes
@@ -34,9 +34,8 @@ STILL_M = 0.05
 """[m] by which a reported position may differ without counting as another."""
 PLAN_S = 1.0
 """[s] between attempts to find a route."""
-JUMP_M, JUMP_S = 2.0, 30.0
-"""A position is doubted for this long if it is so much farther from the vehicle's floor than twice
-its top speed explains."""
+JUMP_M = 2.0
+"""[m] from its floor, beyond what twice its top speed explains, at which a position has jumped."""
 
 
 class Aim(NamedTuple):
@@ -69,13 +68,13 @@ class Driver:
         """The aim and the rank of the last route that was planned for an aim."""
         self._plans_at = -math.inf
         self._courtesy = Courtesy(name, controller, planner)
-        self._state_at = self._jumped_at = -math.inf
-        self._left: list[complex] = []
+        self._state_at = -math.inf
+        self._doubt = controller.walkers[name].doubt if name in controller.walkers else None
         """The floor from which its position has jumped away."""
 
     @property
     def has_jumped(self) -> bool:
-        return bool(self._left)
+        return self._doubt is not None
 
     @property
     def is_on_lanes(self) -> bool:
@@ -91,9 +90,7 @@ class Driver:
     ) -> None:
         """Work out the floor that the vehicle may be on."""
         graph, order = lanes.floor, record.order
-        if pose.level != self._level:
-            self._left = []
-        elif state_at > self._state_at:
+        if pose.level == self._level and state_at > self._state_at:
             self._check_jump(graph.point(pose), state_at)
         self._state_at = state_at
         self._level, self._speed = pose.level, min(max(record.speed, 0.01), 100.0)
@@ -131,12 +128,16 @@ class Driver:
         mover.reach_m = graph.config.apart_m / 2 + self._room_m + 0.01
 
     def _check_jump(self, at: complex, state_at: float) -> None:
+        """A doubt lasts until the position jumps back, or an operator clears the floor."""
         reach_m = JUMP_M + 2 * self._speed * (state_at - self._state_at)
-        if self._mover is not None and geometry.to_line(at, self._mover.held) > reach_m:
-            left = dict.fromkeys((*self._left, *self._mover.held))
-            self._left, self._jumped_at = list(left)[:MOST_POINTS], state_at
-        elif state_at - self._jumped_at >= JUMP_S:
-            self._left = []
+        if self._mover is None or geometry.to_line(at, self._mover.held) <= reach_m:
+            return
+        graph, left = self._mover.lanes.floor, self._doubt.elsewhere if self._doubt else ()
+        if left and geometry.to_line(at, graph.line(left[0])) <= left[0].room_m:
+            self._doubt = None
+        else:
+            last = graph.strip(self._level, self._mover.held, self._room_m)
+            self._doubt = Doubt(elsewhere=(*left[: MOST_PLACES - 1], last))
 
     def presume(
         self, record: VehicleRecord, base: Sequence[Pose2D], lanes: VehicleLanes, now: float
@@ -159,7 +160,7 @@ class Driver:
             line = [*line, *ahead]
         strip = graph.strip(held.level, line, max(room_m, held.room_m))
         if walker is None or strip != held:
-            request = FloorRequest(strip, number, is_working=True)
+            request = FloorRequest(strip, number, is_working=True, doubt=self._doubt)
             self._controller.heard(self._name, FloorReport(0, now, request), now)
 
     def stand(self) -> None:
@@ -172,7 +173,7 @@ class Driver:
     def forget(self) -> None:
         """The vehicle is on the floor no more."""
         self.stand()
-        self._mover, self._left = None, []
+        self._mover = self._doubt = None
         self._planner.movers.pop(self._name, None)
 
     def is_at(self, aim: Aim) -> bool:
@@ -258,12 +259,13 @@ class Driver:
             self._number = walker.number
         graph = mover.lanes.floor
         request = FloorRequest(
-            graph.strip(self._level, [*self._left, *mover.held], self._room_m),
+            graph.strip(self._level, mover.held, self._room_m),
             self._number,
             path=graph.strip(self._level, self._path, 0.0) if self._path else None,
             needs_floor=self._needs_floor,
             is_working=True,
             speed=self._speed,
+            doubt=self._doubt,
         )
         self._controller.heard(self._name, FloorReport(0, now, request), now)
         if walker is not None:

@@ -155,7 +155,10 @@ class Guest:
         if state is None:
             return SILENT
         if self.driver.has_jumped:
-            return 'reports a position that it cannot have reached, and holds its former floor too'
+            return (
+                'reports a position that it cannot have reached, and holds its former floor too; '
+                'if the position is right, run `muster floor clear` with its name'
+            )
         if not self.vehicle.is_commanded:
             if state.pose is None:
                 return 'is not localised'
