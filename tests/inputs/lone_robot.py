@@ -69,12 +69,19 @@ class LoneRobot:
         self.now, self.at, self.yaw, self.wish = 100.0, 0j, 0.0, Twist2D(0.5)
         self.drivers = {'odom': self.odometry}
 
-    def start(self, required=(), mount='', own_parts=(), fix_file=None):
+    def start(self, required=(), mount='', own_parts=(), fix_file=None, folder=None):
         self.node, self.alerts, self._authority = Node(), {}, Authority()
         self.body = Body(self.node, FUSE, fix_file=fix_file)
         mounts = {'scan': mount, 'points': mount}
         self.sensors = RangeSensors(
-            self.node, self.body, FUSE.guard, required, mounts, lambda: 1.0, own_parts=own_parts
+            self.node,
+            self.body,
+            FUSE.guard,
+            required,
+            mounts,
+            lambda: 1.0,
+            own_parts=own_parts,
+            folder=folder,
         )
         self.inputs = InputWatch(self.node, self.body, self.sensors, self._warn)
         world, skills = World.model_validate(hall(2, 1)), {'walk': lambda spec, world: self}

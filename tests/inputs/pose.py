@@ -74,6 +74,10 @@ def _power_cut_resets_odometry(tmp_path, metres):
 
 
 def contradictory(tmp_path):
+    with lone_robot() as robot:
+        assert robot.walks()
+        robot.drivers['odom'] = lambda: robot.odometry(3j * (int(robot.now) % 2))
+        assert robot.stops()
     for squads in (1, 2):
         team = Team(tmp_path, squads)
         team.carry('r1', 2, 0)

@@ -53,6 +53,7 @@ def stale(tmp_path):
 
 def invalid(tmp_path):
     scans = [LaserScan(), *(scan(one, one) for one in (math.nan, 0.0, -1.0, 0.1))]
+    scans += map(scan, (math.nan, 0.0, 0.1))
     clouds = [cloud([]), *(cloud([(one,) * 3] * 9) for one in (math.nan, 0.0, -math.inf))]
     for topic, good, bad in (('scan', scan, scans), ('points', cloud, clouds)):
         with lone_robot() as robot:
@@ -64,13 +65,16 @@ def invalid(tmp_path):
 
 
 def restarted(tmp_path):
-    with lone_robot(required=['scan']) as robot:
+    with lone_robot(folder=tmp_path) as robot:
         robot.drivers['scan'] = scan
         assert robot.walks()
         robot.drivers['scan'] = lambda: scan(-math.inf)
         assert robot.stops(0)
-        robot.start(required=['scan'])
+        robot.start(folder=tmp_path)
         assert robot.stops(0)
+        del robot.drivers['scan']
+        robot.start(folder=tmp_path)
+        assert robot.stops(0) and str(tmp_path) in robot.alerts['sensor_failed']
         robot.drivers['scan'] = lambda: scan(math.inf, math.inf)
         assert robot.walks()
 

@@ -36,14 +36,24 @@ def test_a_robot_past_its_limit_stands_and_the_others_keep_their_distance(tmp_pa
     assert team.pose('r2').x == 4 and team.alerts['pose_doubted'].startswith('r2:')
 
 
-@pytest.mark.parametrize('has_neighbours', [False, True])
-def test_granted_floor_is_recalled_when_a_robot_is_put_on_it(tmp_path, has_neighbours):
-    team = Team(tmp_path, has_neighbours=has_neighbours)
+@pytest.mark.parametrize('has_fallen', [False, True])
+def test_granted_floor_is_recalled_when_a_robot_is_put_on_it(tmp_path, has_fallen):
+    team = Team(tmp_path)
+    if has_fallen:  # Its new pose is then believed.
+        team.robots['r1'].body.fall()
     team.submit('p0_2', robot='r0')
     team.until(lambda: team.pose('r0').y > 0.2, 20)
     assert team.run.ledger.floor['r0'].strips[-1].line[-1].imag > 2.5
     team.carry('r1', 0, 2.2)
     team.until_all_done(60)
+
+
+def test_a_new_team_works_and_evacuates_although_a_whole_squad_is_off(tmp_path):
+    team = Team(tmp_path, squads=3, off=('r2', 'r5'))
+    team.crosses()
+    assert team.alerts['member_unheard'].startswith('r2, r5:')
+    assert team.ask(SetEvacuation('alarm', True)).accepted
+    assert team.run.ledger.duty.is_evacuating
 
 
 def test_neither_a_fall_nor_a_restart_clears_a_jump_of_the_heading(tmp_path):

@@ -131,7 +131,10 @@ class TrafficController:
             or not walker.shapes
             or (before.held, before.number) != (request.held, request.number)
         ):
+            (at, *ahead), known = graph.line(request.held), walker.shapes
             self._note_floor(walker)
+            if not ahead and all(geometry.to_line(at, line) > room_m for line, room_m in known):
+                self._recall_around(walker)  # It has been pushed, carried or switched on there.
         doubt = request.doubt
         if doubt is not None and doubt.needs_operator:
             doubt = with_earlier_places(doubt, walker.doubt)
@@ -177,18 +180,22 @@ class TrafficController:
         return True
 
     def _note_doubt(self, walker: Walker, doubt: Doubt | None) -> None:
-        """Change a robot's doubt, and recall granted floor on which it could now be touched."""
         if doubt == walker.doubt:
             return
         before, walker.doubt = walker.doubt or Doubt(), doubt
         self._note_floor(walker)
         if doubt and (doubt.elsewhere or doubt.margin_cm >= before.margin_cm + RECALL_CM):
-            for one in self.walkers.values():
-                one.is_recalled |= any(
-                    self._in_the_way(one, self._graph.line(strip), strip.room_m, True)
-                    for strip in self._strips(one)
-                    if len(strip.centimetres) > 2
-                )
+            self._recall_around(walker)
+
+    def _recall_around(self, walker: Walker) -> None:
+        """Recall the granted floor from which a robot could now be touched."""
+        for one in self.walkers.values():
+            one.is_recalled |= any(
+                self._in_the_way(one, line, strip.room_m, True)
+                for strip in self._strips(one)
+                if len(line := self._graph.line(strip)) > 1
+                and any(self._touch(line, strip.room_m + one.margin_m, *x) for x in walker.shapes)
+            )
 
     def forget(self, robot: RobotId) -> None:
         """Free the floor of a robot that the ledger no longer has on it."""

@@ -29,6 +29,8 @@ GAP_S, CREEPS_S = 1.5, 0.6
 as time to walk. It may have been pushed for the second time [s]."""
 FALLS_S = 2.0
 """[s] before a fall or a change of level in which a jump is a part of that."""
+SETTLES_S = 2.0
+"""[s] for which a pose that has jumped back must stay there. Two sources may take turns."""
 MARGIN_STEP_CM = 2
 
 
@@ -73,20 +75,20 @@ class PoseCheck:
         self._undo: Shift | None = None
         """Takes readings to where they would be without the jump."""
         self._jump = self._dispute = ''
-        self._jumped_at = -math.inf
+        self._jumped_at = self._settles_at = -math.inf
         self._asked_at = math.inf
         self._reported: HeldFloor | None = None
 
     def accept(self) -> None:
         """Trust the next reading, wherever it is."""
         self._last = self._undo = None
-        self.is_checked, self._dispute = True, ''
+        self.is_checked, self._dispute, self._settles_at = True, '', -math.inf
 
     def excuse(self, now: float) -> None:
         """The body is being lifted, by people or by a lift. That ends no earlier doubt."""
         self._last = None
         if now - self._jumped_at < FALLS_S:
-            self._undo = None
+            self._undo, self._settles_at = None, -math.inf
 
     def heed(self, grant: FloorGrant | None, steady_now: float) -> None:
         """Take the controller's verdict on a pose that is not checked yet."""
@@ -115,9 +117,12 @@ class PoseCheck:
             reach_m = seconds * speed + pushed_s * SPARE_SPEED
             if self._differ(before, pose, reach_m, seconds * TURN_RATE):
                 self._jumped_at = now if self._undo is None else self._jumped_at
+                self._settles_at = now + SETTLES_S
                 self._note_jump(before, pose)
         speed = math.hypot(view.velocity.vx, view.velocity.vy)
         self._last = (pose, time, speed, now - view.sensed_age_s)
+        if self._undo is None and now < self._settles_at:
+            return pose
         self.problem = self._dispute or (self._jump if self._undo is not None else '')
         if not (view.pose_sigma_m <= self._limit_m or self.problem):
             self.problem = (

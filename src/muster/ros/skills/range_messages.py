@@ -15,6 +15,9 @@ from muster.execution.safeguards.range_memory import NOTHING, Cloud, Mask
 _FORMATS = {PointField.FLOAT32: 'f4', PointField.FLOAT64: 'f8'}
 OWN_RAD = 0.8
 """[rad] of a scan that one part of the body covers at most."""
+BLIND_RAD = 1.5
+"""[rad] of beams that turn invalid at once when a scanner is covered. Some drivers also report
+free space as invalid, but that comes into view gradually."""
 
 
 class ScanReader:
@@ -23,19 +26,29 @@ class ScanReader:
 
     def __init__(self) -> None:
         self._is_own: Mask = np.empty(0, dtype=np.bool_)
+        self._was_valid = self._is_blind = self._is_own
         self._scan = LaserScan()
 
     def read(self, scan: LaserScan) -> tuple[Cloud, Mask]:
-        """The points, and which of them are too near. ValueError if no beam is valid."""
+        """The points, and which of them are too near. ValueError if the scanner is blind."""
         metres = np.array(scan.ranges, dtype=np.float64)
         is_near, is_measured = metres == -np.inf, (metres >= scan.range_min) & (metres > 0.0)
         has_form = math.isfinite(scan.angle_min + scan.angle_increment + scan.range_min)
+        is_valid, step = is_near | is_measured, abs(scan.angle_increment) or 1.0
         if len(self._is_own) != len(metres):
-            self._is_own = _narrow(is_near, OWN_RAD / (abs(scan.angle_increment) or 1.0))
+            self._was_valid = self._is_blind = np.zeros_like(is_valid)
+            self._is_own = _narrow(is_near, OWN_RAD / step)
         self._is_own &= ~is_measured
         is_near &= ~self._is_own
         if not (has_form and (is_near | is_measured).any()):
             raise ValueError('the scan holds no valid measurement')
+        if 2 * (self._is_blind & is_valid).sum() >= self._is_blind.sum():
+            lost = self._was_valid & ~is_valid
+            self._is_blind = lost & ~_narrow(~is_valid, BLIND_RAD / step / 2)
+            self._is_blind &= bool(self._is_blind.sum() * step >= BLIND_RAD)
+        self._was_valid = is_valid
+        if self._is_blind.any():
+            raise ValueError('a wide sector has lost its measurements, so it may be covered')
         self._scan = scan
         is_hit = is_near | (
             is_measured & np.isfinite(metres) & ~(metres > (scan.range_max or np.inf))

@@ -10,9 +10,11 @@ falls silent or has no valid data, the robot is unfit.
 from __future__ import annotations
 
 import math
+import os
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -67,6 +69,8 @@ class _Sensor:
     topic: str
     mount: Matrix | None
     is_used: bool
+    marker: Path | None
+    """An empty file that shows the robot's next process that the sensor has been usable."""
     heard_at: float = -math.inf
     problem: str = ''
     points: NDArray[np.complex128] = field(default_factory=lambda: np.empty(0, complex))
@@ -85,6 +89,7 @@ class RangeSensors:
     timeout_s : [s] of silence after which a sensor has failed.
     radius_m : of the body.
     own_parts : boxes in the base frame whose points are the body too.
+    folder : of the robot's data.
 
     Raises
     ------
@@ -102,6 +107,7 @@ class RangeSensors:
         timeout_s: Callable[[], float],
         radius_m: float = FloorConfig.radius_m,
         own_parts: Collection[str] = (),
+        folder: Path | None = None,
     ) -> None:
         if unknown := sorted(set(required) - set(TOPICS)):
             raise ConfigurationError(
@@ -116,7 +122,14 @@ class RangeSensors:
         self._sensors: list[_Sensor] = []
         for name, kind in zip(TOPICS, (LaserScan, PointCloud2), strict=True):
             topic = node.resolve_topic_name(name)
-            sensor = _Sensor(topic, _mount(name, mounts[name]), name in required)
+            marker = folder / f'uses_{name}' if folder is not None else None
+            sensor = _Sensor(topic, _mount(name, mounts[name]), name in required, marker)
+            if marker is not None and os.access(marker, os.F_OK):
+                sensor.is_used = True
+                sensor.problem = (
+                    f'{topic} has worked before, and is silent: check the sensor; if it has been '
+                    f'removed, delete {marker} and restart the robot'
+                )
             self._sensors.append(sensor)
             node.create_subscription(kind, name, guard(partial(self._hear, name, sensor)), NEWEST)
 
@@ -198,6 +211,11 @@ class RangeSensors:
         if sensor.load.is_lifting or body.is_fallen:  # A falling sensor takes floor for things.
             sensor.memory.forget(body.pose, math.inf if body.is_fallen else reach_m)
         sensor.points = _on_outline(flat(seen[counts]), self._radius_m)
+        if sensor.marker is not None and not sensor.is_used:
+            try:
+                sensor.marker.touch()
+            except OSError as error:
+                self._node.get_logger().warning(f'{error}: name the sensor in the team file')
         sensor.heard_at, sensor.problem, sensor.is_used = now, '', True
 
 

@@ -177,6 +177,7 @@ class SkillsNode(BaseLifecycleNode):
             lambda: number(self, SENSING_TIMEOUT),
             (floor or FloorConfig()).radius_m,
             set(own_parts) - {''},
+            fix_file.parent if fix_file is not None else None,
         )
         self._inputs = InputWatch(self, self._body, self._sensors, event_log.warn)
         self._operations = OperationServer(
