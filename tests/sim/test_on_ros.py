@@ -25,7 +25,7 @@ from muster_msgs.srv import InjectFailure
 from nav_msgs.msg import Odometry
 from rcl_interfaces.msg import Parameter, ParameterType, ParameterValue
 from rcl_interfaces.srv import SetParameters
-from rclpy.qos import DurabilityPolicy, QoSProfile, qos_profile_sensor_data
+from rclpy.qos import DurabilityPolicy, QoSProfile, ReliabilityPolicy, qos_profile_sensor_data
 from rosgraph_msgs.msg import Clock
 from sensor_msgs.msg import BatteryState, Imu, JointState
 from std_msgs.msg import Bool, Float32MultiArray, UInt8MultiArray
@@ -148,7 +148,10 @@ class Probe:
             self.newest[name] = message
             self.counts[name] = self.counts.get(name, 0) + 1
 
-        self.node.create_subscription(kind, topic, keep, qos_profile_sensor_data)
+        # The queue is deep, so that a pause of this process does not count as lost messages.
+        deep = QoSProfile(depth=200, reliability=ReliabilityPolicy.BEST_EFFORT)
+        qos = deep if name in ('clock', 'odom') else qos_profile_sensor_data
+        self.node.create_subscription(kind, topic, keep, qos)
 
     def _publish(self) -> None:
         if self._command is not None:

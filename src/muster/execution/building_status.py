@@ -177,4 +177,6 @@ class BuildingStatus:
     def doubt(self, name: str, is_lift: bool) -> str:
         """Why the state of a door or a lift is not known; empty if it is."""
         reports = (self._lifts if is_lift else self._doors).get(name)
-        return NEVER_HEARD if reports is None else reports.doubt(self._now)
+        if reports is not None:
+            return reports.doubt(self._now)
+        return '' if name in (self.lift_open_at if is_lift else self.is_door_open) else NEVER_HEARD
