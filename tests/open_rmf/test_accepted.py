@@ -13,8 +13,9 @@ import pytest
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.requests.intake import flaw_in_form, reason_to_refuse
-from muster.core.coordinator.requests.job_checks import NOT_UPGRADED, needs_missions
+from muster.core.coordinator.requests.job_checks import NOT_UPGRADED
 from muster.core.ledger.ledger import Ledger
+from muster.core.operations.table import operation_of
 from muster.core.types import Response, Submit, TaskSpec
 from muster.open_rmf.desk import ApiDesk
 from muster.runtime.configure import coordinator_config
@@ -37,7 +38,10 @@ def accepted(text: str, is_upgraded: bool = True, **skills: SkillProfile) -> Tas
     while request is not None:
         assert isinstance(request, Submit)
         ids.append(request.request_id)
-        spec, reason = request.spec, NOT_UPGRADED * (needs_missions(request) and not is_upgraded)
+        spec, reason = (
+            request.spec,
+            NOT_UPGRADED * (bool(operation_of(request).feature_for(request)) and not is_upgraded),
+        )
         reason = (
             reason or flaw_in_form(request) or reason_to_refuse(request, config, Ledger(), (), NOW)
         )

@@ -216,7 +216,7 @@ def test_what_a_message_does_not_say_is_the_default_of_the_core() -> None:
 
 
 @examples
-@given(st.integers(32, 255))
+@given(st.integers(33, 255))
 def test_an_unknown_operation_is_refused_with_a_reason(operation: int) -> None:
     reason = request_from_msg(ros.TaskRequest(request_id='a', operation=operation))
     assert reason == f'operation: {operation}, but muster_msgs/TaskRequest has no such operation'

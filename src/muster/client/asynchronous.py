@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 import os
 import time
-from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
+from collections.abc import AsyncGenerator, Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
 from pathlib import Path
@@ -176,6 +176,8 @@ class AsyncClient:
         if transport is None:
             transport = _ros_transport(domain_id, namespace)
         self._transport = transport
+        self.monotonic: Callable[[], float] = getattr(transport, 'monotonic', time.monotonic)
+        """[s] the clock of all timeouts, which is virtual for a team in virtual time."""
 
     async def __aenter__(self) -> Self:
         await self._transport.open()
@@ -474,19 +476,19 @@ class AsyncClient:
 
         Raises WaitTimeoutError after `timeout` seconds, and NoTeamError after 30 s without a team.
         """
-        heard_at = time.monotonic()
+        heard_at = self.monotonic()
         deadline = heard_at + (math.inf if timeout is None else timeout)
         while True:
             try:
-                wait_s = min(max(deadline - time.monotonic(), 0.0), POLL_S)
+                wait_s = min(max(deadline - self.monotonic(), 0.0), POLL_S)
                 task = await self._transport.task(task_id, wait_s)
             except NoTeamError:
-                if time.monotonic() >= min(heard_at + SILENT_S, deadline):
+                if self.monotonic() >= min(heard_at + SILENT_S, deadline):
                     raise
                 continue
             if task.state.is_final:
                 return task
-            heard_at = time.monotonic()
+            heard_at = self.monotonic()
             if heard_at >= deadline:
                 raise WaitTimeoutError(f'{task_id} is {task.state.name} after {timeout:g} s')
 

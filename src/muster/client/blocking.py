@@ -9,7 +9,6 @@ import asyncio
 import concurrent.futures
 import functools
 import threading
-import time
 from collections.abc import Callable, Coroutine, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
@@ -99,6 +98,7 @@ class Client:
             tls=tls,
             transport=transport,
         )
+        self.monotonic = self._client.monotonic
         self._loop: asyncio.AbstractEventLoop | None = None
 
     def __enter__(self) -> Self:
@@ -217,9 +217,9 @@ class Client:
     def _events(
         self, cursor: str, timeout: float | None, kinds: tuple[str, ...]
     ) -> Iterator[Event]:
-        since = time.monotonic()
+        since = self.monotonic()
         while True:
-            left_s = POLL_S if timeout is None else since + timeout - time.monotonic()
+            left_s = POLL_S if timeout is None else since + timeout - self.monotonic()
             if left_s <= 0:
                 raise WaitTimeoutError(f'no event after {cursor} within {timeout:g} s')
             try:
@@ -229,4 +229,4 @@ class Client:
             cursor = page.cursor
             if events := page.of_kinds(kinds).events:
                 yield from events
-                since = time.monotonic()
+                since = self.monotonic()

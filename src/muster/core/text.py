@@ -17,3 +17,8 @@ _REPLACEMENTS = {
 def printable(text: str) -> str:
     """Text of the same length with a symbol for each control character but tab and line feed."""
     return text if text.isprintable() else text.translate(_REPLACEMENTS)
+
+
+def no_such_robot(robot: str) -> str:
+    """Why nothing can be asked of a robot that nobody knows."""
+    return f'there is no robot {robot!r} in the team; `muster status` lists them'

@@ -10,14 +10,14 @@ import pytest
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.requests.team_view import CheckedTeam
+from muster.core.coordinator.requests.together import task_that_needs
 from muster.core.hierarchy.base.homes import crews_to_be, elsewhere
-from muster.core.hierarchy.base.together import task_that_needs
-from muster.core.hierarchy.parent.intake import reason_to_refuse_team
 from muster.core.ledger.commands import JoinRobot, MergeUnit, SplitUnit, SubmitTask
 from muster.core.ledger.ledger import Ledger
 from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
-from muster.core.types import Instant, Pin, RobotProfile, TaskSpec
+from muster.core.types import Pin, RobotProfile, TaskSpec
 
 SKILLS = {'carry': SkillProfile(requires=('arms',))}
 ARMS, NONE = RobotProfile(capabilities=('arms',)), RobotProfile()
@@ -95,9 +95,9 @@ def test_a_robot_is_not_sent_away_from_work_that_takes_all_of_its_squad(ledger: 
         )
         for name, crew in WHOLE.items()
     ]
-    now = Instant(3.0, 3.0)
+    team = CheckedTeam(squads, ledger, 3.0)
     move = Pin('p', 'a1', 'beta')
-    assert not reason_to_refuse_team(move, squads, ledger, now)
+    assert not team.reason_to_refuse(move)
     task_id = submit(ledger, 'q1', 3)
-    assert task_id in reason_to_refuse_team(move, squads, ledger, now)
-    assert not reason_to_refuse_team(Pin('p', 'a1'), squads, ledger, now)
+    assert task_id in team.reason_to_refuse(move)
+    assert not team.reason_to_refuse(Pin('p', 'a1'))

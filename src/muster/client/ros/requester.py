@@ -19,7 +19,8 @@ from muster.client.ros.injector import Bite as Bite  # programs import these two
 from muster.client.ros.injector import Injector as Injector
 from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
-from muster.core.types import ConfigurationError, Request, RequestId, Response, SetEvacuation
+from muster.core.operations.table import operation_of
+from muster.core.types import ConfigurationError, Request, RequestId, Response
 from muster.ros.base import qos
 from muster.ros.base.conversions import request_to_msg
 from muster.ros.base.names import COORDINATOR_NODE, SIGNED_REQUESTS, TASK_REQUESTS, of_team
@@ -79,8 +80,7 @@ class Requester:
             return  # the team's time is not known yet
         for sending in self._desk.due(time.monotonic()):
             request = sending.request
-            needs_no_key = isinstance(request, SetEvacuation) and request.is_evacuating
-            if observer is None or needs_no_key:
+            if observer is None or operation_of(request).role is None:
                 qos.try_publish(self._publisher, request_to_msg(request))
             else:
                 try:

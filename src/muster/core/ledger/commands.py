@@ -6,7 +6,7 @@ clock."""
 
 from __future__ import annotations
 
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 import msgspec
 
@@ -28,6 +28,7 @@ from muster.core.types import (
     Pause,
     Progress,
     ProtocolError,
+    Request,
     RequestId,
     RobotId,
     RobotProfile,
@@ -95,6 +96,17 @@ class DismissRobot(msgspec.Struct, frozen=True, tag='dismiss'):
 
     request_id: RequestId
     robot: RobotId
+    at: float
+
+
+class NoteDepartures(msgspec.Struct, frozen=True, tag='departures'):
+    """What has become of the robots that were dismissed from a team of several squads."""
+
+    gone: tuple[RobotId, ...]
+    """They have no work and no vote in any group."""
+    back: tuple[RobotId, ...]
+    """Names under which a robot has joined again."""
+    heirs: dict[GroupId, GroupId]
     at: float
 
 
@@ -219,6 +231,14 @@ class SetSchedule(msgspec.Struct, frozen=True, tag='set_schedule'):
 class RemoveSchedule(msgspec.Struct, frozen=True, tag='remove_schedule'):
     request_id: RequestId
     name: str
+    at: float
+
+
+class ApplyRequest(msgspec.Struct, frozen=True, tag='request'):
+    """Records a request as it was made, for those that have no command of their own."""
+
+    request_id: RequestId
+    request: Request
     at: float
 
 
@@ -759,6 +779,7 @@ Command: TypeAlias = (
     | SetTime
     | StepTime
     | DismissRobot
+    | NoteDepartures
     | PinMembership
     | SetPause
     | SetHome
@@ -780,6 +801,7 @@ Command: TypeAlias = (
     | SteerLearning
     | FireSchedule
     | ClearStep
+    | ApplyRequest
     | RefuseRequest
     | TakeOrders
     | ReturnTask
@@ -811,6 +833,12 @@ Command: TypeAlias = (
 
 _ENCODER = msgspec.msgpack.Encoder()
 _DECODER = msgspec.msgpack.Decoder(Command)
+
+
+def fields_of(command: Command) -> dict[str, Any]:
+    """Return a command's tag and fields as plain values; for `ApplyRequest`, its request's."""
+    fields: dict[str, Any] = msgspec.to_builtins(command)
+    return {**fields['request'], 'at': command.at} if isinstance(command, ApplyRequest) else fields
 
 
 def encode_command(command: Command) -> bytes:

@@ -18,9 +18,10 @@ from muster.core.ledger.commands import (
     PauseRobot,
     SetEvacuation,
 )
-from muster.core.ledger.requests import accept, no_such_robot, reject
+from muster.core.ledger.requests import accept, reject
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import ATTEMPTS_PER_ORDER
+from muster.core.text import no_such_robot
 from muster.core.types import (
     Acknowledgement,
     HelpRequest,
@@ -38,8 +39,6 @@ MOST_DELIVERIES = 100
 
 def pause_robot(state: LedgerState, command: PauseRobot) -> Applied:
     """Pause one robot, or let it go on."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     robot, paused = command.robot, {*state.duty.paused}
     if command.is_paused:
         if not (state.is_of_units or robot in state.members or state.commands_vehicle(robot)):
@@ -57,8 +56,6 @@ def pause_robot(state: LedgerState, command: PauseRobot) -> Applied:
 
 def set_evacuation(state: LedgerState, command: SetEvacuation) -> Applied:
     """Start or end an evacuation. Every robot reports a fire alarm, and only the first counts."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     is_on = command.is_evacuating
     change = Change('evacuation_started' if is_on else 'evacuation_ended')
     accepted = accept(state, command.request_id, '', change)
@@ -70,8 +67,6 @@ def set_evacuation(state: LedgerState, command: SetEvacuation) -> Applied:
 
 def acknowledge(state: LedgerState, command: AcknowledgeAlert) -> Applied:
     """Record who has seen an alert. Alerts are not in the ledger, so any code is taken."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     key = command.robot, command.code
     others = [one for one in state.acknowledgements if (one.robot, one.code) != key]
     new = Acknowledgement(*key, asked_by(command.request_id), command.at)
@@ -152,8 +147,6 @@ def answer_help(state: LedgerState, command: AnswerHelp) -> Applied:
 
     `done` and `give_up` end the task here, so that they hold even if the robot is lost now.
     """
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     request, action = state.duty.help_for(command.robot), command.action
     if request is None or request.answer or not is_waited_on(state, request):
         reason = no_request_for_help(command.robot)

@@ -47,9 +47,6 @@ def set_vehicle(state: LedgerState, command: SetVehicle) -> Applied:
 
 def clear_floor(state: LedgerState, command: ClearFloor) -> Applied:
     """Remove the record of one robot. A vehicle also loses its order and its tasks."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
     if state.floor.pop(command.robot, None) is None:
         return reject(state, command.request_id, _holds_no_floor(state, command.robot))
     cleared, released = Change('floor_cleared', robot=command.robot), []

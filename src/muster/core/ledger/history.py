@@ -13,7 +13,7 @@ from typing import Any, TypeAlias
 
 import msgspec
 
-from muster.core.ledger.commands import NoteDelivery
+from muster.core.ledger.commands import NoteDelivery, fields_of
 from muster.core.ledger.state import Applied, LedgerState
 from muster.core.ledger.task import Task
 from muster.core.time_steps import TimeStep
@@ -150,9 +150,9 @@ def history_of(ledger: LedgerState, result: Applied, is_top: bool) -> Archive | 
         if task is not None and (task.state.is_final if is_top else task.state is TaskState.DONE)
     )
     actions: tuple[Action, ...] = ()
-    is_action = result.command is not None and not isinstance(result.command, NoteDelivery)
-    if (answer := result.response) is not None and is_action:
-        fields: dict[str, Any] = msgspec.to_builtins(result.command)
+    command, answer = result.command, result.response
+    if not (answer is None or command is None or isinstance(command, NoteDelivery)):
+        fields = fields_of(command)
         for name in ('request_id', 'reason', 'work'):
             fields.pop(name, None)
         action = Action(

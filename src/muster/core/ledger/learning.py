@@ -27,8 +27,6 @@ def set_model(state: LedgerState, command: SetModel) -> Applied:
 
 def steer(state: LedgerState, command: SteerLearning) -> Applied:
     """Freeze, thaw or reset. A frozen model stays frozen when it is reset."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     model, action = state.learned, command.action
     if action == 'reset':
         model = TeamModel(

@@ -84,6 +84,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.SteerLearning: learning.steer,
     commands.NoteStep: missions.note_step,
     commands.ClearStep: missions.clear_step,
+    commands.ApplyRequest: lambda state, one: requests.rule(one.request, state, one.at),
     commands.RefuseRequest: requests.refuse,
     commands.TakeOrders: orders.take,
     commands.ReturnTask: work.send_back,
@@ -130,7 +131,11 @@ class Ledger(LedgerState):
         # A recovery is dated by the operator's clock.
         if self.all_have(Feature.TIME_STEPS) and not isinstance(command, commands.RecoverTeam):
             self.last_stamp = getattr(command, 'at', 0.0) or self.last_stamp
-        result = _EFFECTS[type(command)](self, command)
+        # Each request is answered once. The progress of a webhook has a version number instead.
+        request_id = getattr(command, 'request_id', None)
+        is_once = request_id is not None and not isinstance(command, commands.NoteDelivery)
+        known = self.recall_request(str(request_id)) if is_once else None
+        result = Applied(response=known[0]) if known else _EFFECTS[type(command)](self, command)
         if result.response is not None and len(self.requests) > answers:
             self.work_digests[result.response.request_id] = work_digest(command)
         if self.vehicles:

@@ -13,11 +13,17 @@ import hashlib
 import struct
 import zlib
 from itertools import islice, takewhile
-from typing import Any
 
 import msgspec
 
-from muster.core.ledger.commands import AmendTask, Command, RefuseRequest, SetSite, SetTime
+from muster.core.ledger.commands import (
+    AmendTask,
+    Command,
+    RefuseRequest,
+    SetSite,
+    SetTime,
+    fields_of,
+)
 from muster.core.model_versions import ModelFile
 from muster.core.types import RequestId, Response, TaskId
 
@@ -48,7 +54,7 @@ def work_digest(command: Command) -> int:
         return command.work
     if isinstance(command, SetSite):
         return file_digest(command.file)
-    fields: dict[str, Any] = msgspec.to_builtins(command)
+    fields = fields_of(command)
     del fields['request_id'], fields['at']
     if isinstance(command, SetTime):
         del fields['to'], fields['epoch']

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Iterable, Iterator
 from typing import Protocol
 
@@ -31,12 +32,13 @@ from muster.core.ledger.state import Applied, Change, LedgerState, lane
 from muster.core.ledger.task import Task
 from muster.core.missions import step_in_words
 from muster.core.patches import DESCRIPTIVE, UNOBTRUSIVE, differences, patched, reason_if_stale
+from muster.core.text import no_such_robot
 from muster.core.time_steps import read_stated
 from muster.core.types import (
     Pause,
+    Request,
     RequestId,
     Response,
-    RobotId,
     TaskId,
     TaskSpec,
     TaskState,
@@ -58,11 +60,14 @@ class _AboutTask(Protocol):
     def task_id(self) -> TaskId: ...
 
 
+@functools.singledispatch
+def rule(request: Request, state: LedgerState, at: float) -> Applied:
+    """Apply a request that has no command of its own. Each type registers its rule here."""
+    return reject(state, request.request_id, 'the ledger has no rule for this request')
+
+
 def submit(state: LedgerState, command: SubmitTask) -> Applied:
     """Make a task of a specification."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
     if lost := _forgotten(state, command.spec):
         return reject(state, command.request_id, lost)
     spec = _without_dropped(state, command.spec)
@@ -215,9 +220,6 @@ def _resume_restored(state: LedgerState, request_id: RequestId, task: Task) -> A
 
 def set_lane(state: LedgerState, command: SetLane) -> Applied:
     """Close or open the way between two neighbouring places."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
     between = lane(command.a, command.b)
     if command.is_closed:
         state.closed_lanes |= {between}
@@ -232,9 +234,6 @@ def set_lane(state: LedgerState, command: SetLane) -> Applied:
 
 def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
     """Have a robot leave the group when it has no work left."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
     robot = command.robot
     others = state.members.keys() - state.leaving - {robot}
     if robot not in state.members:
@@ -248,9 +247,6 @@ def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
 
 def pin(state: LedgerState, command: PinMembership) -> Applied:
     """Fix to which squad a robot belongs, or who belongs to a squad; or let that be."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
     name = command.name
     pinned = {one: squad for one, squad in state.homes.pinned.items() if one != name}
     if command.is_pinned:
@@ -270,9 +266,6 @@ def pin(state: LedgerState, command: PinMembership) -> Applied:
 
 def set_pause(state: LedgerState, command: SetPause) -> Applied:
     """Have everybody pause, or go on."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
     if state.duty.is_evacuating and command.pause is Pause.NONE:
         reason = 'the site is being evacuated; `muster evacuate --end` lets work resume'
         return reject(state, command.request_id, reason)
@@ -282,9 +275,6 @@ def set_pause(state: LedgerState, command: SetPause) -> Applied:
 
 def set_home(state: LedgerState, command: SetHome) -> Applied:
     """Send a robot home, or call it back."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
     robot, at_home = command.robot, {*state.duty.at_home}
     if command.is_home:
         if not state.is_of_units and robot not in state.members:
@@ -299,16 +289,8 @@ def set_home(state: LedgerState, command: SetHome) -> Applied:
     return accept(state, command.request_id, '', change)
 
 
-def no_such_robot(robot: RobotId) -> str:
-    """Why nothing can be asked of a robot that nobody knows."""
-    return f'there is no robot {robot!r} in the team; `muster status` lists them'
-
-
 def refuse(state: LedgerState, command: RefuseRequest) -> Applied:
     """Remember that a request was refused."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
     response = Response(command.request_id, False, reason=command.reason)
     state.requests[command.request_id] = response
     data = {'request_id': command.request_id}
@@ -333,10 +315,7 @@ def _without_dropped(state: LedgerState, spec: TaskSpec) -> TaskSpec:
 
 
 def _refusal(state: LedgerState, command: _AboutTask) -> Applied | None:
-    """The answer to a request about a task, if it was answered before or cannot be granted."""
-    known = state.answer_to(command.request_id)
-    if known is not None:
-        return Applied(response=known)
+    """The answer to a request about a task, if it cannot be granted."""
     task = state.tasks.get(command.task_id)
     if task is None:
         reason = f'there is no task {command.task_id!r}; `muster tasks` lists them'

@@ -19,8 +19,6 @@ MAX_LADDERS = 16
 
 def start(state: LedgerState, command: StartRollout) -> Applied:
     """Begin to roll out a version, unless one of that ladder is under way."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     plan, all_rollouts = command.plan, state.rollouts
     last = all_rollouts.by_ladder.get(plan.ladder)
     reason = ''
@@ -51,8 +49,6 @@ def start(state: LedgerState, command: StartRollout) -> Applied:
 def steer(state: LedgerState, command: SteerRollout) -> Applied:
     """Pause, resume, promote or roll back. A finished roll-out can still be rolled back, also
     after later ones have failed."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     rollout, action = state.rollouts.by_ladder.get(command.ladder), command.action
     if rollout is None:
         reason = f'there is no roll-out of {command.ladder[:64]!r}; see `muster model status`'

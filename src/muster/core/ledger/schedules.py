@@ -24,8 +24,6 @@ SCHEDULE, OCCURRENCE = 'schedule', 'occurrence'
 
 def set_schedule(state: LedgerState, command: SetSchedule) -> Applied:
     """Add or replace a schedule. One whose times stay the same keeps its rhythm."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     new = command.schedule
     entry = state.schedules.get(new.name)
     if entry is None:
@@ -44,8 +42,6 @@ def set_schedule(state: LedgerState, command: SetSchedule) -> Applied:
 
 def remove_schedule(state: LedgerState, command: RemoveSchedule) -> Applied:
     """Make no more tasks for a schedule."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     if state.schedules.pop(command.name, None) is None:
         reason = f'there is no schedule {command.name!r}; `muster schedule list` lists them'
         return reject(state, command.request_id, reason)

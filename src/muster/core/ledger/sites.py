@@ -17,8 +17,6 @@ from muster.core.types import asked_by
 
 def set_site(state: LedgerState, command: SetSite) -> Applied:
     """Record the next version, if the present one is still that which the leader compared."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     history = state.duty.sites or SiteHistory((SiteVersion(1, command.replaces),))
     number = history.current.number
     if command.base != number:

@@ -35,8 +35,6 @@ _REASONS = {Cause.CLOCKS: 'to follow most wall clocks', Cause.OPERATOR: 'as an o
 
 def set_time(state: LedgerState, command: SetTime) -> Applied:
     """Record an operator's correction."""
-    if (known := state.answer_to(command.request_id)) is not None:
-        return Applied(response=known)
     if command.epoch != state.time_epoch:
         reason = 'team time was corrected at the same moment; look at it with `muster clock show`'
         return reject(state, command.request_id, reason)

@@ -11,10 +11,13 @@ int where a float belongs.
 
 from __future__ import annotations
 
+import functools
 import json
 import math
+import operator
 import typing
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any
 
 import msgspec
 from builtin_interfaces.msg import Time
@@ -30,47 +33,24 @@ from muster.core.coordinator.base.views import (
 )
 from muster.core.coordinator.status.explanation import Explanation, PricedOffer
 from muster.core.ledger.task import Task
-from muster.core.model_versions import RolloutAction, RolloutPlan
+from muster.core.operations.table import OPERATIONS, operation_of
 from muster.core.types import (
     LEVEL_MARK,
     UNREADABLE,
-    AcknowledgeAlert,
     Amend,
-    AnswerHelp,
     ApplySite,
-    Cancel,
     Check,
-    ClearFloor,
-    Confirm,
-    Delivery,
-    HelpAction,
-    Interrupt,
-    LearningAction,
-    Leave,
-    NoteDelivery,
     Patch,
-    Pause,
-    PauseRobot,
-    Pin,
     Pose2D,
-    RemoveSchedule,
     Request,
     Response,
     RobotId,
     Role,
     Schedule,
-    SetEvacuation,
-    SetHome,
-    SetLane,
-    SetPause,
     SetSchedule,
-    SetTime,
     StartRollout,
-    SteerLearning,
-    SteerRollout,
     Stop,
     Submit,
-    TakeBack,
     TaskSpec,
     TaskState,
 )
@@ -85,11 +65,13 @@ from muster.ros.base.spec_extras import (
 )
 
 _U8, _U32, _U64 = 0xFF, 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
-_PAUSES = {
-    Pause.NONE: ros.TaskRequest.RESUME,
-    Pause.FINISHING: ros.TaskRequest.PAUSE,
-    Pause.HOLDING: ros.TaskRequest.HOLD,
+_TAGGED = 32
+_BY_CONSTANT = {
+    getattr(ros.TaskRequest, row.ros.constant): row
+    for row in reversed([*OPERATIONS.values()])
+    if row.ros
 }
+"""The first row of each constant."""
 _JSON = msgspec.json.Encoder()
 
 
@@ -111,201 +93,91 @@ def text_to_msg(value: str) -> str:
 
 def request_from_msg(message: ros.TaskRequest) -> Request | str:
     """The request, or why it is none. Its contents are for the core to judge."""
-    request_id = message.request_id
     try:
-        extras = split_extras(message.spec.parameters)[1]
+        return _request_from_msg(message)
     except ValueError as error:
         return str(error)
-    times = message.squad.removeprefix(TIMES_MARK) if message.squad.startswith(TIMES_MARK) else ''
-    match message.operation:
-        case ros.TaskRequest.CHECK:
-            return Check(request_id, spec_from_msg(message.spec), message.task_id, times)
-        case ros.TaskRequest.CONFIRM:
-            return Confirm(request_id, message.task_id)
-        case ros.TaskRequest.INTERRUPT | ros.TaskRequest.RESUME_TASK:
-            is_interrupted = message.operation == ros.TaskRequest.INTERRUPT
-            return Interrupt(request_id, message.task_id, is_interrupted)
-        case ros.TaskRequest.SET_SCHEDULE:
-            when = msgspec.structs.asdict(extras.schedule or Recurrence())
-            spec = spec_from_msg(message.spec)
-            return SetSchedule(request_id, Schedule(name=message.task_id, spec=spec, **when))
-        case ros.TaskRequest.REMOVE_SCHEDULE:
-            return RemoveSchedule(request_id, message.task_id)
-        case ros.TaskRequest.ROLLOUT:
-            return _rollout_from_msg(message)
-        case ros.TaskRequest.LEARNING:
-            try:
-                return SteerLearning(request_id, msgspec.convert(message.task_id, LearningAction))
-            except UNREADABLE:
-                return f'task_id: {message.task_id[:64]!r}, but must be freeze, thaw or reset'
-        case ros.TaskRequest.SUBMIT:
-            return Submit(request_id, spec_from_msg(message.spec), times)
-        case ros.TaskRequest.CANCEL:
-            return Cancel(request_id, message.task_id)
-        case ros.TaskRequest.AMEND if extras.patch is not None:
-            how = msgspec.structs.asdict(extras.patch)
-            spec = spec_from_msg(message.spec)
-            return Patch(request_id, message.task_id, spec, times=times, **how)
-        case ros.TaskRequest.AMEND:
-            return Amend(request_id, message.task_id, spec_from_msg(message.spec))
-        case ros.TaskRequest.TAKE_BACK:
-            return TakeBack(request_id, message.task_id)
-        case ros.TaskRequest.CLOSE_LANE:
-            return SetLane(request_id, message.lane_from, message.lane_to, True)
-        case ros.TaskRequest.OPEN_LANE:
-            return SetLane(request_id, message.lane_from, message.lane_to, False)
-        case ros.TaskRequest.CLEAR_FLOOR:
-            return ClearFloor(request_id, message.robot)
-        case ros.TaskRequest.SET_TIME:
-            try:
-                return SetTime(request_id, float(message.task_id))
-            except ValueError:
-                return f'task_id: {message.task_id[:64]!r}, but must be seconds since 1970'
-        case ros.TaskRequest.PAUSE_ROBOT | ros.TaskRequest.RESUME_ROBOT:
-            is_paused = message.operation == ros.TaskRequest.PAUSE_ROBOT
-            return PauseRobot(request_id, message.robot, is_paused)
-        case ros.TaskRequest.EVACUATE | ros.TaskRequest.END_EVACUATION:
-            return SetEvacuation(request_id, message.operation == ros.TaskRequest.EVACUATE)
-        case ros.TaskRequest.ACKNOWLEDGE:
-            return AcknowledgeAlert(request_id, message.robot, message.task_id)
-        case ros.TaskRequest.NOTE_DELIVERY:
-            try:
-                return NoteDelivery(
-                    request_id, msgspec.json.decode(message.task_id, type=Delivery)
-                )
-            except UNREADABLE as error:
-                return f"task_id: must be a webhook's progress as JSON: {error}"
-        case ros.TaskRequest.ANSWER_HELP:
-            try:
-                asked = msgspec.convert(message.spec.kind, HelpAction)
-            except UNREADABLE:
-                actions = ', '.join(typing.get_args(HelpAction))
-                return f'spec.kind: {message.spec.kind[:64]!r}, but must be one of {actions}'
-            return AnswerHelp(request_id, message.robot, asked, message.task_id)
-        case ros.TaskRequest.APPLY_SITE:
-            try:
-                fields = msgspec.json.decode(message.task_id, type=dict)
-                return msgspec.convert(fields | {'request_id': request_id}, ApplySite)
-            except UNREADABLE as error:
-                return f'task_id: must be a change of the site as JSON: {error}'
-        case ros.TaskRequest.LEAVE:
-            return Leave(request_id, message.robot)
-        case ros.TaskRequest.SEND_HOME:
-            return SetHome(request_id, message.robot, True)
-        case ros.TaskRequest.CALL_BACK:
-            return SetHome(request_id, message.robot, False)
-        case ros.TaskRequest.PIN | ros.TaskRequest.UNPIN:
-            is_pinned = message.operation == ros.TaskRequest.PIN
-            return Pin(request_id, message.robot, message.squad, is_pinned)
-    for pause, operation in _PAUSES.items():
-        if message.operation == operation:
-            return SetPause(request_id, pause)
-    return f'operation: {message.operation}, but muster_msgs/TaskRequest has no such operation'
 
 
-def _rollout_from_msg(message: ros.TaskRequest) -> Request | str:
-    """`spec.kind` is the action, and for `start`, `spec.parameters` is the plan as JSON."""
+def _request_from_msg(message: ros.TaskRequest) -> Request:
+    extras = split_extras(message.spec.parameters)[1]
+    fields: dict[str, Any] = {'request_id': message.request_id}
+    if message.operation in (_TAGGED, ros.TaskRequest.APPLY_SITE):
+        kind: Any = Request if message.operation == _TAGGED else ApplySite
+        try:
+            whole: Request = msgspec.convert(_field(message, 'task_id', dict) | fields, kind)
+        except UNREADABLE as error:
+            raise ValueError(f'task_id: must be the request as JSON: {error}') from None
+        return whole
+    row = _BY_CONSTANT.get(message.operation)
+    if message.operation == ros.TaskRequest.AMEND and extras.patch is not None:
+        row, fields = OPERATIONS['amend'], fields | msgspec.structs.asdict(extras.patch)
+    elif message.operation == ros.TaskRequest.ROLLOUT and message.spec.kind == 'start':
+        row = OPERATIONS['start_rollout']
+    if row is None or row.ros is None:
+        raise ValueError(
+            f'operation: {message.operation}, but muster_msgs/TaskRequest has no such operation'
+        )
+    kinds = _types_of(row.request)
+    fields |= row.fixed
+    fields |= {name: _field(message, path, kinds[name]) for name, path in row.ros.fields.items()}
+    if 'spec' in kinds:
+        fields['spec'] = spec_from_msg(message.spec)
+    if 'times' in kinds and message.squad.startswith(TIMES_MARK):
+        fields['times'] = message.squad.removeprefix(TIMES_MARK)
+    if row.request is SetSchedule:
+        when = msgspec.structs.asdict(extras.schedule or Recurrence())
+        fields['schedule'] = Schedule(
+            name=message.task_id, spec=spec_from_msg(message.spec), **when
+        )
+    return row.request(**fields)
+
+
+_types_of: Callable[[Any], dict[str, Any]] = functools.cache(typing.get_type_hints)
+
+
+def _field(message: ros.TaskRequest, path: str, kind: Any) -> Any:
+    """Read a value from a text field: text and choices as they are, and all else as JSON."""
+    text, choices = operator.attrgetter(path)(message), typing.get_args(kind)
+    if kind is str or text in choices:
+        return text
+    if choices:
+        raise ValueError(f'{path}: {text[:64]!r}, but must be one of {", ".join(choices)}')
     try:
-        if message.spec.kind == 'start':
-            plan = msgspec.json.decode(message.spec.parameters, type=RolloutPlan)
-            return StartRollout(message.request_id, plan)
-        action = msgspec.convert(message.spec.kind, RolloutAction)
-    except UNREADABLE as error:
-        return f'spec: {error}; its kind is start, pause, resume, promote or rollback'
-    return SteerRollout(message.request_id, message.task_id, action)
+        return float(text) if kind is float else msgspec.json.decode(text, type=kind)
+    except (ValueError, *UNREADABLE) as error:
+        wanted = 'a number of seconds' if kind is float else f'JSON: {error}'
+        raise ValueError(f'{path}: {text[:64]!r}, but must be {wanted}') from None
 
 
 def request_to_msg(request: Request) -> ros.TaskRequest:
+    form = operation_of(request).ros
     message = ros.TaskRequest(request_id=text_to_msg(request.request_id))
-    if isinstance(request, Submit | Check | Patch) and request.times:
-        message.squad = text_to_msg(TIMES_MARK + request.times)
+    message.operation = getattr(ros.TaskRequest, form.constant) if form else _TAGGED
+    if form is None or isinstance(request, ApplySite):
+        message.task_id = json.dumps(msgspec.to_builtins(request))
+        return message
+    if times := getattr(request, 'times', ''):
+        message.squad = text_to_msg(TIMES_MARK + times)
     match request:
-        case Submit(spec=spec):
-            message.operation = ros.TaskRequest.SUBMIT
+        case Submit(spec=spec) | Amend(spec=spec) | Check(spec=spec):
             message.spec = spec_to_msg(spec)
-        case Cancel(task_id=task_id):
-            message.operation = ros.TaskRequest.CANCEL
-            message.task_id = text_to_msg(task_id)
-        case Amend(task_id=task_id, spec=spec):
-            message.operation = ros.TaskRequest.AMEND
-            message.task_id = text_to_msg(task_id)
-            message.spec = spec_to_msg(spec)
-        case Patch(task_id=task_id, spec=spec):
-            message.operation, message.task_id = ros.TaskRequest.AMEND, text_to_msg(task_id)
+        case Patch(spec=spec):
             selection = Selection(request.fields, request.keeps_labels, request.if_match)
             message.spec = spec_to_msg(spec, Extras(patch=selection))
-        case TakeBack(task_id=task_id):
-            message.operation = ros.TaskRequest.TAKE_BACK
-            message.task_id = text_to_msg(task_id)
-        case SetLane(a=a, b=b, is_closed=is_closed):
-            message.operation = (
-                ros.TaskRequest.CLOSE_LANE if is_closed else ros.TaskRequest.OPEN_LANE
-            )
-            message.lane_from, message.lane_to = text_to_msg(a), text_to_msg(b)
-        case ClearFloor(robot=robot):
-            message.operation, message.robot = ros.TaskRequest.CLEAR_FLOOR, text_to_msg(robot)
-        case SetTime(to=to):
-            message.operation, message.task_id = ros.TaskRequest.SET_TIME, repr(to)
-        case PauseRobot(robot=robot, is_paused=is_paused):
-            message.operation = (
-                ros.TaskRequest.PAUSE_ROBOT if is_paused else ros.TaskRequest.RESUME_ROBOT
-            )
-            message.robot = text_to_msg(robot)
-        case SetEvacuation(is_evacuating=is_evacuating):
-            message.operation = (
-                ros.TaskRequest.EVACUATE if is_evacuating else ros.TaskRequest.END_EVACUATION
-            )
-        case AcknowledgeAlert(robot=robot, code=code):
-            message.operation = ros.TaskRequest.ACKNOWLEDGE
-            message.robot, message.task_id = text_to_msg(robot), text_to_msg(code)
-        case NoteDelivery(delivery=delivery):
-            message.operation = ros.TaskRequest.NOTE_DELIVERY
-            message.task_id = msgspec.json.encode(delivery).decode()
-        case AnswerHelp(robot=robot, action=asked, help_id=help_id):
-            message.operation, message.spec.kind = ros.TaskRequest.ANSWER_HELP, asked
-            message.robot, message.task_id = text_to_msg(robot), text_to_msg(help_id)
-        case ApplySite():
-            message.operation = ros.TaskRequest.APPLY_SITE
-            message.task_id = json.dumps(msgspec.to_builtins(request))
-        case Leave(robot=robot):
-            message.operation = ros.TaskRequest.LEAVE
-            message.robot = text_to_msg(robot)
-        case SetPause(pause=pause):
-            message.operation = _PAUSES[pause]
-        case SetHome(robot=robot, is_home=is_home):
-            message.operation = ros.TaskRequest.SEND_HOME if is_home else ros.TaskRequest.CALL_BACK
-            message.robot = text_to_msg(robot)
-        case Pin(name=name, squad=squad, is_pinned=is_pinned):
-            message.operation = ros.TaskRequest.PIN if is_pinned else ros.TaskRequest.UNPIN
-            message.robot, message.squad = text_to_msg(name), text_to_msg(squad)
-        case Check(spec=spec, submit_id=submit_id):
-            message.operation, message.task_id = ros.TaskRequest.CHECK, text_to_msg(submit_id)
-            message.spec = spec_to_msg(spec)
-        case Confirm(task_id=task_id):
-            message.operation, message.task_id = ros.TaskRequest.CONFIRM, text_to_msg(task_id)
-        case Interrupt(task_id=task_id, is_interrupted=is_interrupted):
-            message.operation = (
-                ros.TaskRequest.INTERRUPT if is_interrupted else ros.TaskRequest.RESUME_TASK
-            )
-            message.task_id = text_to_msg(task_id)
         case SetSchedule(schedule=one):
-            message.operation = ros.TaskRequest.SET_SCHEDULE
             when = Recurrence(
                 one.every_s, one.cron, one.time_zone, one.skips_missed, one.skips_if_open
             )
             message.task_id = text_to_msg(one.name)
             message.spec = spec_to_msg(one.spec, Extras(schedule=when))
-        case RemoveSchedule(name=name):
-            message.operation, message.task_id = ros.TaskRequest.REMOVE_SCHEDULE, text_to_msg(name)
         case StartRollout(plan=plan):
-            message.operation, message.task_id = ros.TaskRequest.ROLLOUT, text_to_msg(plan.ladder)
-            message.spec.kind = 'start'
-            message.spec.parameters = msgspec.json.encode(plan).decode()
-        case SteerLearning(action=steering):
-            message.operation, message.task_id = ros.TaskRequest.LEARNING, steering
-        case SteerRollout(ladder=ladder, action=action):
-            message.operation, message.task_id = ros.TaskRequest.ROLLOUT, text_to_msg(ladder)
-            message.spec.kind = action
+            message.task_id, message.spec.kind = text_to_msg(plan.ladder), 'start'
+    for name, path in form.fields.items():
+        value = getattr(request, name)
+        text = _JSON.encode(value).decode() if isinstance(value, msgspec.Struct) else str(value)
+        part, _, attribute = path.rpartition('.')
+        setattr(getattr(message, part) if part else message, attribute, text_to_msg(text))
     return message
 
 

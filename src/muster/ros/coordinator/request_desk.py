@@ -20,7 +20,8 @@ from rclpy.lifecycle import LifecycleNode
 from rclpy.serialization import deserialize_message
 
 from muster.core.coordinator.base.effects import Reply, Warn
-from muster.core.types import Request, Response, RobotId, SetEvacuation, StartRollout, SteerRollout
+from muster.core.operations.table import operation_of
+from muster.core.types import Request, Response, RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import request_from_msg, response_to_msg
 from muster.ros.base.fuse import Fuse
@@ -150,11 +151,11 @@ class RequestDesk:
             self.reply(Reply(Response(message.request_id, False, reason=request)))
 
     def _refusal(self, request: Request, signed: SignedRequest | None) -> str:
-        if isinstance(request, SetEvacuation) and request.is_evacuating:
+        operation = operation_of(request)
+        if operation.role is None:
             return ''
         if self._verifier is None:
-            is_rollout = isinstance(request, StartRollout | SteerRollout)
-            return NO_OPERATORS if is_rollout and self._has_keys else ''
+            return NO_OPERATORS if operation.needs_operators and self._has_keys else ''
         if signed is None:
             return UNSIGNED
         return self._verifier.request_refusal(

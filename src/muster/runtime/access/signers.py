@@ -9,7 +9,6 @@ the change may have been a revocation.
 
 from __future__ import annotations
 
-import enum
 import os
 from collections.abc import Mapping
 from pathlib import Path
@@ -18,32 +17,12 @@ from typing import Annotated
 import msgspec
 
 from muster.core.formats import SIGNING
+from muster.core.operations.row import Role as Role
+from muster.core.operations.table import operation_of
 from muster.core.types import (
-    AcknowledgeAlert,
-    Amend,
-    AnswerHelp,
-    ApplySite,
-    Cancel,
-    Check,
-    ClearFloor,
     ConfigurationError,
-    Confirm,
-    Interrupt,
-    NoteDelivery,
-    Patch,
-    PauseRobot,
-    RemoveSchedule,
     Request,
     RequestId,
-    SetEvacuation,
-    SetHome,
-    SetLane,
-    SetPause,
-    SetSchedule,
-    SteerLearning,
-    SteerRollout,
-    Submit,
-    TakeBack,
 )
 from muster.runtime.access.signing_key import decode_versioned, request_content
 
@@ -52,30 +31,7 @@ FRESH_S = 60.0
 ids makes a replay harmless."""
 UNSIGNED = "this team requires an operator's signature: see `muster operators keygen --help`"
 
-
-class Role(str, enum.Enum):
-    """Each role includes those before it."""
-
-    DISPATCHER = 'dispatcher'
-    """Submits, amends, takes back, interrupts, confirms and cancels tasks, and sets schedules."""
-    OPERATOR = 'operator'
-    """Pauses, resumes, closes lanes, clears floor, sends robots home, steers roll-outs, releases
-    stops, ends evacuations, acknowledges alerts, changes the site, and helps and drives robots."""
-    ADMIN = 'admin'
-    """Retires robots, pins them to squads, starts roll-outs and sets team time."""
-
-
 _RANK = {role: rank for rank, role in enumerate(Role)}
-_ROLES: dict[type, Role] = {
-    **dict.fromkeys((Submit, Check, Amend, Patch, TakeBack, Cancel), Role.DISPATCHER),
-    **dict.fromkeys((Confirm, Interrupt, SetSchedule, RemoveSchedule), Role.DISPATCHER),
-    **dict.fromkeys((SetPause, SetLane, SetHome, SteerRollout, SteerLearning), Role.OPERATOR),
-    **dict.fromkeys((ClearFloor, PauseRobot, SetEvacuation, AcknowledgeAlert), Role.OPERATOR),
-    ApplySite: Role.OPERATOR,
-    NoteDelivery: Role.DISPATCHER,
-    AnswerHelp: Role.OPERATOR,
-}
-"""Any other request needs an admin."""
 
 
 class Signer(msgspec.Struct, frozen=True):
@@ -152,7 +108,7 @@ class Verifier:
                 f'{FRESH_S:g} s: sign the request again'
             )
         content = request_content(team, signed_at_ms, serialized)
-        role = _ROLES.get(type(request), Role.ADMIN)
+        role = operation_of(request).role or Role.DISPATCHER
         return self.refusal(request.request_id, role, content, signature)
 
     def refusal(self, request_id: RequestId, role: Role, content: bytes, signature: bytes) -> str:

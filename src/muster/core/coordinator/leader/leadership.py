@@ -13,7 +13,6 @@ from typing import Any
 
 import msgspec
 
-from muster.core import types
 from muster.core.allocation.account import Account
 from muster.core.allocation.bidder import missing_capabilities
 from muster.core.allocation.messages import Bids, TradeReply
@@ -42,10 +41,8 @@ from muster.core.coordinator.peers.registrar import Registrar, later_life
 from muster.core.coordinator.planning.file_check import skill_to_learn
 from muster.core.coordinator.planning.planner import Planner
 from muster.core.coordinator.planning.private_costs import PrivateCosts
-from muster.core.coordinator.requests.amendment import reason_to_refuse_change
-from muster.core.coordinator.requests.intake import reason_to_refuse, reason_to_refuse_schedule
-from muster.core.coordinator.requests.lanes import reason_to_refuse_lane
 from muster.core.coordinator.requests.rescue import fallen_among
+from muster.core.coordinator.requests.team_view import CheckedTeam
 from muster.core.ledger.commands import (
     BeginTask,
     Claim,
@@ -59,22 +56,18 @@ from muster.core.ledger.commands import (
     ReserveResources,
 )
 from muster.core.ledger.ledger import Applied, Change
-from muster.core.ledger.requests import no_such_robot
 from muster.core.membership.admission import Farewell, JoinAsked
 from muster.core.membership.messages import Grant, Heartbeat, Namesake
 from muster.core.membership.watch import Watch
 from muster.core.model_versions import ModelReport
 from muster.core.types import (
     WITNESS,
-    Amend,
     Blocker,
     Instant,
-    Pin,
     Pose2D,
     Request,
     RobotId,
     Severity,
-    Submit,
     TaskId,
     TaskSpec,
 )
@@ -399,25 +392,8 @@ class Leadership(LeaderTerm):
     # Requests
 
     def _reason_to_refuse(self, request: Request, now: Instant) -> str:
-        match request:
-            case Submit(spec=spec) | Amend(spec=spec):
-                at = self._where_capable_robots_are(spec)
-                asked = Submit(request.request_id, spec)
-                reason = reason_to_refuse(asked, self._config, self._ledger, at, now.node)
-                if isinstance(request, Amend):
-                    reason = reason or reason_to_refuse_change(
-                        request, self._ledger, self._config.skills, [self._roster.workers()]
-                    )
-                return reason
-            case types.SetSchedule():
-                return reason_to_refuse_schedule(request, self._config, self._ledger, now.node)
-            case types.SetLane(a=a, b=b):
-                return reason_to_refuse_lane(a, b, self._config)
-            case types.StartRollout(plan=plan) if plan.canary and plan.canary not in self._roster:
-                return no_such_robot(plan.canary)
-            case Pin():
-                return 'the team has one squad, and all its robots stay in that'
-        return ''
+        team = CheckedTeam((self._config,), self._ledger, now.node, self._where_capable_robots_are)
+        return team.reason_to_refuse(request)
 
     def _where_capable_robots_are(self, spec: TaskSpec) -> tuple[Pose2D, ...]:
         """Empty unless it is known of all of them: a refusal is for ever."""

@@ -27,7 +27,7 @@ from muster.core.allocation.mission_profile import skill_of
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.roster import Roster
 from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.requests import no_such_robot
+from muster.core.text import no_such_robot
 from muster.core.types import WITNESS, RobotId, RobotProfile, Role, TaskId, TaskSpec, TaskState
 
 Robots: TypeAlias = Mapping[RobotId, RobotProfile]

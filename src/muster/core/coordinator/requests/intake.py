@@ -30,7 +30,6 @@ from muster.core.coordinator.requests.hand_over_checks import is_order, meeting_
 from muster.core.coordinator.requests.job_checks import (
     label_flaws,
     mission_flaws,
-    schedule_flaws,
     step_lists,
 )
 from muster.core.coordinator.requests.rescue import STAND_BY
@@ -51,7 +50,6 @@ from muster.core.types import (
     NoteDelivery,
     Pose2D,
     Request,
-    SetSchedule,
     SetTime,
     Submit,
     TaskSpec,
@@ -125,14 +123,6 @@ def reason_to_refuse(
     for reason in _objections(request.spec, config, ledger, robots_at, now):
         return reason
     return ''
-
-
-def reason_to_refuse_schedule(
-    request: SetSchedule, config: CoordinatorConfig, ledger: Ledger, now: float
-) -> str:
-    """Likewise of a schedule, whose task's times count from each occurrence."""
-    flaw = next(schedule_flaws(request.schedule, config, now), '')
-    return flaw or next(_objections(request.schedule.spec, config, ledger, (), 0.0), '')
 
 
 def _objections(

@@ -14,23 +14,8 @@ from muster.core.types import (
     CONFIRM,
     MISSION,
     WAITS,
-    AcknowledgeAlert,
-    Amend,
-    AnswerHelp,
-    ApplySite,
-    Check,
-    Confirm,
-    Interrupt,
-    NoteDelivery,
-    Patch,
-    PauseRobot,
-    RemoveSchedule,
-    Request,
     Schedule,
-    SetEvacuation,
-    SetSchedule,
     Step,
-    Submit,
     TaskSpec,
 )
 
@@ -42,14 +27,6 @@ NOT_UPGRADED = (
     'missions, schedules, labels, named robots and interruptions need every robot of the team to '
     'have run a release that knows them: upgrade or start the others, or have them leave'
 )
-
-
-def needs_missions(request: Request) -> bool:
-    """Whether a robot without `Feature.MISSIONS` would misread a request."""
-    if isinstance(request, Submit | Amend | Patch | Check):
-        spec = request.spec
-        return bool(spec.steps or spec.robot or spec.labels or spec.is_interruptible)
-    return isinstance(request, Confirm | Interrupt | SetSchedule | RemoveSchedule)
 
 
 def step_lists(spec: TaskSpec) -> dict[str, tuple[Step, ...]]:
@@ -121,11 +98,3 @@ def schedule_flaws(schedule: Schedule, config: CoordinatorConfig, now: float) ->
             f'every_s: {schedule.every_s:g}, but must be within {SHORTEST_INTERVAL_S:g} to '
             f'{LONGEST_INTERVAL_S:g}'
         )
-
-
-def needs_controls(request: Request) -> bool:
-    """Whether a team without `Feature.CONTROLS` would misread a request."""
-    if isinstance(request, SetSchedule):
-        return request.schedule.skips_if_open
-    of_operators = AnswerHelp, ApplySite, PauseRobot, SetEvacuation, AcknowledgeAlert
-    return isinstance(request, (*of_operators, NoteDelivery))

@@ -18,10 +18,10 @@ from itertools import islice
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.wire import RequestForwarded
 from muster.core.coordinator.requests.intake import flaw_in_form
-from muster.core.coordinator.requests.job_checks import needs_controls, needs_missions
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import ApplySite, Check, NoteDelivery, Patch, Request, RequestId, RobotId
+from muster.core.operations.table import operation_of
+from muster.core.types import Patch, Request, RequestId, RobotId
 
 CAPACITY = 2048
 FIRST_FORWARD_S = 0.3
@@ -55,17 +55,13 @@ class Mailroom:
 
     def keep(self, request: Request, ledger: Ledger, now: float) -> None:
         """Unless the ledger has it, or never will. Leaders keep them too: they may be deposed."""
-        is_known = request.request_id in self._letters or ledger.answer_to(request.request_id)
-        if is_known or isinstance(request, Check | NoteDelivery) or flaw_in_form(request):
+        is_known = request.request_id in self._letters or ledger.recall_request(request.request_id)
+        operation = operation_of(request)
+        if is_known or not operation.is_forwarded or flaw_in_form(request):
             return
-        if isinstance(request, ApplySite):
-            return  # the operator repeats it for as long as it serves the file
-        if needs_missions(request) and not ledger.all_have(Feature.MISSIONS):
+        feature = Feature.PATCHES if isinstance(request, Patch) else operation.feature_for(request)
+        if feature and not ledger.all_have(feature):
             return  # a leader of an earlier release would misread it; the operator repeats it
-        if isinstance(request, Patch) and not ledger.all_have(Feature.PATCHES):
-            return  # such a leader could not decode it
-        if needs_controls(request) and not ledger.all_have(Feature.CONTROLS):
-            return
         while len(self._letters) >= CAPACITY:
             del self._letters[next(iter(self._letters))]
         due = now + FIRST_FORWARD_S * self._outbox.slowdown

@@ -10,7 +10,7 @@ from collections import deque
 from collections.abc import Callable
 from itertools import islice
 
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from muster.core import types
 from muster.core.coordinator.base.config import CoordinatorConfig
@@ -21,59 +21,32 @@ from muster.core.coordinator.requests.amendment import as_amendment, needs_revie
 from muster.core.coordinator.requests.intake import flaw_in_form
 from muster.core.coordinator.requests.job_checks import (
     NOT_UPGRADED,
-    needs_controls,
-    needs_missions,
 )
 from muster.core.coordinator.requests.site_change import NAMING_PLACES, review, with_present_names
 from muster.core.cron_forms import plain_cron
+from muster.core.ledger import commands
 from muster.core.ledger.commands import (
-    AcknowledgeAlert,
     AmendTask,
-    AnswerHelp,
-    CancelTask,
-    ClearFloor,
     Command,
-    ConfirmTask,
-    DismissRobot,
-    InterruptTask,
-    NoteDelivery,
-    PauseRobot,
-    PinMembership,
     RefuseRequest,
-    RemoveSchedule,
-    SetEvacuation,
-    SetHome,
-    SetLane,
-    SetPause,
-    SetSchedule,
     SetTime,
-    StartRollout,
-    SteerLearning,
-    SteerRollout,
-    SubmitTask,
-    TakeBackTask,
     decode_command,
     encode_command,
 )
-from muster.core.ledger.features import Feature
+from muster.core.ledger.features import Feature, names
 from muster.core.ledger.receipts import file_digest, refusal_of_reuse, work_digest
-from muster.core.rollout.plans import plan_flaws
-from muster.core.site.rules import lane
+from muster.core.operations.table import operation_of
 from muster.core.types import (
     Amend,
     ApplySite,
-    Cancel,
     Check,
     Instant,
-    Leave,
     Patch,
-    Pin,
     Request,
     RequestId,
     Response,
     Severity,
     Submit,
-    TakeBack,
     asked_by,
 )
 
@@ -89,23 +62,14 @@ STARTING_S = 20.0
 refuses requests that need them."""
 STOP_WAITS_S = 5.0
 """[s] likewise, before it holds the whole team in place of a stop that needs them."""
-NO_ROLLOUTS = (
-    'roll-outs need every robot of the team to have run a release that knows them: upgrade or '
-    'start the others, or have them leave'
+NOT_ALL_UPGRADED = (
+    'this needs every robot of the team to have run a release with the feature "{}": upgrade or '
+    'start the others, or have them leave; `muster estop`, `pause` and `resume` work meanwhile'
 )
-NO_FLOOR = (
-    'the team records no floor until every robot has run a release with traffic control: upgrade '
-    'or start the others, or have them leave'
-)
-NO_TIME_STEPS = (
-    'team time cannot be set until every robot has run release 0.3 or later: upgrade or start the '
-    'others, or have them leave'
-)
-NO_CONTROLS = (
-    'this needs every robot of the team to have run release 0.3 or later: upgrade or start the '
-    'others, or have them leave; `muster estop`, `pause` and `resume` work meanwhile'
-)
-NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
+_LACKING: dict[int, str] = {
+    Feature.MISSIONS: NOT_UPGRADED,
+    Feature.LEARNING: 'the team does not learn: a robot has `learning: false` or an older release',
+}
 STREAM_REQUESTS, STREAM_S = 4, 0.012
 """While so many requests come within so long [s], each waits that long for others. Entries that
 travel together share their envelopes, answers and disk syncs, and compress well."""
@@ -172,9 +136,9 @@ class Reception:
         request = with_present_names(as_asked, ledger)
         if self._lacks_feature(request):
             led_s = now.steady - self._replica.raft.elected_at
-            if _is_stop(request) and led_s >= STOP_WAITS_S:
+            if operation_of(request).is_stop and led_s >= STOP_WAITS_S:
                 request = as_asked = self._hold_team(request.request_id)
-            elif _is_stop(request):
+            elif operation_of(request).is_stop:
                 self._waiting.setdefault(request.request_id, as_asked)
                 return
             elif led_s < STARTING_S:
@@ -301,35 +265,19 @@ class Reception:
     def _reason(self, request: Request, now: Instant) -> str:
         if missing := self._lacks_feature(request):
             return missing
-        if (
-            isinstance(request, types.SetLane)
-            and not request.is_closed
-            and lane(request.a, request.b) in self._replica.ledger.closed_lanes
-        ):
-            return ''  # even if the world file has lost that lane
         if isinstance(request, Patch):
             ledger = self._replica.ledger
             whole = as_amendment(request, ledger)
             flaw = next(patch_flaws(request, ledger), '') or flaw_in_form(whole)
             return flaw or (self._reason(whole, now) if needs_review(request, ledger) else '')
-        if isinstance(request, types.StartRollout):
-            return next(plan_flaws(request.plan), '') or self._reason_to_refuse(request, now)
         return self._reason_to_refuse(request, now)
 
     def _lacks_feature(self, request: Request) -> str:
         """Why some robots would misread a request; empty if none would."""
-        has = self._replica.ledger.all_have
-        if needs_controls(request):
-            return '' if has(Feature.CONTROLS) else NO_CONTROLS
-        if isinstance(request, types.StartRollout | types.SteerRollout):
-            return '' if has(Feature.ROLLOUTS) else NO_ROLLOUTS
-        if isinstance(request, types.SteerLearning):
-            return '' if has(Feature.LEARNING) else NO_LEARNING
-        if isinstance(request, types.ClearFloor):
-            return '' if has(Feature.FLOOR) else NO_FLOOR
-        if isinstance(request, types.SetTime):
-            return '' if has(Feature.TIME_STEPS) else NO_TIME_STEPS
-        return NOT_UPGRADED if needs_missions(request) and not has(Feature.MISSIONS) else ''
+        feature = operation_of(request).feature_for(request)
+        if not feature or self._replica.ledger.all_have(feature):
+            return ''
+        return _LACKING.get(feature) or NOT_ALL_UPGRADED.format(names(feature))
 
     def _refuse_unrecorded(self, request_id: RequestId, reason: str) -> None:
         """Any leader would refuse this for its form or its id, so the ledger need not know."""
@@ -340,12 +288,6 @@ class Reception:
             data={'request_id': request_id[:64]},
         )
         self._outbox.reply(Response(request_id, False, reason=reason))
-
-
-def _is_stop(request: Request) -> bool:
-    if isinstance(request, types.SetEvacuation):
-        return request.is_evacuating
-    return isinstance(request, types.PauseRobot) and request.is_paused
 
 
 def _ties_tasks(request: Request) -> bool:
@@ -365,55 +307,10 @@ def _work_of(request: Request, now: Instant) -> int:
 
 
 def _command_for(request: Request, now: Instant) -> Command:
-    match request:
-        case Check() | ApplySite():
-            raise AssertionError('a check is never recorded, and a site needs a review')
-        case Submit(request_id=request_id, spec=spec, times=times):
-            return SubmitTask(request_id, spec, now.node, times)
-        case Cancel(request_id=request_id, task_id=task_id):
-            return CancelTask(request_id, task_id, now.node)
-        case Amend(request_id=request_id, task_id=task_id, spec=spec):
-            return AmendTask(request_id, task_id, spec, now.node)
-        case Patch(request_id=request_id, task_id=task_id, spec=spec):
-            how = tuple(sorted(request.fields)), request.keeps_labels, request.if_match
-            return AmendTask(request_id, task_id, spec, now.node, *how, request.times)
-        case TakeBack(request_id=request_id, task_id=task_id):
-            return TakeBackTask(request_id, task_id, now.node)
-        case Leave(request_id=request_id, robot=robot):
-            return DismissRobot(request_id, robot, now.node)
-        case types.SetPause(request_id=request_id, pause=pause):
-            return SetPause(request_id, pause, now.node)
-        case types.SetHome(request_id=request_id, robot=robot, is_home=is_home):
-            return SetHome(request_id, robot, is_home, now.node)
-        case types.PauseRobot(request_id=request_id, robot=robot, is_paused=is_paused):
-            return PauseRobot(request_id, robot, is_paused, now.node)
-        case types.SetEvacuation(request_id=request_id, is_evacuating=is_evacuating):
-            return SetEvacuation(request_id, is_evacuating, now.node)
-        case types.AcknowledgeAlert(request_id=request_id, robot=robot, code=code):
-            return AcknowledgeAlert(request_id, robot, code, now.node)
-        case types.NoteDelivery(request_id=request_id, delivery=delivery):
-            return NoteDelivery(request_id, delivery, now.node)
-        case types.AnswerHelp(request_id=request_id, robot=robot):
-            return AnswerHelp(request_id, robot, request.action, request.help_id, now.node)
-        case Pin(request_id=request_id, name=name, squad=squad, is_pinned=is_pinned):
-            return PinMembership(request_id, name, squad, is_pinned, now.node)
-        case types.SetLane(request_id=request_id, a=a, b=b, is_closed=is_closed):
-            return SetLane(request_id, a, b, is_closed, now.node)
-        case types.ClearFloor(request_id=request_id, robot=robot):
-            return ClearFloor(request_id, robot, now.node)
-        case types.SetTime(request_id=request_id, to=to):
-            return SetTime(request_id, to, now.node)
-        case types.Confirm(request_id=request_id, task_id=task_id):
-            return ConfirmTask(request_id, task_id, now.node)
-        case types.Interrupt(request_id=request_id, task_id=task_id, is_interrupted=stops):
-            return InterruptTask(request_id, task_id, stops, now.node)
-        case types.SetSchedule(request_id=request_id, schedule=schedule):
-            return SetSchedule(request_id, schedule, now.node)
-        case types.RemoveSchedule(request_id=request_id, name=name):
-            return RemoveSchedule(request_id, name, now.node)
-        case types.SteerLearning(request_id=request_id, action=steering):
-            return SteerLearning(request_id, steering, now.node)
-        case types.StartRollout(request_id=request_id, plan=plan):
-            return StartRollout(request_id, plan, now.node)
-        case types.SteerRollout(request_id=request_id, ladder=ladder, action=action):
-            return SteerRollout(request_id, ladder, action, now.node)
+    """A check is never recorded, and the command for a site is the result of its review."""
+    if not (name := operation_of(request).command):
+        return commands.ApplyRequest(request.request_id, request, now.node)
+    if isinstance(request, Patch):
+        request = replace(request, fields=tuple(sorted(request.fields)))
+    command: Command = getattr(commands, name)(**asdict(request), at=now.node)
+    return command

@@ -31,14 +31,15 @@ from muster.core.coordinator.leader.leader_term import (
     LeaderTerm,
 )
 from muster.core.coordinator.planning.planner import Planner
+from muster.core.coordinator.requests.team_view import CheckedTeam
+from muster.core.coordinator.requests.together import Crews, task_that_needs
 from muster.core.hierarchy.base.homes import Elsewhere, crews_to_be, elsewhere
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.base.summary import guess, merge
-from muster.core.hierarchy.base.together import Crews, task_that_needs
 from muster.core.hierarchy.parent.adoption import Adoption
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.hierarchy.parent.dealer import Dealer
-from muster.core.hierarchy.parent.intake import as_they_are, reason_to_refuse_team
+from muster.core.hierarchy.parent.intake import as_they_are
 from muster.core.hierarchy.parent.order_book import OrderBook
 from muster.core.hierarchy.parent.seating import Seating
 from muster.core.hierarchy.parent.sizing import Sizing
@@ -336,7 +337,7 @@ class Directorate(LeaderTerm):
         crews = self.crews()
         if self._judged_by is None or self._judged_by[0] is not crews:
             self._judged_by = (crews, as_they_are(self._squads, crews))
-        return reason_to_refuse_team(request, self._judged_by[1], self._ledger, now)
+        return CheckedTeam(self._judged_by[1], self._ledger, now.node).reason_to_refuse(request)
 
     def _publish(self, change: Change, data: dict[str, Any]) -> None:
         kind = change.kind

@@ -17,9 +17,9 @@ from collections.abc import Callable, Mapping
 
 from muster.core.allocation.config import SkillProfile
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.requests.together import Crews, task_that_needs
 from muster.core.hierarchy.base.homes import choose_squad, crews_to_be, home_of
 from muster.core.hierarchy.base.plan import UpperGroup, name_part
-from muster.core.hierarchy.base.together import Crews, task_that_needs
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.ledger.commands import DissolveUnit, MergeUnit, SplitUnit
 from muster.core.membership.units import Headcount, UnitReport

@@ -1,0 +1,64 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Operations with which people answer robots: alerts and requests for help."""
+
+from __future__ import annotations
+
+from muster.core import types
+from muster.core.ledger.features import Feature
+from muster.core.operations.row import Cli, Http, Operation, Role, Ros
+
+_ROUTE = Http(
+    'POST',
+    '/robots/{robot}/help',
+    "Take or release a robot's request for help, or say how its task goes on.",
+    'answer_help',
+    'HelpModel',
+)
+_OPTIONS = {'help_id': ('--id', 'ID', 'Refuse if the open request has another id.')}
+_HELPING = 'you are helping with {task}'
+
+
+def _answer(action: types.HelpAction, said: str, text: str, words: str = '') -> Operation:
+    return Operation(
+        f'help_{action}',
+        types.AnswerHelp,
+        Role.OPERATOR,
+        fixed={'action': action},
+        feature=Feature.CONTROLS,
+        command='AnswerHelp',
+        ros=Ros('ANSWER_HELP', robot='robot', action='spec.kind', help_id='task_id'),
+        http=_ROUTE,
+        cli=Cli(f'assist {words or action}', said, text, options=_OPTIONS),
+    )
+
+
+ROWS = (
+    Operation(
+        'acknowledge',
+        types.AcknowledgeAlert,
+        Role.OPERATOR,
+        feature=Feature.CONTROLS,
+        command='AcknowledgeAlert',
+        ros=Ros('ACKNOWLEDGE', robot='robot', code='task_id'),
+        http=Http(
+            'POST',
+            '/robots/{robot}/alerts/{code}/acknowledge',
+            'Tell the other operators that an alert has been seen.',
+            'acknowledge_alert',
+        ),
+        cli=Cli('alerts acknowledge', 'acknowledged'),
+    ),
+    _answer(
+        'take',
+        _HELPING,
+        'Take the request of ROBOT, so that only you can answer it or drive the robot.',
+    ),
+    _answer('take_over', _HELPING, 'Take it even if another person has it.', 'take --over'),
+    _answer('release', 'anybody may help again', 'Leave the request of ROBOT to other people.'),
+    _answer('retry', 'the robot tries {task} again', 'Have ROBOT try its task or step again.'),
+    _answer('skip', '{task} goes on', 'Have ROBOT go on with the next step of its mission.'),
+    _answer('done', '{task} is done', 'Mark the whole task of ROBOT as done.'),
+    _answer('give_up', '{task} has failed', 'End the task of ROBOT as failed.', 'give-up'),
+)

@@ -1,0 +1,163 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Operations on single robots, and on their membership of the team and its squads."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from muster.core import types
+from muster.core.ledger.features import Feature
+from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
+from muster.core.text import no_such_robot
+
+
+def _is_member(request: types.SetHome | types.Leave | types.PauseRobot, team: Team) -> str:
+    return '' if request.robot in team.robots else no_such_robot(request.robot)
+
+
+def _can_pause(request: types.PauseRobot, team: Team) -> str:
+    return '' if team.ledger.commands_vehicle(request.robot) else _is_member(request, team)
+
+
+def _has_squads(request: types.Pin, team: Team) -> str:
+    is_single = len(team.squads) == 1 and not team.ledger.is_of_units
+    return 'the team has one squad, and all its robots stay in that' if is_single else ''
+
+
+def _can_pin(pin: types.Pin, team: Team) -> str:
+    squads = team.squads
+    if reason := _has_squads(pin, team):
+        return reason
+    if pin.name not in squads and pin.name not in team.robots:
+        return f'there is no robot or squad {pin.name!r} in the team; `muster squads` lists them'
+    if pin.squad and pin.name in squads:
+        return f'{pin.name} is a squad: only robots can be told to which squad they belong'
+    if pin.squad and pin.squad not in squads:
+        return f'there is no squad {pin.squad!r}; the team has {", ".join(sorted(squads))}'
+    task = pin.squad and team.task_that_keeps(pin.name, pin.squad)
+    return f'{task} takes robots that no squad would have without {pin.name}' if task else ''
+
+
+_home = partial(
+    Operation,
+    request=types.SetHome,
+    role=Role.OPERATOR,
+    command='SetHome',
+    http=Http(
+        'PUT',
+        '/robots/{robot}/home',
+        'Send a robot home, or call it back.',
+        'set_home',
+        'HomeModel',
+    ),
+)
+_pause = partial(
+    Operation,
+    request=types.PauseRobot,
+    role=Role.OPERATOR,
+    feature=Feature.CONTROLS,
+    command='PauseRobot',
+    http=Http(
+        'PUT',
+        '/robots/{robot}/pause',
+        'Pause one robot without taking its tasks, or let it go on.',
+        body='RobotPauseModel',
+    ),
+)
+_pin = partial(
+    Operation,
+    request=types.Pin,
+    role=Role.ADMIN,
+    command='PinMembership',
+    http=Http(
+        'PUT', '/pins/{name}', 'Pin a robot or a squad, or unpin it.', 'set_pin', 'PinModel'
+    ),
+)
+
+ROWS = (
+    _home(
+        'send_home',
+        fixed={'is_home': True},
+        check=_is_member,
+        ros=Ros('SEND_HOME', robot='robot'),
+        cli=Cli(
+            'home',
+            '{robot}: it finishes its task, goes home, and stays there',
+            'Send ROBOT home, and keep it there until you call it back.\n\n'
+            'The robot finishes its current task, returns the others and takes no new ones. It '
+            'still charges when it needs to. It goes to its `home` in the team file, or else to '
+            'its starting position.',
+            'robot home',
+        ),
+    ),
+    _home(
+        'call_back',
+        fixed={'is_home': False},
+        ros=Ros('CALL_BACK', robot='robot'),
+        cli=Cli(
+            'home --release',
+            '{robot} works again',
+            'Call the robot back to work.',
+            'robot call-back',
+        ),
+    ),
+    _pause(
+        'pause_robot',
+        fixed={'is_paused': True},
+        check=_can_pause,
+        is_stop=True,
+        ros=Ros('PAUSE_ROBOT', robot='robot'),
+        cli=Cli(
+            'robot pause',
+            'the robot is paused; `muster resume --robot` ends that',
+            'Have ROBOT stop walking. It keeps its tasks, and gets no more.',
+        ),
+    ),
+    _pause(
+        'resume_robot',
+        fixed={'is_paused': False},
+        ros=Ros('RESUME_ROBOT', robot='robot'),
+        cli=Cli('robot resume', 'the robot goes on', 'Let a paused ROBOT go on.'),
+    ),
+    Operation(
+        'leave',
+        types.Leave,
+        Role.ADMIN,
+        check=_is_member,
+        command='DismissRobot',
+        ros=Ros('LEAVE', robot='robot'),
+        http=Http(
+            'POST', '/robots/{robot}/leave', 'Have a robot leave the team.', 'dismiss_robot'
+        ),
+        cli=Cli(
+            'leave',
+            '{robot} leaves the team: `muster status` shows it until it has left',
+            'Remove ROBOT from the team.\n\n'
+            'The robot finishes its current task, returns the others and takes no new ones. It is '
+            'then removed from the roster: you can switch it off, and another robot can join '
+            'under its name. A robot that is permanently lost is removed as soon as its tasks '
+            'have been released.',
+            'robot leave',
+        ),
+    ),
+    _pin(
+        'pin',
+        fixed={'is_pinned': True},
+        check=_can_pin,
+        ros=Ros('PIN', name='robot', squad='squad'),
+        cli=Cli('squads pin'),
+    ),
+    _pin(
+        'unpin',
+        fixed={'is_pinned': False, 'squad': ''},
+        check=_has_squads,
+        ros=Ros('UNPIN', name='robot', squad='squad'),
+        cli=Cli(
+            'squads unpin',
+            '{name} is unpinned',
+            'Unpin a robot or squad, so that the team may reorganise it again.',
+        ),
+    ),
+)

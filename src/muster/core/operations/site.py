@@ -1,0 +1,95 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Operations on the site: lanes, held floor and the world file."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from muster.core import types
+from muster.core.ledger.features import Feature
+from muster.core.operations.row import Cli, Http, Operation, Role, Ros, Team
+from muster.core.site.rules import lane
+
+
+def _is_lane(request: types.SetLane, team: Team) -> str:
+    a, b = request.a, request.b
+    if not request.is_closed and lane(a, b) in team.ledger.closed_lanes:
+        return ''  # even if the world file has lost that lane
+    for name in (a, b):
+        if name not in team.roadmap.places:
+            return f'lane: the roadmap has no place {name!r}'
+    if lane(a, b) not in team.roadmap.lanes:
+        return f'lane: the roadmap has no lane between {a} and {b}'
+    return ''
+
+
+_lane = partial(
+    Operation,
+    request=types.SetLane,
+    role=Role.OPERATOR,
+    check=_is_lane,
+    command='SetLane',
+    http=Http(
+        'PUT',
+        '/lanes/{a}/{b}',
+        'Close or open the lane between two neighbouring places.',
+        'set_lane',
+        'LaneModel',
+    ),
+)
+
+ROWS = (
+    _lane(
+        'close_lane',
+        fixed={'is_closed': True},
+        ros=Ros('CLOSE_LANE', a='lane_from', b='lane_to'),
+        cli=Cli(
+            'lane close',
+            'lane between {a} and {b} closed',
+            'Close the lane between A and B.\n\n'
+            'Robots plan their routes again at once, and a robot that is on the lane leaves it by '
+            'the nearer end. Tasks that need the lane wait until it is opened.',
+        ),
+    ),
+    _lane(
+        'open_lane',
+        fixed={'is_closed': False},
+        ros=Ros('OPEN_LANE', a='lane_from', b='lane_to'),
+        cli=Cli(
+            'lane open', 'lane between {a} and {b} open', 'Open the lane between A and B again.'
+        ),
+    ),
+    Operation(
+        'clear_floor',
+        types.ClearFloor,
+        Role.OPERATOR,
+        feature=Feature.FLOOR,
+        command='ClearFloor',
+        ros=Ros('CLEAR_FLOOR', robot='robot'),
+        http=Http(
+            'POST',
+            '/robots/{robot}/clear-floor',
+            'Free the floor of a robot that was switched off and carried away.',
+        ),
+        cli=Cli(
+            'floor clear',
+            'floor of {robot} cleared',
+            'Free the floor of ROBOT, which was switched off and carried away.\n\n'
+            'A silent robot keeps its floor, because its body may still be there. Take the body '
+            'away first: after this command, other robots walk where it was.',
+        ),
+    ),
+    # The leader's review of the file makes the command. The sender serves the file meanwhile.
+    Operation(
+        'apply_site',
+        types.ApplySite,
+        Role.OPERATOR,
+        feature=Feature.CONTROLS,
+        command='SetSite',
+        ros=Ros('APPLY_SITE'),
+        cli=Cli('site apply'),
+        is_forwarded=False,
+    ),
+)

@@ -1,0 +1,146 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Operations on tasks and schedules."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from muster.core import types
+from muster.core.ledger.features import Feature
+from muster.core.operations.row import Cli, Http, Operation, Role, Ros
+
+
+def _feature_of_spec(request: types.Submit | types.Amend | types.Patch | types.Check) -> int:
+    spec = request.spec
+    is_new = spec.steps or spec.robot or spec.labels or spec.is_interruptible
+    return Feature.MISSIONS if is_new else 0
+
+
+_row = partial(Operation, role=Role.DISPATCHER)
+_work = partial(
+    _row, feature=_feature_of_spec, check=lambda request, team: team.check_work(request)
+)
+_interrupt = partial(
+    _row, request=types.Interrupt, feature=Feature.MISSIONS, command='InterruptTask'
+)
+
+ROWS = (
+    _work('submit', types.Submit, command='SubmitTask', ros=Ros('SUBMIT'), cli=Cli('submit')),
+    _work('check', types.Check, ros=Ros('CHECK', submit_id='task_id'), is_forwarded=False),
+    _work('replace_task', types.Amend, command='AmendTask', ros=Ros('AMEND', task_id='task_id')),
+    _work(
+        'amend',
+        types.Patch,
+        command='AmendTask',
+        ros=Ros('AMEND', task_id='task_id'),
+        cli=Cli('amend'),
+    ),
+    _row(
+        'cancel',
+        types.Cancel,
+        command='CancelTask',
+        ros=Ros('CANCEL', task_id='task_id'),
+        http=Http(
+            'POST',
+            '/tasks/{task_id}/cancel',
+            'End a task, wherever it is in its life.',
+            'cancel_task',
+        ),
+        cli=Cli('cancel', '{task} cancelled'),
+    ),
+    _row(
+        'take_back',
+        types.TakeBack,
+        command='TakeBackTask',
+        ros=Ros('TAKE_BACK', task_id='task_id'),
+        http=Http(
+            'POST',
+            '/tasks/{task_id}/take-back',
+            'Take a task from its robots, so that others do it.',
+            'take_back_task',
+        ),
+        cli=Cli(
+            'take-back',
+            '{task} taken back',
+            'Take a task from its robots, so that other robots do it.\n\n'
+            "TASK is the task's id, such as task_0007. Robots that are working on it stop, and do "
+            'not get it again. The request is refused if no robot has the task.',
+            'task take-back',
+        ),
+    ),
+    _row(
+        'confirm',
+        types.Confirm,
+        feature=Feature.MISSIONS,
+        command='ConfirmTask',
+        ros=Ros('CONFIRM', task_id='task_id'),
+        http=Http(
+            'POST',
+            '/tasks/{task_id}/confirm',
+            'Let a mission go on that waits at a `confirm` step.',
+            'confirm_task',
+        ),
+        cli=Cli(
+            'confirm',
+            '{task} confirmed',
+            'Continue a mission that is waiting for a confirmation.\n\n'
+            "TASK is the mission's id, such as task_0007. The request is refused unless a robot "
+            'is waiting at a confirm step.',
+            'task confirm',
+        ),
+    ),
+    _interrupt(
+        'interrupt',
+        fixed={'is_interrupted': True},
+        ros=Ros('INTERRUPT', task_id='task_id'),
+        http=Http(
+            'POST',
+            '/tasks/{task_id}/interrupt',
+            'Stop a task, and keep it waiting until it is resumed.',
+            'interrupt_task',
+        ),
+        cli=Cli(
+            'interrupt',
+            '{task} interrupted',
+            'Stop a task until it is resumed.\n\n'
+            "TASK is the task's id, such as task_0007. Its robot is free for other work "
+            'meanwhile. When resumed, a mission continues from its current step, and any other '
+            'task starts again.',
+            'task interrupt',
+        ),
+    ),
+    _interrupt(
+        'resume_task',
+        fixed={'is_interrupted': False},
+        ros=Ros('RESUME_TASK', task_id='task_id'),
+        http=Http('POST', '/tasks/{task_id}/resume', 'Let an interrupted task go on.'),
+        cli=Cli(
+            'interrupt --resume', '{task} resumed', 'Resume an interrupted task.', 'task resume'
+        ),
+    ),
+    _work(
+        'set_schedule',
+        types.SetSchedule,
+        feature=lambda one: Feature.CONTROLS if one.schedule.skips_if_open else Feature.MISSIONS,
+        command='SetSchedule',
+        ros=Ros('SET_SCHEDULE'),
+        cli=Cli('schedule add', 'the schedule is set'),
+    ),
+    _row(
+        'remove_schedule',
+        types.RemoveSchedule,
+        feature=Feature.MISSIONS,
+        command='RemoveSchedule',
+        ros=Ros('REMOVE_SCHEDULE', name='task_id'),
+        http=Http(
+            'DELETE', '/schedules/{name}', 'End a schedule; the tasks that it has made stay.'
+        ),
+        cli=Cli(
+            'schedule remove',
+            'the schedule is removed',
+            'Remove a schedule. Tasks that it has already created are kept.',
+        ),
+    ),
+)

@@ -1,0 +1,96 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Operations on the whole team: pauses, evacuations, time and the progress of webhooks."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from muster.core import types
+from muster.core.ledger.features import Feature
+from muster.core.operations.row import Cli, Http, Operation, Role, Ros
+
+_pause = partial(
+    Operation,
+    request=types.SetPause,
+    role=Role.OPERATOR,
+    command='SetPause',
+    http=Http('PUT', '/pause', 'Pause the team, or let it go on.', 'set_pause', 'PauseModel'),
+)
+_evacuation = partial(
+    Operation, request=types.SetEvacuation, feature=Feature.CONTROLS, command='SetEvacuation'
+)
+_PAUSED = 'the team is paused: {}; `muster resume` ends it'
+
+ROWS = (
+    _pause(
+        'pause',
+        fixed={'pause': types.Pause.FINISHING},
+        ros=Ros('PAUSE'),
+        cli=Cli('pause', _PAUSED.format('robots finish their current tasks')),
+    ),
+    _pause(
+        'resume',
+        fixed={'pause': types.Pause.NONE},
+        ros=Ros('RESUME'),
+        cli=Cli('resume', 'the team has resumed work'),
+    ),
+    _pause(
+        'hold',
+        fixed={'pause': types.Pause.HOLDING},
+        ros=Ros('HOLD'),
+        cli=Cli('pause --hold', _PAUSED.format('robots stop, and stand still')),
+    ),
+    _evacuation(
+        'evacuate',
+        role=None,
+        fixed={'is_evacuating': True},
+        is_stop=True,
+        ros=Ros('EVACUATE'),
+        http=Http(
+            'POST',
+            '/evacuation',
+            'Have all robots leave their work and walk to the marked places.',
+        ),
+        cli=Cli(
+            'evacuate',
+            'the site is being evacuated; `muster evacuate --end` ends that',
+            'Evacuate the site: robots leave their work and walk to the marked places.\n\n'
+            'Each robot walks to the nearest place of `kind: evacuation` that needs no lift, or '
+            'else to a parking place. Anybody may start an evacuation, and only an operator can '
+            'end it. It needs a leader: to stop robots without one, use `muster estop`.',
+        ),
+    ),
+    _evacuation(
+        'end_evacuation',
+        role=Role.OPERATOR,
+        fixed={'is_evacuating': False},
+        ros=Ros('END_EVACUATION'),
+        http=Http('DELETE', '/evacuation', 'Let work resume.'),
+        cli=Cli(
+            'evacuate --end',
+            'the evacuation has ended',
+            'End the evacuation, so that work resumes.',
+        ),
+    ),
+    Operation(
+        'set_time',
+        types.SetTime,
+        Role.ADMIN,
+        feature=Feature.TIME_STEPS,
+        command='SetTime',
+        ros=Ros('SET_TIME', to='task_id'),
+        http=Http('PUT', '/time', 'Correct team time.', body='TimeModel'),
+        cli=Cli('clock set'),
+    ),
+    Operation(
+        'note_delivery',
+        types.NoteDelivery,
+        Role.DISPATCHER,
+        feature=Feature.CONTROLS,
+        command='NoteDelivery',
+        ros=Ros('NOTE_DELIVERY', delivery='task_id'),
+        is_forwarded=False,
+    ),
+)
