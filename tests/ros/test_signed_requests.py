@@ -17,7 +17,7 @@ from wire import PATIENCE_S, RobotProcesses, Wire
 
 from muster.cli.arguments.options import account
 from muster.client.exits import RefusedError
-from muster.client.ros.archive_reader import read_actions
+from muster.client.jobs.archive_reader import read_actions
 from muster.client.ros.brakes import Brakes, Pull
 from muster.client.ros.team_link import TeamLink
 from muster.core.model_versions import RolloutPlan, Version

@@ -12,6 +12,10 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
+from muster.core.coordinator.base.effects import Report
+from muster.core.ledger.history import Action, Archive
+from muster.core.types import RequestId, RobotId, Severity, asked_by
+
 STOPPED = 'stopped by an operator'
 """Why such a robot takes no work."""
 
@@ -58,6 +62,27 @@ class Brake:
                 return f'{self._file} cannot be removed ({error.strerror})'
         self.is_pulled = self._is_written = False
         return ''
+
+
+def stop_records(
+    robot: RobotId, request_id: RequestId, at: float, is_release: bool, is_verified: bool
+) -> tuple[Archive, Report]:
+    """What a robot archives and tells of a stop or a release."""
+    by = asked_by(request_id)
+    action = Action(
+        request_id=f'{request_id}@{robot}',  # one request, but one record for each robot
+        at=at,
+        by=by,
+        operation='release' if is_release else 'estop',
+        accepted=True,
+        arguments={'robot': robot, 'is_verified': is_verified},
+    )
+    data: dict[str, object] = {'by': by, 'request_id': request_id, 'is_verified': is_verified}
+    return Archive(actions=(action,)), (
+        Report('robot_released', subject=robot, data=data)
+        if is_release
+        else Report('robot_stopped', Severity.WARNING, subject=robot, data=data)
+    )
 
 
 def _sync(folder: Path) -> None:

@@ -28,7 +28,7 @@ from muster.simulation.bodies.legs import Legs
 from muster.simulation.bodies.odometry import Odometry
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.bodies.timed import TimedBody
-from muster.simulation.clock import draw_clock
+from muster.simulation.clock import NODE_TIME_S, draw_clock
 from muster.simulation.faults import BuildingFault, Fault
 from muster.simulation.no_body import NoBody
 from muster.simulation.referees.crowd import Crowd
@@ -72,6 +72,10 @@ class GivenTeam:
     """What moves bodies in a world, in place of `KinematicLegs`."""
     vehicles: Mapping[RobotId, VehicleSetup] = field(default_factory=dict)
     """Vehicles of the configuration that do not start at home, full and as it describes them."""
+    has_archives: bool = False
+    """Robots hand their history to `Surroundings.on_published`."""
+    start_s: float = NODE_TIME_S
+    """[s] since 1970 that the wall clocks show at the start."""
 
 
 class GivenTeamRun(TeamRun):
@@ -162,6 +166,10 @@ class GivenTeamRun(TeamRun):
     def _play(self) -> None:
         while self.agenda.now < self.seconds and not self.is_over():
             self.agenda.run(min(self.agenda.now + 1.0, self.seconds))
+        self.check_ledger()
+
+    def check_ledger(self) -> None:
+        """Check that no task and no step of a mission has been lost so far."""
         if self.leader:  # without one, the robots that are up may all be behind
             self.referee.check_at_end(self._newest(), may_be_open=True)
             self._mission_referee.check_missions()
@@ -175,7 +183,7 @@ class GivenTeamRun(TeamRun):
         team, first = self._team, self._team.configs[names[0]]
         self._watch_traffic(first.skills, first.roadmap)
         if team.world is not None:
-            self._watch_crowd(first.aisles)
+            self._watch_crowd()
         energy = EnergyReferee(self.agenda, first.roadmap, first.motion, first.skills, first.docks)
         world = team.world or world_of(first.roadmap)
         self.terrain = Terrain(world, self.agenda, team.spare_parcels, self._is_there)
@@ -183,7 +191,8 @@ class GivenTeamRun(TeamRun):
         judges = self.referee, energy, self.traffic
         setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
         for name in names:
-            config = replace(team.configs[name], archive_s=0.0)  # there is no archive here
+            config = team.configs[name]
+            config = config if team.has_archives else replace(config, archive_s=0.0)
             config = config if team.world is not None else replace(config, floor=None)
             stated = config.own_motion
             truth = team.truths.get(name, stated)
@@ -205,13 +214,15 @@ class GivenTeamRun(TeamRun):
                 body = KinematicBody(*parts, team.skills, truth, team.legs.get(name), odometry)
             # Wall clocks are set, as on one computer: a jump of the team's time after a restart
             # would count as missed deadlines.
-            clock = replace(draw_clock(rng, config.membership.clock_drift), skew_s=0.0)
+            clock = replace(
+                draw_clock(rng, config.membership.clock_drift), skew_s=team.start_s - NODE_TIME_S
+            )
             self._add(config, clock, body)
         if first.vehicles:
             self._add_vehicles(first)
 
     def _add_vehicles(self, config: CoordinatorConfig) -> None:
-        site = self.agenda, self.terrain, self.traffic.crowd or Crowd(self.agenda, config.aisles)
+        site = self.agenda, self.terrain, self.traffic.crowd or Crowd(self.agenda)
         self.fleet = Fleet(config, self._team.vehicles, *site, self._stream, self.bites)
         self.fleet.held_floor = lambda: self.ledger.floor
         self.shared.broker = self.fleet.broker

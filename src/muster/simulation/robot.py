@@ -54,6 +54,7 @@ from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.hierarchy.base.plan import UpperGroup
 from muster.core.hierarchy.host import Host
+from muster.core.ledger.history import Archive
 from muster.core.rollout.agent import LadderStatus
 from muster.core.trust.keyring import Cover, Keyring
 from muster.core.types import GroupId, Instant, Request, Response, RobotId, StrangerError
@@ -87,6 +88,8 @@ class Surroundings:
     """Edits of robots' files that are not undone yet: tasks may wait for that."""
     broker: Broker | None = None
     """Of a team with vehicles."""
+    on_published: Callable[[RobotId, Effect], None] = lambda robot, effect: None
+    """Called with the events, alerts and archived records that clients can read."""
 
     def replicas(self, group: GroupId) -> list[Replica]:
         """The copies of one group's ledger, on all robots that are up."""
@@ -385,10 +388,15 @@ class SimulatedRobot:
                     self.shared.on_response(self.name, response)
                 case Report():
                     self.shared.on_report(self.name, effect)
+                    self.shared.on_published(self.name, effect)
                 case Search():
                     self._search(effect)
-                case Warn(code='files_differ' | 'unknown_work' as code, is_active=True):
-                    self.shared.bites[f'alerts: {code}'] += 1
+                case Warn():
+                    if effect.is_active and effect.code in ('files_differ', 'unknown_work'):
+                        self.shared.bites[f'alerts: {effect.code}'] += 1
+                    self.shared.on_published(self.name, effect)
+                case Archive():
+                    self.shared.on_published(self.name, effect)
         self.shared.referee.observe(self.name)
 
     def _search(self, effect: Search) -> None:

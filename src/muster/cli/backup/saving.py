@@ -17,15 +17,16 @@ import msgspec
 from rcl_interfaces.srv import GetParameters
 
 from muster.client.errors import EventsLostError, FailedError, NoTeamError, NotFoundError
-from muster.client.ros.archive_reader import (
+from muster.client.jobs.archive_reader import (
     REPEAT_S,
     has_no_later_events,
     read_actions,
     read_events,
     read_tasks,
 )
+from muster.client.jobs.link import RETURN_S
 from muster.client.ros.files import file_client
-from muster.client.ros.team_link import RETURN_S, Job, TeamLink, until
+from muster.client.ros.team_link import Job, TeamLink, until
 from muster.core.ledger.history import WHOLE_ENTRY, Archive, Event, position_of
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.receipts import task_number

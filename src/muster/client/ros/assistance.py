@@ -15,7 +15,6 @@ from muster_msgs.srv import OperateBody
 
 from muster.client.errors import NoTeamError, NotFoundError, RefusedError
 from muster.client.identity import account
-from muster.client.ros.queries import controls
 from muster.client.ros.team_link import FIND_S, Job, TeamLink, until
 from muster.client.transport import CameraPicture, DriveCommand, DriveState
 from muster.core.ledger.controls import no_request_for_help
@@ -75,7 +74,7 @@ def picture(link: TeamLink, robot: RobotId) -> Job[CameraPicture]:
 def _client(link: TeamLink, robot: RobotId) -> Job[Any]:
     """No leader is waited for if the robot is known to ask."""
     if not any(one.robot == robot for one in link.observer.controls.help):
-        told = yield from controls(link)
+        told = yield from link.controls()
         if not any(one.robot == robot for one in told.help):
             raise NotFoundError(no_request_for_help(robot))
     client, made_at = link.body_client(robot)

@@ -15,7 +15,7 @@ from pathlib import Path
 from rclpy.node import Node
 
 from muster.client.errors import NotFoundError
-from muster.client.ros.team_link import Job, until
+from muster.client.jobs.link import Job, until
 from muster.core.model_versions import ModelFile
 from muster.core.transfer.messages import Message, Offer, Outgoing, Query
 from muster.core.transfer.pacing import TokenBucket

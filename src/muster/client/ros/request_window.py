@@ -14,13 +14,9 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-import msgspec
-
+from muster.client.jobs.runner import WINDOW, typed_request
 from muster.client.ros.team_link import TeamLink
-from muster.core.types import UNREADABLE, Request, RequestId, Response
-
-WINDOW = 64
-"""Fewer: each commit carries less. More: the leader's heartbeats wait longer."""
+from muster.core.types import Request, RequestId, Response
 
 
 @dataclass
@@ -109,7 +105,7 @@ class RequestWindow:
             # Answers carry only the id, so a second use of one waits for the first's answer.
             if request.request_id in self._sent:
                 passed += 1
-            elif isinstance(checked := _checked(request), str):
+            elif isinstance(checked := typed_request(request), str):
                 batch.unsent.popleft()
                 batch.deliver(index, Response(request.request_id, False, reason=checked))
             else:
@@ -119,21 +115,6 @@ class RequestWindow:
                 link.desk.ask(checked)
             if batch.unsent:
                 self._batches.append(batch)
-
-
-def _checked(request: Request) -> Request | str:
-    """A request with the types that it declares, or why a ROS message cannot carry it."""
-    try:
-        typed = msgspec.msgpack.decode(msgspec.msgpack.encode(request), type=type(request))
-    except (*UNREADABLE, TypeError, OverflowError) as error:
-        return f'the request is malformed: {error}'
-    if '\0' in request.request_id:
-        return 'request_id: it cannot hold the character U+0000'
-    spec = getattr(getattr(typed, 'schedule', typed), 'spec', None)
-    for name in ('priority', 'retries', 'robots_needed') if spec is not None else ():
-        if not 0 <= getattr(spec, name) <= 255:
-            return f'{name}: {getattr(spec, name)}, but must be within 0 to 255'
-    return typed
 
 
 def _give_up(batch: Batch) -> None:

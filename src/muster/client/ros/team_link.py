@@ -1,29 +1,45 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""One ROS node among the robots of a running team: finds the team, listens to it, and asks it.
-
-Operations that wait are jobs: generators that yield until their result is there. `RosTransport`
-runs many at once, and `TeamLink.finish` runs one.
-"""
+"""One ROS node among the robots of a running team: finds the team, listens to it, and asks it."""
 
 from __future__ import annotations
 
 import os
 import time
-from collections.abc import Callable, Generator, Mapping
+from collections.abc import Callable, Mapping
+from concurrent.futures import Future
 from functools import cached_property
 from types import TracebackType
-from typing import Any, TypeAlias, TypeVar
+from typing import Any
 
+import msgspec
 from muster_msgs.srv import OperateBody
 from rcl_interfaces.srv import GetParameters
+from std_msgs.msg import String
 
 from muster.client.errors import (
+    FailedError,
     LeftAloneError,
     NoTeamError,
     OutcomeUnknownError,
     RefusedError,
+)
+from muster.client.jobs.link import (
+    FIND_S as FIND_S,
+)
+from muster.client.jobs.link import (
+    LATCHED_S as LATCHED_S,
+)
+from muster.client.jobs.link import (
+    Job as Job,
+)
+from muster.client.jobs.link import (
+    Link,
+    Result,
+)
+from muster.client.jobs.link import (
+    until as until,
 )
 from muster.client.ros.brakes import Brakes
 from muster.client.ros.injector import Injector
@@ -32,40 +48,36 @@ from muster.client.ros.observer import TeamObserver
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Requester
 from muster.client.ros.ros_session import RosSession
-from muster.core.coordinator.base.views import TeamView
+from muster.core.coordinator.base.views import Controls, TeamView
+from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
-from muster.core.types import Request, RequestId, Response, RobotId
-from muster.ros.base.names import OPERATE_BODY, READ_ARCHIVE, TEAM_STATUS, of_team, team_namespace
+from muster.core.model_versions import ModelFile
+from muster.core.types import UNREADABLE, Request, RequestId, Response, RobotId
+from muster.ros.base import qos
+from muster.ros.base.names import (
+    OPERATE_BODY,
+    READ_ARCHIVE,
+    SITE,
+    TEAM_CONTROLS,
+    TEAM_STATUS,
+    of_team,
+    team_namespace,
+)
+from muster.runtime.site_listing import SiteListing
+from muster.runtime.storage.archive import Found, Query
 
-FIND_S = 6.0
-"""[s] in which a team that is there is heard: DDS discovery, one election, one status."""
-LATCHED_S = 1.5
-"""[s] within which a latched message arrives from a robot that has been discovered."""
 LONG_LIST = 500
 """With more open tasks than this, a lean link follows the task list only while it is read."""
 UNREAD_S = 10.0
 """[s] after the last read at which it stops."""
 PUBLISHED_S = 0.15
 """[s] within which a leader publishes a change that it has answered."""
-RETURN_S = 30.0
-"""[s] for which a silent robot is expected back."""
-
-Result = TypeVar('Result')
-Job: TypeAlias = Generator[None, None, Result]
+DISCOVERY_S = 3.0
+"""[s] to wait for the archives of all living robots; those of release 0.1 have none."""
 
 
-def until(condition: Callable[[], bool], timeout: float) -> Job[bool]:
-    """Wait for a condition; False if it does not hold within `timeout` seconds."""
-    deadline = time.monotonic() + timeout
-    while not condition():
-        if time.monotonic() >= deadline:
-            return False
-        yield
-    return True
-
-
-class TeamLink:
+class TeamLink(Link):
     """A context manager: a node among the robots of a running team.
 
     Parameters
@@ -73,14 +85,13 @@ class TeamLink:
     is_lean : subscribe to events only when somebody listens to them.
     """
 
+    observer: TeamObserver
+
     def __init__(self, environment: Mapping[str, str], *, is_lean: bool = False) -> None:
+        super().__init__(time.monotonic)
         self.was_found = False
         """A leader has been heard on this node."""
         self.opened_at = time.monotonic()
-        self.event_source: RobotId = ''
-        """The robot whose archive last had the events that were asked for."""
-        self.event_reads: dict[tuple[int, int], list[Any]] = {}
-        """Reads under way by cursor, each with a place for its result."""
         self.stops_under_way = 0
         self.signs_driving = False
         """A robot has asked for a signature."""
@@ -117,29 +128,6 @@ class TeamLink:
     @property
     def session(self) -> RosSession:
         return self._session
-
-    @property
-    def has_heard_all(self) -> bool:
-        """Every robot that the leader hears has told its own state."""
-        team = self.observer.team
-        return team is not None and all(
-            one.robot in self.observer.robots for one in team.robots if one.is_alive
-        )
-
-    @property
-    def statuses_due_s(self) -> float:
-        """[s] to wait for `has_heard_all`. DDS may discover a robot seconds after its leader."""
-        return max(LATCHED_S, self.observer.subscribed_at + FIND_S - time.monotonic())
-
-    @property
-    def now(self) -> float:
-        """[s] the team's node clock, told by its leader and counted on from there."""
-        return self.observer.team_stamp + self.silence
-
-    @property
-    def silence(self) -> float:
-        """[s] since the leader was last heard."""
-        return time.monotonic() - self.observer.team_heard_at
 
     def find_team(self, timeout: float = FIND_S) -> TeamView:
         """Wait for the leader's word, and make sure that it is not a former leader's.
@@ -222,16 +210,84 @@ class TeamLink:
         if team is not None and time.monotonic() > self._tasks_read_at + UNREAD_S:
             self.observer.follow_tasks(_open_tasks(team) <= LONG_LIST)
 
-    @property
-    def commit_index(self) -> int:
-        """Of the team's ledger, as its leader last reported it."""
-        return self.observer.team.commit_index if self.observer.team is not None else 0
+    def controls(self) -> Job[Controls]:
+        """Empty under a leader of a release that does not publish them."""
+        team = yield from self.found()
+        yield from self.caught_up()
+        node, observer = self._session.node, self.observer
+        if node.count_publishers(of_team(node, TEAM_CONTROLS)):
+            yield from until(lambda: observer.controls_version[0] >= team.term, LATCHED_S)
+        return observer.controls
 
-    @property
-    def has_just_lost_a_robot(self) -> bool:
-        """A robot is silent that may be restarting."""
-        robots = self.observer.team.robots if self.observer.team is not None else ()
-        return any(not one.is_alive and one.silent_s < RETURN_S for one in robots)
+    def site(self) -> Job[SiteListing]:
+        """The places, skills and map that the leader works with."""
+        history = (yield from self.controls()).sites
+        team = yield from self.found()
+        node, heard = self._session.node, list[String]()
+        topic = of_team(node, f'/{team.leader}/{SITE}')
+        subscription = node.create_subscription(String, topic, heard.append, qos.STATE)
+        try:
+            if not (yield from until(lambda: bool(heard), FIND_S)):
+                raise NoTeamError(
+                    f'{team.leader} has not published its site within {FIND_S:g} s; that needs '
+                    'release 0.3 or later'
+                )
+            if history is not None:  # the leader may be about to switch
+                wanted = history.current.file.sha256
+                yield from until(lambda: f'"sha256":"{wanted}"' in heard[-1].data, LATCHED_S)
+        finally:
+            node.destroy_subscription(subscription)
+        try:
+            return msgspec.json.decode(heard[-1].data, type=SiteListing)
+        except UNREADABLE as error:
+            raise FailedError(f'the site of {team.leader} cannot be read: {error}') from error
+
+    def forecasts(self, robots: set[RobotId]) -> Job[ExpectedEnds]:
+        heard = self.observer.forecasts
+        left_s = heard.opened_at + 2 * LATCHED_S - time.monotonic()
+        yield from until(lambda: heard.robots >= robots, left_s)
+        return heard.ends
+
+    def archives(self, robots: list[RobotId]) -> Job[list[RobotId]]:
+        made = {robot: self.archive_client(robot) for robot in robots}
+        for client, since in made.values():
+            yield from until(client.service_is_ready, since + DISCOVERY_S - time.monotonic())
+        return [robot for robot, (client, _) in made.items() if client.service_is_ready()]
+
+    def ask_archive(self, robot: RobotId, query: Query) -> Future[Found]:
+        def take(call: Any) -> None:
+            text = ''.join(value.string_value for value in call.result().values)
+            try:
+                found = msgspec.json.decode(text, type=Found)
+            except UNREADABLE as error:
+                found = Found(error=f'its answer cannot be read: {error}')
+            if not answer.cancelled():
+                answer.set_result(found)
+                self.wake()
+
+        client, answer = self.archive_client(robot)[0], Future[Found]()
+        call = client.call_async(
+            GetParameters.Request(names=[msgspec.json.encode(query).decode()])
+        )
+        call.add_done_callback(take)
+        answer.add_done_callback(lambda done: client.remove_pending_request(call))
+        return answer
+
+    def fetch(self, file: ModelFile) -> Job[bytes]:
+        from muster.client.ros.files import file_client
+
+        with file_client(self._session.node, (yield from self.found()).team) as files:
+            return (yield from files.fetch(file))
+
+    def serve(self, file: ModelFile, data: bytes, holders: set[str]) -> Job[None]:
+        from muster.client.ros.files import file_client
+
+        with file_client(self._session.node, (yield from self.found()).team) as files:
+            files.shelf.add(file.name, data)
+            files.holders = holders
+            while True:
+                files.ask_holders(file)
+                yield
 
     @property
     def is_stopping(self) -> bool:

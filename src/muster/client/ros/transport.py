@@ -19,46 +19,39 @@ from collections import deque
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import Future
 from functools import partial
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from muster.client.errors import NoTeamError
-from muster.client.ros import assistance, queries, site_change
+from muster.client.jobs.link import Result
+from muster.client.jobs.runner import TURN_S, step_job
+from muster.client.jobs.transport import JobTransport
+from muster.client.ros import assistance, queries
+from muster.client.ros.body_operations import operate
 from muster.client.ros.live_runs import team_environment
 from muster.client.ros.request_window import Batch, RequestWindow
 from muster.client.ros.team_link import Job, TeamLink
-from muster.client.sites import SiteChange, SiteEdit, SiteFile, SiteRecord
 from muster.client.transport import (
     CameraPicture,
     DriveCommand,
     DriveState,
-    EventPage,
     OnAnswer,
-    Status,
     StopReport,
 )
 from muster.core.coordinator.status.explanation import Explanation
-from muster.core.ledger.history import Action
-from muster.core.ledger.task import Task
 from muster.core.rollout.status import Models
 from muster.core.types import (
-    Delivery,
     Request,
     Response,
     RobotId,
     ScheduleStatus,
+    Stop,
     TaskId,
-    TaskResult,
 )
-from muster.runtime.site_listing import PlaceRecord, SiteMap, SkillRecord
-from muster.runtime.storage.archive import TaskFilter
 
-TURN_S = 0.05
-"""[s] between two steps of the jobs, unless one is woken."""
 LOOK_S = 1.0
 """[s] between two searches for a team."""
 LOST_S = 10.0
 """[s] of silence after which the team may have ended."""
-Result = TypeVar('Result')
 _ENVIRONMENT = threading.Lock()
 """Held while the process's environment leads to one client's team."""
 
@@ -76,7 +69,7 @@ class Watcher(Protocol):
         """There is no domain to listen in."""
 
 
-class RosTransport:
+class RosTransport(JobTransport[TeamLink]):
     """Implements `Transport`.
 
     Parameters
@@ -115,11 +108,10 @@ class RosTransport:
         if self._thread is not None:
             await asyncio.to_thread(self._thread.join)
 
-    async def run(self, job: Callable[[TeamLink], Job[Result]]) -> Result:
-        """The result of a job on the node's thread."""
+    async def start(self, job: Callable[[TeamLink], Job[Result]]) -> Future[Result]:
         future: Future[Result] = Future()
         await self._hand_over(partial(self._new.append, (job, future)))
-        return await asyncio.wrap_future(future)
+        return future
 
     async def _hand_over(self, add: Callable[[], None]) -> None:
         for _ in range(round(LOOK_S / TURN_S)):  # the node may be about to be replaced
@@ -159,65 +151,24 @@ class RosTransport:
             batch.is_abandoned = True
         return answers
 
-    async def tasks(self, wanted: TaskFilter, limit: int, is_archived: bool) -> list[Task]:
-        return await self.run(lambda link: queries.tasks(link, wanted, limit, is_archived))
-
-    async def task(self, task_id: TaskId, wait_s: float) -> Task:
-        return await self.run(lambda link: queries.task(link, task_id, wait_s))
-
-    async def result(self, task_id: TaskId) -> TaskResult:
-        return await self.run(lambda link: queries.result(link, task_id))
-
-    async def result_file(self, task_id: TaskId, name: str) -> bytes:
-        return await self.run(lambda link: queries.result_file(link, task_id, name))
-
-    async def actions(self, task_ids: Sequence[TaskId], limit: int) -> list[Action]:
-        return await self.run(lambda link: queries.actions(link, task_ids, limit))
-
-    async def events(self, cursor: str | None, wait_s: float) -> EventPage:
-        return await self.run(lambda link: queries.events(link, cursor, wait_s))
-
     async def schedules(self) -> list[ScheduleStatus]:
         return await self.run(queries.schedules)
 
     async def models(self) -> Models:
         return await self.run(queries.models)
 
-    async def expected_ends(self) -> dict[TaskId, float]:
-        return await self.run(queries.expected_ends)
-
-    async def places(self) -> list[PlaceRecord]:
-        return list((await self.run(queries.site)).places)
-
-    async def skills(self) -> list[SkillRecord]:
-        return list((await self.run(queries.site)).skills)
-
-    async def site_map(self) -> SiteMap:
-        return (await self.run(queries.site)).map
-
-    async def site_file(self, version: int) -> SiteFile:
-        return await self.run(lambda link: site_change.site_file(link, version))
-
-    async def site_versions(self) -> list[SiteRecord]:
-        return await self.run(site_change.versions)
-
-    async def change_site(self, edit: SiteEdit, request_id: str, timeout: float) -> SiteChange:
-        return await site_change.change_site(self, edit, request_id, timeout)
-
-    async def deliveries(self) -> list[Delivery]:
-        return list((await self.run(queries.controls)).deliveries)
-
-    async def now(self) -> float:
-        return await self.run(queries.now)
-
-    async def status(self) -> Status:
-        return await self.run(queries.status)
-
     async def explain(self, task_id: TaskId) -> Explanation:
         return await self.run(lambda link: queries.explain(link, task_id))
 
     async def estop(self, robots: Sequence[RobotId], is_stopped: bool, by: str) -> StopReport:
         return await self.run(lambda link: queries.estop(link, robots, is_stopped, by))
+
+    async def locate(self, robot: RobotId, stop: Stop | None, yaw: float | None, by: str) -> str:
+        name = 'confirm' if stop is None else 'locate'
+        return await self.run(lambda link: operate(link.session.node, robot, name, by, stop, yaw))
+
+    async def get_up(self, robot: RobotId, by: str) -> str:
+        return await self.run(lambda link: operate(link.session.node, robot, 'get_up', by))
 
     async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
         return await self.run(lambda link: assistance.drive(link, robot, command, by))
@@ -298,7 +249,7 @@ class RosTransport:
         while self._new:
             begin, future = self._new.popleft()
             self._jobs.append((begin(link), future))
-        self._jobs = [one for one in self._jobs if _step(*one)]
+        self._jobs = [one for one in self._jobs if step_job(*one)]
 
     def _disconnect(self) -> None:
         with self._lock:
@@ -311,21 +262,3 @@ class RosTransport:
                 future.set_exception(NoTeamError(self._absence))
         self._jobs.clear()
         self._new.clear()
-
-
-def _step(job: Job[Result], future: Future[Result]) -> bool:
-    """Advance a job; False when it is over."""
-    if future.cancelled():
-        job.close()
-        return False
-    try:
-        next(job)
-    except StopIteration as end:
-        if future.set_running_or_notify_cancel():
-            future.set_result(end.value)
-    except Exception as error:
-        if future.set_running_or_notify_cancel():
-            future.set_exception(error)
-    else:
-        return True
-    return False

@@ -9,12 +9,12 @@ from collections.abc import Callable
 
 from muster_msgs.msg import EstopRequest
 
-from muster.core.coordinator.base.effects import Report
-from muster.core.ledger.history import Action, Archive
-from muster.core.types import RequestId, RobotId, Severity, asked_by
+from muster.core.ledger.history import Archive
+from muster.core.types import RequestId, RobotId
 from muster.ros.base.event_log import EventLog
 from muster.runtime.access.signers import Role, Verifier
 from muster.runtime.access.signing_key import release_content
+from muster.runtime.brake import stop_records
 
 REMEMBERED = 256
 """Requests whose repetitions are recognised."""
@@ -45,19 +45,8 @@ def record_estop(
     is_verified: bool,
 ) -> None:
     """Archive a stop or a release, and tell its event."""
-    by = asked_by(request_id)
-    action = Action(
-        request_id=f'{request_id}@{robot}',  # one request, but one record for each robot
-        at=event_log.team_now(),
-        by=by,
-        operation='release' if is_release else 'estop',
-        accepted=True,
-        arguments={'robot': robot, 'is_verified': is_verified},
+    records, report = stop_records(
+        robot, request_id, event_log.team_now(), is_release, is_verified
     )
-    archive(Archive(actions=(action,)))
-    data: dict[str, object] = {'by': by, 'request_id': request_id, 'is_verified': is_verified}
-    event_log.tell(
-        Report('robot_released', subject=robot, data=data)
-        if is_release
-        else Report('robot_stopped', Severity.WARNING, subject=robot, data=data)
-    )
+    archive(records)
+    event_log.tell(report)

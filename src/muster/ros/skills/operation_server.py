@@ -23,9 +23,10 @@ from muster_msgs.srv import OperateBody
 from rclpy.node import Node
 from std_srvs.srv import Trigger
 
-from muster.core.coordinator.base.effects import Report
-from muster.core.types import ConfigurationError, MusterError, Pose2D, RobotId, asked_by, person_of
+from muster.core.types import ConfigurationError, Pose2D, RobotId, asked_by, person_of
 from muster.execution.executor import SkillExecutor
+from muster.execution.safeguards import operator_commands as rules
+from muster.execution.safeguards.operator_commands import CommandRefusedError
 from muster.execution.values import Twist2D
 from muster.ros.base import names, qos
 from muster.ros.base.event_log import EventLog
@@ -44,14 +45,10 @@ ANSWER_S = 5.0
 REMEMBERED, ID_LENGTH = 64, 256
 
 
-class _RefusedError(MusterError):
-    """Why an operation is not carried out, with the remedy."""
-
-
 @dataclass
 class _Operation:
     look: Callable[[], str]
-    """Returns what was done, or nothing while that is open. May raise `_RefusedError`."""
+    """Returns what was done, or nothing while that is open. May raise `CommandRefusedError`."""
     late: str = ''
     """What to say if it stays open."""
     until: float = math.inf
@@ -110,7 +107,7 @@ class OperationServer:
                     one.outcome = (True, done)
                 elif steady_now() > one.until:
                     one.outcome = (False, one.late)
-            except _RefusedError as error:
+            except CommandRefusedError as error:
                 one.outcome = (False, str(error))
 
     def _on_request(
@@ -121,7 +118,7 @@ class OperationServer:
             try:
                 serve(request, response)
                 response.success = True
-            except (_RefusedError, ConfigurationError) as error:
+            except (CommandRefusedError, ConfigurationError) as error:
                 response.message = str(error)
             return response
         key = request.request_id[:ID_LENGTH] or secrets.token_hex(8)
@@ -132,7 +129,7 @@ class OperationServer:
             try:
                 self._verify(request)
                 self._remember(key, self._begin(request, asked_by(key)))
-            except _RefusedError as error:
+            except CommandRefusedError as error:
                 response.message = str(error)
                 return response
         self.step()
@@ -145,23 +142,16 @@ class OperationServer:
         """`x`, `y` and `yaw` are velocities. A command that does not count is `is_pending`."""
         if self._verifier is not None:
             if not request.signature:
-                raise _RefusedError(UNSIGNED)
+                raise CommandRefusedError(UNSIGNED)
             self._check_signature(self._verifier, request)
         executor, person = self._executor(), person_of(request.request_id[:ID_LENGTH])
-        if executor is None or executor.dead_man is None or executor.execution is None:
-            raise _RefusedError(
-                'it cannot be driven now: take its request for help first, and see that it is '
-                'upright, has a leader, and is neither stopped nor paused'
-            )
-        if executor.dead_man.person != person:
-            raise _RefusedError(f'{executor.dead_man.person} drives it; take its request over')
+        control = rules.allow_driving(executor.dead_man if executor else None, person)
+        assert executor is not None and executor.execution is not None
         wish, response.challenge = (
             Twist2D(request.x, request.y, request.yaw),
             secrets.token_hex(16),
         )
-        counts = executor.dead_man.command(
-            wish, request.challenge, response.challenge, steady_now()
-        )
+        counts = control.command(wish, request.challenge, response.challenge, steady_now())
         response.is_pending, response.message = not counts, executor.execution.last.activity
 
     def _show(self, request: OperateBody.Request, response: OperateBody.Response) -> None:
@@ -179,12 +169,14 @@ class OperationServer:
             return
         try:
             if self._verifier is not None:
-                raise _RefusedError('this team requires a signature: use `muster locate`')
+                raise CommandRefusedError('this team requires a signature: use `muster locate`')
             if pose is None or frame_name(message.header.frame_id) not in ('', map_frame):
-                raise _RefusedError(f'the pose must be finite, and in the frame {map_frame!r}')
+                raise CommandRefusedError(
+                    f'the pose must be finite, and in the frame {map_frame!r}'
+                )
             pose = Pose2D(pose.x, pose.y, pose.yaw, self._body.pose.level)
             self._remember(secrets.token_hex(8), self._locate(pose, '', locator.has_localiser))
-        except _RefusedError as error:
+        except CommandRefusedError as error:
             self._node.get_logger().warning(f'{names.INITIAL_POSE} is ignored: {error}')
 
     def _remember(self, key: str, operation: _Operation) -> None:
@@ -197,52 +189,37 @@ class OperationServer:
         if self._verifier is None:
             return
         if request.challenge != self._challenge:
-            raise _RefusedError('the signature is out of date: ask again')
+            raise CommandRefusedError('the signature is out of date: ask again')
         self._check_signature(self._verifier, request)
         self._challenge = secrets.token_hex(16)
 
     def _check_signature(self, verifier: Verifier, request: OperateBody.Request) -> None:
         content, signature = operation_content(self._robot, request), bytes(request.signature)
         if why := verifier.refusal(request.request_id, Role.OPERATOR, content, signature):
-            raise _RefusedError(why)
+            raise CommandRefusedError(why)
 
     def _begin(self, request: OperateBody.Request, by: str) -> _Operation:
         if request.operation == 'locate':
-            return self._locate(self._pose_of(request), by)
+            given = Pose2D(request.x, request.y, request.yaw, request.level)
+            pose = rules.stated_pose(self.world, request.place, given, self._body.pose.level)
+            return self._locate(pose, by)
         if request.operation == 'get_up':
             return self._get_up(by)
         if request.operation != 'confirm':
-            raise _RefusedError(f'it knows no operation {request.operation[:32]!r}')
+            raise CommandRefusedError(f'it knows no operation {request.operation[:32]!r}')
         if self._body.sensed_age() > ANSWER_S:
-            raise _RefusedError('it has no pose to confirm: say where it stands')
+            raise CommandRefusedError('it has no pose to confirm: say where it stands')
         done = self._trust(by)
         return _Operation(lambda: done)
-
-    def _pose_of(self, request: OperateBody.Request) -> Pose2D:
-        world, x, y, yaw, level = self.world, request.x, request.y, request.yaw, request.level
-        if request.place:
-            if request.place not in world.places:
-                raise _RefusedError(f'the world has no place {request.place[:64]!r}')
-            at = world.pose_of(request.place)
-            x, y, yaw, level = at.x, at.y, at.yaw if math.isnan(yaw) else yaw, at.level
-        if level and level not in world.levels:
-            known = ', '.join(world.levels) or 'none'
-            raise _RefusedError(f'the world has no level {level[:64]!r}; it has {known}')
-        x_min, y_min, x_max, y_max = world.bounds
-        if not (x_min <= x <= x_max and y_min <= y <= y_max):
-            raise _RefusedError(f'({x:g}, {y:g}) is outside the bounds {list(world.bounds)}')
-        if not math.isfinite(yaw):
-            raise _RefusedError('the heading is missing: give x,y,yaw')
-        return Pose2D(x, y, math.remainder(yaw, math.tau), level or self._body.pose.level)
 
     def _locate(self, pose: Pose2D, by: str, localiser_knows: bool = False) -> _Operation:
         body, executor = self._body, self._executor()
         if localiser_knows:
             body.locator.use_localiser()
         elif executor is not None and executor.execution is not None and not body.is_localising:
-            raise _RefusedError('it is at work: stop it first with `muster estop`')
+            raise CommandRefusedError(rules.AT_WORK)
         elif problem := body.locator.locate(pose):
-            raise _RefusedError(problem)
+            raise CommandRefusedError(problem)
         body.change_level(pose.level)
         asked_at = body.time()
 
@@ -258,25 +235,22 @@ class OperationServer:
         self.on_located()
         if (executor := self._executor()) is not None:
             executor.pose_check.accept()
-        data = {'by': by, 'x': round(pose.x, 3), 'y': round(pose.y, 3), 'yaw': round(pose.yaw, 3)}
-        self._event_log.tell(Report('robot_located', subject=self._robot, data=data))
-        level = f' on {pose.level}' if pose.level else ''
-        degrees = round(math.degrees(pose.yaw))
-        return f'stands at ({pose.x:.2f}, {pose.y:.2f}){level}, heading {degrees} degrees'
+        report, answer = rules.located(self._robot, pose, by)
+        self._event_log.tell(report)
+        return answer
 
     def _get_up(self, by: str) -> _Operation:
-        if self._brake.is_pulled:
-            raise _RefusedError('it is stopped: release it first with `muster estop --release`')
-        if not self._body.is_fallen:
-            raise _RefusedError('it has not fallen')
+        report = rules.allow_get_up(self._robot, self._brake.is_pulled, self._body.is_fallen, by)
         if not self._driver.service_is_ready():
-            raise _RefusedError(f'its driver has no service {names.GET_UP}: stand it up by hand')
+            raise CommandRefusedError(
+                f'its driver has no service {names.GET_UP}: stand it up by hand'
+            )
         call = self._driver.call_async(Trigger.Request())
-        self._event_log.tell(Report('robot_told_to_get_up', subject=self._robot, data={'by': by}))
+        self._event_log.tell(report)
 
         def look() -> str:
             if call.done() and not call.result().success:
-                raise _RefusedError(f'its driver refuses: {call.result().message}')
-            return 'is getting up' if call.done() else ''
+                raise CommandRefusedError(f'its driver refuses: {call.result().message}')
+            return rules.GETTING_UP if call.done() else ''
 
         return _Operation(look, 'its driver has not answered: it may get up, so keep clear')

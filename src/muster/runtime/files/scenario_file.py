@@ -19,7 +19,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Annotated, Any
 
-from pydantic import BeforeValidator, ConfigDict, Field, model_validator
+from pydantic import AwareDatetime, BeforeValidator, ConfigDict, Field, model_validator
 
 from muster.core.ledger.hand_over.parts import STOPS
 from muster.core.types import (
@@ -36,6 +36,7 @@ from muster.core.types import (
 from muster.runtime.faults.failures import Failure, offences
 from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import Amounts, Team, read_team
+from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Angle, Deadline, Time
@@ -99,7 +100,7 @@ class StepEntry(Strict):
 
     def step(self) -> Step:
         parameters = json.dumps(self.parameters) if self.parameters else ''
-        stops = tuple(map(_stop, self.stops))
+        stops = tuple(map(stop_of, self.stops))
         return Step(
             kind=self.kind,
             stops=stops,
@@ -159,7 +160,7 @@ class Arrival(_Timed):
         """
         return TaskSpec(
             kind=self.kind,
-            stops=tuple(_stop(entry) for entry in self.stops),
+            stops=tuple(stop_of(entry) for entry in self.stops),
             steps=tuple(one.step() for one in self.steps),
             predecessors=tuple((task_ids or {}).get(name) or name for name in self.after),
             robot=self.robot,
@@ -236,6 +237,27 @@ class BodyEntry(Strict):
     charge_w: float | None = Field(default=None, ge=0)
 
 
+class Sensors(Strict):
+    """What all robots of a rehearsal sense."""
+
+    model_config = ConfigDict(allow_inf_nan=False)
+
+    only_odometry: bool = False
+    """They sense no robots, people or obstacles."""
+    pose_error_m: float = Field(default=0.0, ge=0, le=10)
+    """[m] within which the error of a pose wanders as the robot walks."""
+    pose_lag_s: float = Field(default=0.0, ge=0, le=10)
+
+    def describe(self) -> str:
+        """A sentence for a run's summary."""
+        error = f'to within {self.pose_error_m:g} m' if self.pose_error_m else 'exactly'
+        lag = f' ({self.pose_lag_s:g} s late)' if self.pose_lag_s else ''
+        others = (
+            'but no robots, people or' if self.only_odometry else 'and nearby robots, people and'
+        )
+        return f'The robots sensed their own pose {error}{lag}, {others} obstacles.'
+
+
 class Scenario(Strict):
     """A scenario file."""
 
@@ -250,6 +272,11 @@ class Scenario(Strict):
     """Whoever falls is helped up only while another robot stands by."""
     bodies: dict[str, BodyEntry] = Field(default_factory=dict)
     """By robot. Its coordinator still plans with the values of the team file."""
+    sensors: Sensors = Sensors()
+    switched_off: tuple[str, ...] = ()
+    """Members that are never started. A robot's body stands at its start."""
+    date: AwareDatetime | None = None
+    """At which a rehearsal begins; by default, now."""
 
     def kinds(self) -> list[str]:
         """The kind of every task, and of every step of a mission."""
@@ -274,6 +301,11 @@ class Stage:
     team: Team
     team_file: Path
     world: World
+
+    def site_file(self) -> tuple[str, bytes]:
+        """The name and content of the world file, as robots keep it."""
+        path = find_config(self.team.world, 'worlds', beside=self.team_file.parent)
+        return path.name, decode(read_bytes(path), path.name).encode()
 
 
 def read_scenario(path: Path) -> Stage:
@@ -372,14 +404,12 @@ def _fault_offences(scenario: Scenario, team: Team, world: World) -> list[str]:
 
 
 def _offences_of(fault: Fault, team: Team, world: World) -> Iterator[tuple[str, str]]:
-    yield from offences(fault.upon(fault.target, ('somebody',) * fault.companions))
+    yield from failure_offences(
+        fault.upon(fault.target, ('somebody',) * fault.companions), team, world
+    )
     targets = (*TARGET_WORDS, *team.member_names)
     if fault.target not in targets:
         yield 'target', f'is {fault.target!r}, but targets are {", ".join(targets)}'
-    if team.is_witness(fault.target) and fault.failure != 'process_kill':
-        yield 'target', f'is the witness {fault.target}, which only process_kill can hit'
-    if fault.lane and set(fault.lane) not in map(set, world.lanes):
-        yield 'lane', f'is {", ".join(fault.lane)}, which is no lane of {world.name}'
     most = max(0, len(team.robots) - 2)
     if fault.companions > most:
         yield 'companions', f'is {fault.companions}, but only {most} can be cut off with it'
@@ -389,5 +419,29 @@ def _offences_of(fault: Fault, team: Team, world: World) -> Iterator[tuple[str, 
         yield 'restart_after_s', f'means nothing to {fault.failure}: leave it out'
 
 
-def _stop(entry: StopEntry) -> Stop:
+def failure_offences(fault: Failure, team: Team, world: World) -> Iterator[tuple[str, str]]:
+    """The fields of a failure that are wrong, also for this team and world, and why."""
+    yield from offences(fault)
+    if team.is_witness(fault.robot) and fault.failure != 'process_kill':
+        yield 'target', f'is the witness {fault.robot}, which only process_kill can hit'
+    if fault.lane and set(fault.lane) not in map(set, world.lanes):
+        yield 'lane', f'is {", ".join(fault.lane)}, which is no lane of {world.name}'
+
+
+def move_offences(
+    robot: str, to: StopEntry, team: Team, world: World
+) -> Iterator[tuple[str, str]]:
+    """The same for a robot that is carried somewhere."""
+    if robot not in (names := [one.name for one in team.robots]):
+        yield 'robot', f'is {robot!r}, but robots are {", ".join(names)}'
+    x_min, y_min, x_max, y_max = world.bounds
+    if isinstance(to, str):
+        if to not in world.places:
+            yield 'to', f'is {to!r}, which is no place of {world.name}'
+    elif not (x_min <= to[0] <= x_max and y_min <= to[1] <= y_max):
+        yield 'to', f'is {list(to)}, which is outside the bounds {list(world.bounds)}'
+
+
+def stop_of(entry: StopEntry) -> Stop:
+    """The stop that a file's entry stands for."""
     return Stop(place=entry) if isinstance(entry, str) else Stop(pose=Pose2D(*entry))

@@ -27,9 +27,12 @@ from muster.runtime.storage import reserve
 from muster.runtime.storage.sqlite_version import user_version
 
 FILE_NAME = 'archive.sqlite3'
+IN_MEMORY = Path(':memory:')
+"""The path of a simulated robot's archive. Threads may take turns at it."""
 MOST_ROWS = 500
 """In one answer: it is one ROS message, and clients ask for more page by page."""
 BUSY = 'the archive is busy; ask again later'
+NO_ARCHIVE = 'it keeps no archive: retention.archive_days is 0'
 WRITTEN_PER_BYTE = 4
 """A record takes room in its table and its indexes, and both again in the journal."""
 MIGRATIONS = (
@@ -154,7 +157,7 @@ class ArchiveFile:
         """The newest entry of this process. Later rows may be of a log that was replaced."""
         with self._errors():
             _refuse_newer(path, user_version(path))
-            self._db = sqlite3.connect(path)
+            self._db = sqlite3.connect(path, check_same_thread=path != IN_MEMORY)
         try:
             with self._errors():
                 self._migrate()

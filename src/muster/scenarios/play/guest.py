@@ -14,12 +14,13 @@ from collections.abc import Callable
 from functools import partial
 
 from muster.client.exits import FailedError, NoTeamError
-from muster.client.ros.archive_reader import archived_tasks, has_left_ledger
+from muster.client.jobs.archive_reader import has_left_ledger, read_tasks
 from muster.client.ros.injector import Bite
 from muster.client.ros.team_link import TeamLink
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId
+from muster.runtime.storage.archive import TaskFilter
 from muster.scenarios.play.director import Ask, Break, Director, Scene
 from muster.scenarios.play.simulated_time import SimulatedTime
 
@@ -88,7 +89,8 @@ class Guest:
 
     def _from_archive(self, task_ids: set[TaskId]) -> list[Task]:
         """Tasks of an earlier run under the same ids, which have left the ledger since."""
-        tasks = archived_tasks(self._link, task_ids) if task_ids else []
+        reading = read_tasks(self._link, TaskFilter(tuple(task_ids)), len(task_ids))
+        tasks = self._link.finish(reading) if task_ids else []
         if lost := sorted(task_ids - {task.id for task in tasks}):
             raise FailedError(f'{", ".join(lost)} ended long ago, and no archive tells how')
         return tasks

@@ -9,13 +9,16 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator
+import time
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 
 import msgspec
 
+from muster.core.transfer.messages import describe_bytes
 from muster.core.types import HAND_OVER, TEAM, TaskState
+from muster.execution.skills import SkillFactory
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.scenario_file import Stage, read_scenario
 from muster.runtime.files.world_file import Parcel, World
@@ -23,12 +26,16 @@ from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart,
 from muster.scenarios.play.rehearsal_faults import FaultInjector
 from muster.scenarios.play.rehearsal_fields import runnable_skills
 from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
+from muster.scenarios.virtual.link import VirtualLink
 from muster.simulation.bodies.parcels import FETCHING
+from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.run import RunResult
 
 RUN = 'rehearsal'
 """What request ids begin with."""
+CLIENT_PARCELS = 1000
+"""Deliveries that clients can ask for in a world without parcels."""
 LOOK_S = 0.1
 """Between two looks at the team."""
 
@@ -52,6 +59,8 @@ class Rehearsal:
     supplies_parcels : each delivery finds a parcel at its first stop. That is always so in a world
         that has no parcels.
     slows_heartbeats : for speed, where nothing fails; see `slow_heartbeats`.
+    has_clients : programs will use `link`, and may ask for any work.
+    skills : in addition to the installed ones.
     """
 
     def __init__(
@@ -60,34 +69,52 @@ class Rehearsal:
         seed: int,
         supplies_parcels: bool = False,
         slows_heartbeats: bool = False,
+        has_clients: bool = False,
+        skills: Mapping[str, SkillFactory] | None = None,
     ) -> None:
         if slows_heartbeats:
             stage = replace(stage, team=with_slow_heartbeats(stage.team))
         self._stage = stage
         robots = [entry.name for entry in stage.team.robots]
         is_supplied = supplies_parcels or not stage.world.parcels
-        world, spare = _with_spare_parcels(stage) if is_supplied else (stage.world, ())
+        world, spare = (
+            _with_spare_parcels(stage, has_clients) if is_supplied else (stage.world, ())
+        )
         members = stage.team.member_names
         configs = {name: coordinator_config(stage.team, world, name) for name in members}
         if slows_heartbeats:
             configs = {name: replace(x, poll_scale=POLL_SCALE) for name, x in configs.items()}
+        scenario = stage.scenario
+        if has_clients:
+            file = describe_bytes(*stage.site_file())[0]
+            configs = {name: replace(x, world_file=file) for name, x in configs.items()}
+        needs_date = has_clients or any(one.until or one.cron for one in world.areas.values())
+        now = float(int(time.time())) if needs_date else NODE_TIME_S
         team = GivenTeam(
             configs=configs,
             groups=upper_groups(stage.team),
             starts={name: stage.team.start_pose(name) for name in robots},
             batteries={entry.name: entry.battery for entry in stage.team.robots},
             world=world,
-            skills=runnable_skills(stage.team),
+            skills={**runnable_skills(stage.team), **(skills or {})},
             truths={
                 name: replace(configs[name].own_motion, **body.model_dump(exclude_none=True))
                 for name, body in stage.scenario.bodies.items()
             },
             spare_parcels=spare,
+            has_neighbours=not scenario.sensors.only_odometry,
+            pose_error_m=scenario.sensors.pose_error_m,
+            pose_lag_s=scenario.sensors.pose_lag_s,
+            has_archives=has_clients,
+            start_s=scenario.date.timestamp() if scenario.date else now,
         )
         self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
         self._run.is_over = self._is_over
+        for name in scenario.switched_off:
+            self._run.robots[name].is_away = True
+        self.link = VirtualLink(self._run, stage) if has_clients else None
         self._director = Director(stage.scenario, RUN, random.Random(f'{seed}/director'))
-        self._injector = FaultInjector(self._run, stage)
+        self.injector = FaultInjector(self._run, stage)
         self._ready_at: float | None = None
         """The scenario's times count from here."""
         self.asked_at: dict[str, float] = {}
@@ -102,6 +129,11 @@ class Rehearsal:
     def elapsed_s(self) -> float:
         """On the scenario's clock, which starts when the team is ready."""
         return 0.0 if self._ready_at is None else self._run.agenda.now - self._ready_at
+
+    def begin(self) -> None:
+        """Start the team and the scenario, for a caller that lets the time pass."""
+        self._run.agenda.after(LOOK_S, self._direct)
+        self._run.begin()
 
     def play(self) -> RunResult:
         """Play to the end: the result's `violation` is a broken invariant."""
@@ -187,13 +219,14 @@ class Rehearsal:
                     run.note(f'{robot} is started again')
                     run.robots[robot].boot()
                 case Break():
-                    self._injector.inject(action.fault.upon(action.robot, action.companions))
+                    self.injector.inject(action.fault.upon(action.robot, action.companions))
                     self._director.broke(action, now)
 
     def _is_ready(self) -> bool:
         return bool(self._run.leader) and all(
             one.coordinator is not None and one.coordinator.ledger.is_present(name)
             for name, one in self._run.robots.items()
+            if not one.is_away
         )
 
     def _scene(self, now: float) -> Scene:
@@ -226,9 +259,11 @@ class Rehearsal:
         )
 
 
-def _with_spare_parcels(stage: Stage) -> tuple[World, tuple[str, ...]]:
+def _with_spare_parcels(stage: Stage, has_clients: bool) -> tuple[World, tuple[str, ...]]:
     """The world with one more parcel for each delivery of the scenario, and their names."""
     count = sum(kind in (*FETCHING, HAND_OVER) for kind in stage.scenario.kinds())
-    names = tuple(f'spare parcel {number + 1}' for number in range(count))
+    names = tuple(
+        f'spare parcel {number + 1}' for number in range(count + CLIENT_PARCELS * has_clients)
+    )
     spare = (Parcel(name=name, place=next(iter(stage.world.places))) for name in names)
     return stage.world.model_copy(update={'parcels': (*stage.world.parcels, *spare)}), names

@@ -16,7 +16,7 @@ from functools import partial
 from typing import TypeAlias, TypeVar
 
 from muster.core.site.rules import Lane, lane
-from muster.core.types import Pose2D, RobotId, separation
+from muster.core.types import Pose2D, RobotId, Stop, separation
 from muster.runtime.faults.failures import MEND, Failure, severity_of
 from muster.runtime.files.scenario_file import Stage
 from muster.simulation.faults import BadWeather, Partition, ThinNetwork
@@ -65,6 +65,15 @@ class FaultInjector:
             self._active[number] = (failure, repair)
             if failure.duration_s:
                 run.agenda.after(failure.duration_s, partial(self._end, number))
+
+    def move(self, robot: RobotId, stop: Stop) -> None:
+        """Carry a body to another spot. Its reported pose jumps there."""
+        world = self._stage.world
+        pose = world.pose_of(stop.place) if stop.place else stop.pose
+        body = self._run.terrain.bodies[robot]
+        self._run.note(f'{FAULT_MARK}{robot} is carried to ({pose.x:g}, {pose.y:g})')
+        self._run.bites['robots moved by hand'] += 1
+        body.carried_to(Pose2D(pose.x, pose.y, pose.yaw, pose.level or body.pose.level))
 
     def _end(self, number: int) -> None:
         if number in self._active:

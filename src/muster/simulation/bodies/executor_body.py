@@ -12,8 +12,9 @@ from __future__ import annotations
 
 import abc
 import math
+from collections import deque
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
@@ -38,8 +39,10 @@ from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskId, TaskS
 from muster.execution.authority import Authority
 from muster.execution.execution import Execution, Limits
 from muster.execution.executor import IDLE, NotHereError, SkillExecutor, refusal
+from muster.execution.results import MOST_FILES
 from muster.execution.skills import BodyView, SkillFactory, SkillStep, Trouble
 from muster.execution.values import HELP_CAUSES
+from muster.runtime.brake import STOPPED
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import (
     COMMAND_TIMEOUT_S,
@@ -95,6 +98,11 @@ class ExecutorBody(SimulatedBody):
         """None while the process is dead."""
         self.last = IDLE
         """The step that the body is carrying out."""
+        self.is_stopped = False
+        """By an operator's emergency stop, which outlives the process."""
+        self.result_files: deque[tuple[str, bytes]] = deque(maxlen=4 * MOST_FILES)
+        """The names and contents of the newest files that its skills have made."""
+        self._owed_grip: bool | None = None
         self._config = config
         self._is_slowed = config.poll_scale > 1.0
         self._setting = setting
@@ -178,6 +186,14 @@ class ExecutorBody(SimulatedBody):
         self._authority.switch_site(effect)
         self._wake(REACTION_S)
 
+    def set_stopped(self, is_stopped: bool) -> None:
+        """Press or release the emergency stop. A stopped body moves neither legs nor hands."""
+        self.is_stopped = is_stopped
+        if is_stopped and self.executor is not None:
+            self.executor.stop(STOPPED)
+        self._step()
+        self._report()
+
     def carried_to(self, pose: Pose2D) -> None:
         """A lift has taken the body to another level."""
         self.pose = pose
@@ -195,7 +211,7 @@ class ExecutorBody(SimulatedBody):
             self._skills(),
             self._authority,
             config.zones,
-            traffic=(config.aisles, config.spots),
+            spots=config.spots,
             floor=config.floor.config if config.floor is not None else None,
             max_speed=config.max_speed,
         )
@@ -269,6 +285,7 @@ class ExecutorBody(SimulatedBody):
         self._authority.renew(now, self._link.lease_remaining_s(now))
         if (status := executor.building) is not None:
             self._terrain.building.show(status, now)
+        executor.keeps_place = not self.is_stopped
         output = executor.step(self._view(), now)
         self._terrain.building.ask(self.robot, output.needs)
         step, self._is_keeping_place = output.step, output.is_keeping_place
@@ -289,6 +306,10 @@ class ExecutorBody(SimulatedBody):
                 self._report()
 
     def _obey(self, step: SkillStep) -> None:
+        if self.is_stopped or self._owed_grip is not None:
+            grip = self._owed_grip if step.grip is None else step.grip
+            self._owed_grip, grip = (grip, None) if self.is_stopped else (None, grip)
+            step = replace(step, grip=grip)
         before, self.last = self.last, step
         period_s = self._carry_out(step)
         self._watch_zone()
@@ -308,8 +329,10 @@ class ExecutorBody(SimulatedBody):
         if executor is None or executor is not self.executor:
             return  # the process has died meanwhile
         token = start.task_id, start.attempt
-        if self._work is not None or not executor.admit(
-            *token, start.spec.first_step, start.repeat
+        if (
+            self._work is not None
+            or self.is_stopped
+            or not executor.admit(*token, start.spec.first_step, start.repeat)
         ):
             self.tell(SkillEnded(*token, Outcome.ROBOT_FAILED, 'refused'))
             return
@@ -334,6 +357,8 @@ class ExecutorBody(SimulatedBody):
         self._report()
         is_impossible = last.trouble is Trouble.NOT_POSSIBLE
         how = last.outcome, last.detail, is_impossible, HELP_CAUSES.get(last.trouble, '')
+        if files := self._authority.results.files:
+            self.result_files += files.pop().contents.items()
         result = self._authority.results.take(work.task_id, work.attempt)
         self.tell(SkillEnded(work.task_id, work.attempt, *how, result))
 
@@ -343,7 +368,7 @@ class ExecutorBody(SimulatedBody):
             self.tell(BodySensed(self._state(), Whereabouts()))
             return
         state = self._state(executor.obstacles)
-        self.tell(BodySensed(state, executor.whereabouts, executor.cargo, executor.floor_request))
+        self.tell(executor.sensed(state))
 
     # What the checkers are told
 

@@ -21,7 +21,9 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.types import Outcome, Pose2D, TaskSpec, separation
 from muster.execution.pilot import STANDING
+from muster.execution.safeguards.pose_check import Shift
 from muster.execution.skills import BodyView, Skill, SkillFactory, SkillStep
+from muster.runtime.brake import STOPPED
 from muster.runtime.files.world_file import DOCK, SEAT, World
 from muster.simulation.bodies.base import is_charge, is_errand
 from muster.simulation.bodies.battery import Battery
@@ -86,6 +88,8 @@ class KinematicBody(ExecutorBody):
 
     @property
     def unfit_reason(self) -> str:
+        if self.is_stopped:
+            return STOPPED
         if reason := super().unfit_reason or (
             '' if self.battery.level else 'its battery is empty'
         ):
@@ -98,12 +102,20 @@ class KinematicBody(ExecutorBody):
         self.top_speed = physique.top_speed(self._truth.speed)
         self.legs = KinematicLegs(self._terrain, self.top_speed, physique)
 
-    def locate(self) -> None:
-        """An operator tells the robot where it truly stands."""
+    def locate(self, pose: Pose2D | None = None) -> None:
+        """An operator tells the robot where it stands; by default, where it truly does."""
+        if pose is not None:
+            self.odometry = self.odometry or Odometry(self._rng, 0.0, 0.0)
         if self.odometry is not None:
             self.odometry.offset, self.odometry.sigma_m = 0j, 0.0
+            self.odometry.fix = None if pose is None else Shift.between(self.pose, pose)
+        self.trust_pose()
+
+    def trust_pose(self) -> Pose2D:
+        """An operator confirms the pose that the robot reports, which is returned."""
         if self.executor is not None:
             self.executor.pose_check.accept()
+        return self._sensed_pose()
 
     def carried_to(self, pose: Pose2D) -> None:
         super().carried_to(pose)

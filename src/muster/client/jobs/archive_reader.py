@@ -8,23 +8,19 @@ A robot that was away may have gaps, and with several squads only some robots ha
 
 from __future__ import annotations
 
-import time
 from collections.abc import Collection, Sequence
-from typing import Any
+from concurrent.futures import Future
 
 import msgspec
-from rcl_interfaces.srv import GetParameters
 
 from muster.client.errors import EventsLostError, FailedError, NoTeamError
-from muster.client.ros.team_link import Job, TeamLink, until
+from muster.client.jobs.link import Job, Link
 from muster.core.ledger.history import WHOLE_ENTRY, Action, Event, Position
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
-from muster.core.types import UNREADABLE, RobotId, TaskId, TaskState
+from muster.core.types import RobotId, TaskId
 from muster.runtime.storage.archive import BUSY, MOST_ROWS, Found, Query, TaskFilter
 
-DISCOVERY_S = 3.0
-"""[s] to wait for the services of all living robots; those of release 0.1 have none."""
 ANSWER_S = 5.0
 REPEAT_S = 1.0
 """[s] between copies of a query. A service drops answers to clients it has not discovered."""
@@ -39,19 +35,8 @@ def has_left_ledger(task_id: TaskId, listed: Sequence[Task]) -> bool:
     return is_older and all(task.id != task_id for task in listed)
 
 
-def archived_tasks(
-    link: TeamLink,
-    task_ids: Collection[TaskId] = (),
-    states: Collection[TaskState] = (),
-    limit: int = MOST_ROWS,
-) -> list[Task]:
-    """`read_tasks` for a caller that spins the node itself."""
-    wanted = TaskFilter(tuple(task_ids), tuple(states))
-    return link.finish(read_tasks(link, wanted, len(task_ids) or limit))
-
-
 def read_tasks(
-    link: TeamLink, wanted: TaskFilter, limit: int, errors: dict[RobotId, str] | None = None
+    link: Link, wanted: TaskFilter, limit: int, errors: dict[RobotId, str] | None = None
 ) -> Job[list[Task]]:
     """The newest tasks that match, oldest first; FailedError if no archive can be read.
 
@@ -79,7 +64,7 @@ def read_tasks(
 
 
 def read_actions(
-    link: TeamLink,
+    link: Link,
     task_ids: Collection[TaskId],
     limit: int,
     errors: dict[RobotId, str] | None = None,
@@ -92,7 +77,7 @@ def read_actions(
 
 
 def read_events(
-    link: TeamLink, after: Position, committed: int
+    link: Link, after: Position, committed: int
 ) -> Job[tuple[tuple[Event, ...], bool]]:
     """The next events from any robot that has them without a gap, and whether all robots that
     answered are behind entry `committed`.
@@ -106,29 +91,29 @@ def read_events(
     FailedError
         no robot keeps events.
     """
-    clients = yield from _clients(link)
-    unasked = sorted(clients, key=lambda robot: robot != link.event_source)
+    robots = yield from link.archives(_living(link))
+    unasked = sorted(robots, key=lambda robot: robot != link.event_source)
     is_from_start = after[0] == 0
     answers: dict[RobotId, Found] = {}
-    calls: dict[RobotId, Any] = {}
+    calls: dict[RobotId, Future[Found]] = {}
     asked_at = 0.0
     try:
-        while unasked or (calls and time.monotonic() < asked_at + ANSWER_S / 2):
-            if unasked and (not calls or time.monotonic() > asked_at + HEDGE_S):
-                robot, asked_at = unasked.pop(0), time.monotonic()
-                calls[robot] = _call(link, clients[robot], Query(events_after=after))
+        while unasked or (calls and link.monotonic() < asked_at + ANSWER_S / 2):
+            if unasked and (not calls or link.monotonic() > asked_at + HEDGE_S):
+                robot, asked_at = unasked.pop(0), link.monotonic()
+                calls[robot] = link.ask_archive(robot, Query(events_after=after))
             yield
             for robot in [robot for robot, call in calls.items() if call.done()]:
-                found = answers[robot] = _found(calls.pop(robot))
+                found = answers[robot] = calls.pop(robot).result()
                 if found.events or (found.head >= committed and not found.resumes_at):
                     link.event_source = robot
                     return found.events, False
     finally:
-        for robot, call in calls.items():
-            clients[robot].remove_pending_request(call)
+        for call in calls.values():
+            call.cancel()
     keepers = [found for found in answers.values() if found.head]
     resumes_at = min((found.resumes_at for found in keepers), default=0)
-    if calls or not clients or any(one.error == BUSY for one in answers.values()):
+    if calls or not robots or any(one.error == BUSY for one in answers.values()):
         return (), True
     if not keepers and committed > after[0] and all(one.error for one in answers.values()):
         raise FailedError(_reasons({robot: one.error for robot, one in answers.items()}))
@@ -145,45 +130,31 @@ def read_events(
     return (), True
 
 
-def has_no_later_events(link: TeamLink, after: Position) -> Job[bool]:
+def has_no_later_events(link: Link, after: Position) -> Job[bool]:
     """Whether the leader's archive ends here. The newest log entries need not be commands."""
     leader = (yield from link.found()).leader
-    clients = {leader: link.archive_client(leader)[0]}
-    found = (yield from _ask(link, clients, Query(events_after=after)))[leader]
+    found = (yield from _ask(link, [leader], Query(events_after=after)))[leader]
     return not (found.error or found.events or found.resumes_at)
 
 
-def _living(link: TeamLink) -> list[RobotId]:
+def _living(link: Link) -> list[RobotId]:
     team = link.observer.team
     return [one.robot for one in team.robots if one.is_alive] if team is not None else []
 
 
-def _clients(link: TeamLink) -> Job[dict[RobotId, Any]]:
-    """The services of living robots that can be called."""
-    made = {robot: link.archive_client(robot) for robot in _living(link)}
-    yield from until(
-        lambda: all(
-            client.service_is_ready() or time.monotonic() > since + DISCOVERY_S
-            for client, since in made.values()
-        ),
-        DISCOVERY_S,
-    )
-    return {robot: client for robot, (client, _) in made.items() if client.service_is_ready()}
-
-
 def _read(
-    link: TeamLink, queries: Sequence[Query], limit: int, errors: dict[RobotId, str] | None
+    link: Link, queries: Sequence[Query], limit: int, errors: dict[RobotId, str] | None
 ) -> Job[list[Found]]:
-    clients = yield from _clients(link)
+    robots = yield from link.archives(_living(link))
     answers: list[Found] = []
     errors = {} if errors is None else errors
-    errors |= {robot: 'it offers none' for robot in _living(link) if robot not in clients}
+    errors |= {robot: 'it offers none' for robot in _living(link) if robot not in robots}
     for query in queries:
-        asked = [robot for robot in clients if errors.get(robot) != NO_ANSWER]
+        asked = [robot for robot in robots if errors.get(robot) != NO_ANSWER]
         for offset in range(0, limit, MOST_ROWS):
             rows = min(limit - offset, MOST_ROWS)
             page = msgspec.structs.replace(query, limit=rows, offset=offset)
-            found = yield from _ask(link, {robot: clients[robot] for robot in asked}, page)
+            found = yield from _ask(link, asked, page)
             errors |= {robot: one.error for robot, one in found.items() if one.error}
             answers += (one for one in found.values() if not one.error)
             asked = [
@@ -201,36 +172,22 @@ def _reasons(errors: dict[RobotId, str]) -> str:
     return f'no archive can be read: {reasons or "no robot offers one"}'
 
 
-def _ask(link: TeamLink, clients: dict[RobotId, Any], query: Query) -> Job[dict[RobotId, Found]]:
-    calls: list[tuple[RobotId, Any]] = []
+def _ask(link: Link, robots: list[RobotId], query: Query) -> Job[dict[RobotId, Found]]:
+    calls: list[tuple[RobotId, Future[Found]]] = []
 
     def silent() -> set[RobotId]:
-        return clients.keys() - {robot for robot, call in calls if call.done()}
+        return {*robots} - {robot for robot, call in calls if call.done()}
 
     try:
         for _ in range(round(ANSWER_S / REPEAT_S)):
-            calls.extend((robot, _call(link, clients[robot], query)) for robot in silent())
-            if (yield from until(lambda: not silent(), REPEAT_S)):
+            calls.extend((robot, link.ask_archive(robot, query)) for robot in silent())
+            if (yield from link.until(lambda: not silent(), REPEAT_S)):
                 break
         answers = {robot: call for robot, call in calls if call.done()}
         return {
-            robot: _found(answers[robot]) if robot in answers else Found(error=NO_ANSWER)
-            for robot in clients
+            robot: answers[robot].result() if robot in answers else Found(error=NO_ANSWER)
+            for robot in robots
         }
     finally:
-        for robot, call in calls:
-            clients[robot].remove_pending_request(call)
-
-
-def _call(link: TeamLink, client: Any, query: Query) -> Any:
-    call = client.call_async(GetParameters.Request(names=[msgspec.json.encode(query).decode()]))
-    call.add_done_callback(lambda done: link.wake())
-    return call
-
-
-def _found(call: Any) -> Found:
-    text = ''.join(value.string_value for value in call.result().values)
-    try:
-        return msgspec.json.decode(text, type=Found)
-    except UNREADABLE as error:
-        return Found(error=f'its answer cannot be read: {error}')
+        for _, call in calls:
+            call.cancel()

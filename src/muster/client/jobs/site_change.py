@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Reads and changes a team's site over ROS.
+"""Reads and changes a team's site.
 
 A change has two phases. A check makes every robot fetch the file from the client or from each
 other, and read it. The request itself follows when the robots have the file, so that no single
@@ -10,36 +10,29 @@ robot is needed for it afterwards.
 
 from __future__ import annotations
 
-import asyncio
-import contextlib
-import time
-from typing import TYPE_CHECKING
+from functools import partial
+from typing import Any
 
 from msgspec.structs import asdict, replace
 
 from muster.client.errors import NoTeamError, NotFoundError, OutcomeUnknownError, RefusedError
 from muster.client.identity import new_request_id
-from muster.client.ros import queries
-from muster.client.ros.files import file_client
-from muster.client.ros.team_link import Job, TeamLink
+from muster.client.jobs.link import Job, Link
+from muster.client.jobs.runner import JobRunner
 from muster.client.sites import S_PER_MB, SiteChange, SiteEdit, SiteFile, SiteRecord, compare
-from muster.core.model_versions import ModelFile
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import ApplySite, RequestId, Response
 from muster.runtime.files.text_file import decode
-
-if TYPE_CHECKING:
-    from muster.client.ros.transport import RosTransport
 
 ALL_S = 5.0
 """[s] after the leader's answer for which all robots are awaited. Then a majority is enough."""
 
 
-def versions(link: TeamLink) -> Job[list[SiteRecord]]:
+def versions(link: Link) -> Job[list[SiteRecord]]:
     """List the versions that the ledger knows, oldest first."""
-    history = (yield from queries.controls(link)).sites
+    history = (yield from link.controls()).sites
     if history is None:
-        listing = yield from queries.site(link)
+        listing = yield from link.site()
         return [SiteRecord(version=1, name=listing.name, sha256=listing.sha256)]
     return [
         SiteRecord(version=x.number, name=x.file.name, sha256=x.file.sha256, by=x.by, at=x.at)
@@ -47,59 +40,56 @@ def versions(link: TeamLink) -> Job[list[SiteRecord]]:
     ]
 
 
-def site_file(link: TeamLink, version: int) -> Job[SiteFile]:
+def site_file(link: Link, version: int) -> Job[SiteFile]:
     """Read one version; 0 is the present one."""
     known = yield from versions(link)
     record = next((one for one in reversed(known) if version in (0, one.version)), None)
     if record is None:
         numbers = ', '.join(str(one.version) for one in known)
         raise NotFoundError(f'the site has no version {version}; the team keeps {numbers}')
-    listing, history = (yield from queries.site(link)), link.observer.controls.sites
+    listing, history = (yield from link.site()), link.observer.controls.sites
     if listing.sha256 == record.sha256 or history is None:
         return SiteFile(**asdict(record), text=listing.text)
     file = next(one.file for one in history.versions if one.number == record.version)
-    with file_client(link.session.node, (yield from link.found()).team) as files:
-        return SiteFile(**asdict(record), text=decode((yield from files.fetch(file)), file.name))
+    return SiteFile(**asdict(record), text=decode((yield from link.fetch(file)), file.name))
 
 
 async def change_site(
-    team: RosTransport, edit: SiteEdit, request_id: RequestId, timeout: float
+    team: JobRunner[Any], edit: SiteEdit, request_id: RequestId, timeout: float
 ) -> SiteChange:
     """Check a world file, and apply it unless this is a dry run; RefusedError on a conflict."""
     data = edit.text.encode(errors='replace')
     file = describe_bytes(edit.name, data)[0]
     timeout += S_PER_MB * file.size / 1e6
-    history = (await team.run(queries.controls)).sites
+    history = (await team.run(lambda link: link.controls())).sites
     try:
         current = await team.run(lambda link: site_file(link, 0))
     except NotFoundError:  # no robot has the team's file any more, which this change may mend
         current = SiteFile(**asdict((await team.run(versions))[-1]), text=edit.text)
     former_names = history.former_names if history is not None else {}
     is_known = history is not None and any(x.file.sha256 == file.sha256 for x in history.versions)
-    change = await asyncio.to_thread(compare, current, edit, former_names, is_known)
+    change = await team.compute(partial(compare, current, edit, former_names, is_known))
     if not change.conflicts:
         is_current = file.sha256 == current.sha256
         request = ApplySite(request_id, file)
         if not is_current:
             request = replace(request, renames=edit.renames, base=edit.base or current.version)
-        holders: list[set[str]] = []
-        serving = asyncio.ensure_future(team.run(lambda link: _serve(link, file, data, holders)))
+        holders: set[str] = set()
+        serving = await team.start(lambda link: link.serve(file, data, holders))
         try:
             change = await _ask(team, request, change, holders, edit.dry_run, is_current, timeout)
         finally:
             serving.cancel()
-            with contextlib.suppress(asyncio.CancelledError, NoTeamError):
-                await serving
     if change.conflicts and not edit.dry_run:
         raise RefusedError('refused: ' + '\n'.join(change.conflicts))
     return change
 
 
 async def _ask(
-    team: RosTransport,
+    team: JobRunner[Any],
     request: ApplySite,
     change: SiteChange,
-    holders: list[set[str]],
+    holders: set[str],
     is_dry_run: bool,
     is_current: bool,
     timeout: float,
@@ -131,23 +121,13 @@ async def _ask(
     return replace(change, version=request.base + 1, is_applied=True)
 
 
-def _serve(link: TeamLink, file: ModelFile, data: bytes, holders: list[set[str]]) -> Job[None]:
-    """Serve a file, and count the robots that have it, until the job is cancelled."""
-    with file_client(link.session.node, (yield from link.found()).team) as files:
-        files.shelf.add(file.name, data)
-        holders.append(files.holders)
-        while True:
-            files.ask_holders(file)
-            yield
-
-
-def _await_copies(link: TeamLink, holders: list[set[str]], timeout: float) -> Job[None]:
-    began = time.monotonic()
+def _await_copies(link: Link, holders: set[str], timeout: float) -> Job[None]:
+    began = link.monotonic()
     while True:
         robots = (yield from link.found()).robots
-        alive, waited_s = sum(one.is_alive for one in robots), time.monotonic() - began
+        alive, waited_s = sum(one.is_alive for one in robots), link.monotonic() - began
         alive = max(alive, len(link.observer.robots)) if waited_s < ALL_S else alive
-        count = len(holders[0]) if holders else 0
+        count = len(holders)
         if count >= (alive if waited_s < ALL_S else len(robots) // 2 + 1):
             return
         if waited_s > timeout:

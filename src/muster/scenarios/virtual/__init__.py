@@ -1,0 +1,4 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A client's connection to a simulated team, in process and in virtual time, without ROS."""

@@ -1,0 +1,150 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The jobs that go straight to simulated robots, and need no leader."""
+
+from __future__ import annotations
+
+import io
+import math
+import secrets
+from collections.abc import Callable, Sequence
+
+from msgspec.structs import replace
+
+from muster.client.errors import NoTeamError, NotFoundError, RefusedError
+from muster.client.jobs.link import FIND_S, Job, Result
+from muster.client.transport import CameraPicture, DriveCommand, DriveState, StopReport
+from muster.core.ledger.controls import no_request_for_help
+from muster.core.types import RobotId, Stop, person_of
+from muster.execution.executor import SkillExecutor
+from muster.execution.pilot import STANDING
+from muster.execution.safeguards import operator_commands as rules
+from muster.execution.values import Twist2D
+from muster.runtime.brake import stop_records
+from muster.scenarios.virtual.link import VirtualLink
+from muster.simulation.bodies.kinematic import KinematicBody
+
+BRAKE_S = GET_UP_S = 2.0
+"""[s] within which a robot answers a stop, and in which it gets up."""
+
+
+def estop(
+    link: VirtualLink, robots: Sequence[RobotId], is_stopped: bool, by: str
+) -> Job[StopReport]:
+    """Stop or release robots and commanded vehicles; all, if none is named."""
+    run, hosts = link.run, link.observer.hosts
+    if not (hosts or robots):
+        raise NoTeamError('no robot was found; robots that are there may still move')
+    vehicles = {
+        k: x for k, x in (run.fleet.vehicles if run.fleet else {}).items() if _is_ours(link, k)
+    }
+    bodies = {k: x.body for k, x in run.robots.items() if isinstance(x.body, KinematicBody)}
+    members = {one.robot for one in link.observer.team.robots} if link.observer.team else bodies
+    asked = sorted({*robots} or {*hosts, *vehicles, *(bodies.keys() & members)})
+    request_id = f'{by}/{secrets.token_hex(16)}'
+    for name in asked:
+        if name in vehicles:
+            run.stop_vehicle(name, is_stopped)
+        elif name in hosts and name in bodies:
+            bodies[name].set_stopped(is_stopped)
+        else:
+            continue
+        if recorder := run.leader if name in vehicles else name:
+            at = link.observer.time_of(recorder)
+            for effect in stop_records(name, request_id, at, not is_stopped, False):
+                link.publish(recorder, effect)
+
+    def is_done(name: RobotId) -> bool:
+        if name in vehicles:
+            record = run.ledger.vehicles.get(name)
+            return vehicles[name].is_paused if is_stopped else not (record and record.is_stopped)
+        is_braking = is_stopped and name in bodies and bodies[name].legs.velocity != STANDING
+        return name in hosts and not is_braking
+
+    yield from link.until(lambda: all(map(is_done, asked)), BRAKE_S)
+    silent = tuple(name for name in asked if not is_done(name))
+    troubles = tuple(f'{name} has not answered: it may still move' for name in silent)
+    return StopReport(
+        done=tuple(filter(is_done, asked)), refused={}, silent=silent, troubles=troubles
+    )
+
+
+def _is_ours(link: VirtualLink, vehicle: RobotId) -> bool:
+    return next(iter(link.run.robots.values())).config.vehicles[vehicle].is_commanded
+
+
+def locate(
+    link: VirtualLink, robot: RobotId, stop: Stop | None, yaw: float | None, by: str
+) -> Job[str]:
+    """The robot believes the operator, also about a wrong pose on its own level."""
+
+    def act(body: KinematicBody, executor: SkillExecutor) -> str:
+        if stop is not None:
+            heading = yaw if yaw is not None else math.nan if stop.place else stop.pose.yaw
+            given = replace(stop.pose, yaw=heading)
+            pose = rules.stated_pose(executor.world, stop.place, given, body.pose.level)
+            if executor.execution is not None:
+                raise rules.CommandRefusedError(rules.AT_WORK)
+            if pose.level != body.pose.level:
+                raise rules.CommandRefusedError(f'it is on {body.pose.level}: move it first')
+            body.locate(pose)
+        report, answer = rules.located(robot, body.trust_pose(), by)
+        link.publish(robot, report)
+        return f'{robot} {answer}'
+
+    return _command(link, robot, act)
+
+
+def get_up(link: VirtualLink, robot: RobotId, by: str) -> Job[str]:
+    """Have a fallen robot stand up."""
+
+    def act(body: KinematicBody, executor: SkillExecutor) -> str:
+        link.publish(robot, rules.allow_get_up(robot, body.is_stopped, body.has_fallen, by))
+        link.run.agenda.after(GET_UP_S, body.stand_up)
+        return f'{robot} {rules.GETTING_UP}'
+
+    return _command(link, robot, act)
+
+
+def drive(link: VirtualLink, robot: RobotId, command: DriveCommand, by: str) -> Job[DriveState]:
+    """Hand one command to the robot's dead-man control."""
+
+    def act(body: KinematicBody, executor: SkillExecutor) -> DriveState:
+        control = rules.allow_driving(executor.dead_man, person_of(f'{by}/'))
+        wish, ticket = Twist2D(command.vx, command.vy, command.wz), secrets.token_hex(16)
+        counts = control.command(wish, command.ticket, ticket, link.run.robots[robot].now().steady)
+        return DriveState(ticket, counts, body.last.activity)
+
+    if not (yield from _asks_for_help(link, robot)):
+        raise RefusedError(no_request_for_help(robot))
+    return (yield from _command(link, robot, act))
+
+
+def picture(link: VirtualLink, robot: RobotId) -> Job[CameraPicture]:
+    """A grey picture, because these bodies have no camera."""
+    from PIL import Image
+
+    if not (yield from _asks_for_help(link, robot)):
+        raise NotFoundError(no_request_for_help(robot))
+    Image.new('L', (64, 48), 128).save(jpeg := io.BytesIO(), 'JPEG')
+    return CameraPicture('image/jpeg', jpeg.getvalue(), 0.0)
+
+
+def _asks_for_help(link: VirtualLink, robot: RobotId) -> Job[bool]:
+    return any(one.robot == robot for one in (yield from link.controls()).help)
+
+
+def _command(
+    link: VirtualLink, robot: RobotId, act: Callable[[KinematicBody, SkillExecutor], Result]
+) -> Job[Result]:
+    body = link.run.robots[robot].body if robot in link.run.robots else None
+    if not isinstance(body, KinematicBody):
+        raise RefusedError(f'{robot!r} is not the name of a robot: see `muster status`')
+    if not (yield from link.until(lambda: robot in link.observer.hosts, FIND_S)):
+        raise NoTeamError(f'{robot} was not found within {FIND_S:g} s: check that it runs')
+    assert body.executor is not None
+    try:
+        return act(body, body.executor)
+    except rules.CommandRefusedError as error:
+        raise RefusedError(f'{robot}: {error}') from None

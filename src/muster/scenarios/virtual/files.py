@@ -1,0 +1,74 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""The world files and results that simulated robots keep, and copy from each other."""
+
+from __future__ import annotations
+
+import tempfile
+from collections import defaultdict
+from collections.abc import Mapping
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from muster.core.hierarchy.host import Host
+from muster.core.model_versions import ModelFile
+from muster.core.transfer.messages import describe_bytes
+from muster.core.types import RobotId
+from muster.runtime.files.scenario_file import Stage
+from muster.runtime.files.text_file import decode
+from muster.runtime.files.world_file import World
+from muster.runtime.site_listing import SiteListing, site_listing
+from muster.simulation.given_team import GivenTeamRun
+from muster.sites.versions import read_version
+
+CLIENT = ''
+"""Among the holders of a file, the client that serves it."""
+
+
+class VirtualFiles:
+    """A copy takes one call of `exchange`, and needs a holder whose process runs."""
+
+    def __init__(self, run: GivenTeamRun, stage: Stage) -> None:
+        self.contents: dict[str, bytes] = {}
+        self.holders: defaultdict[str, set[RobotId]] = defaultdict(set)
+        """Both are by hash."""
+        self._run = run
+        self._stage = stage
+        self._first = self.add(*stage.site_file(), *run.robots)
+        self._worlds = {self._first.sha256: stage.world}
+
+    def add(self, name: str, data: bytes, *holders: RobotId) -> ModelFile:
+        file = describe_bytes(name, data)[0]
+        self.contents[file.sha256] = data
+        self.holders[file.sha256].update(holders)
+        return file
+
+    def listing(self, file: ModelFile | None) -> SiteListing:
+        """Of a version of the site; None is the first."""
+        file = file or self._first
+        text, world = decode(self.contents[file.sha256], file.name), self._worlds[file.sha256]
+        return site_listing(self._stage.team, world, file.name, file.sha256, text)
+
+    def exchange(self, hosts: Mapping[RobotId, Host]) -> None:
+        """Bring each running robot the files that it needs."""
+        for name, host in hosts.items():
+            sites = host.needed_sites(self._run.robots[name].now().steady)
+            for file in (*sites, *host.needed_results()):
+                if self.holders[file.sha256] & {CLIENT, *hosts}:
+                    self.holders[file.sha256].add(name)
+                    if file in sites:
+                        self._read_site(name, file)
+
+    def _read_site(self, robot: RobotId, file: ModelFile) -> None:
+        stage = self._stage
+        with tempfile.TemporaryDirectory() as folder:
+            path = Path(folder, 'world.yaml')
+            path.write_bytes(self.contents[file.sha256])
+            site = read_version(stage.team, stage.world, robot, file, path)
+        if isinstance(world := site.world, World):
+            self._worlds[file.sha256] = world
+            spare = self._run.terrain.world.parcels[len(stage.world.parcels) :]
+            site = replace(site, world=world.model_copy(update={'parcels': world.parcels + spare}))
+        self._run.robots[robot].prepared(site)

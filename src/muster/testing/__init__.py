@@ -1,0 +1,8 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Tests programs against a simulated team, in virtual time and without ROS."""
+
+from muster.testing.team import VirtualTeam
+
+__all__ = ['VirtualTeam']

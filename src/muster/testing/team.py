@@ -1,0 +1,190 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""A simulated team that a test drives, and breaks on purpose."""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import os
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime, timezone
+from functools import cached_property
+from typing import Any
+
+from muster.client.blocking import Client
+from muster.client.errors import NoTeamError, WaitTimeoutError
+from muster.core.types import ConfigurationError, Pose2D, RobotId
+from muster.execution.skills import SkillFactory
+from muster.runtime.faults.failures import Failure
+from muster.runtime.files.scenario_file import (
+    LEADER,
+    Scenario,
+    Stage,
+    StopEntry,
+    failure_offences,
+    move_offences,
+    read_scenario,
+    stop_of,
+)
+from muster.runtime.files.share import find_config
+from muster.runtime.files.team_file import read_team
+from muster.scenarios.play.rehearsal import LOOK_S, Rehearsal
+from muster.scenarios.virtual.transport import VirtualTransport
+from muster.simulation.robot import SimulatedRobot
+
+File = str | os.PathLike[str]
+
+
+class VirtualTeam:
+    """The real coordinators and skills on the bodies of a rehearsal, as a context manager.
+
+    Time passes only in `run`, in `run_until`, and while a client waits. A broken invariant is
+    raised there, and again when the context is left.
+
+    Parameters
+    ----------
+    team : a team file, or the name of one that ships with muster; by default `trio`.
+    world : a world file in place of the team's.
+    scenario : a scenario that is played meanwhile. It names its own team and world.
+    seed : draws latencies and clocks.
+    skills : by task kind, in addition to the installed ones. The team file must list the kinds.
+    off : members that are left switched off.
+    start : the date at which team time begins, or seconds since 1970; by default, now.
+    """
+
+    def __init__(
+        self,
+        team: File | None = None,
+        *,
+        world: File | None = None,
+        scenario: File | None = None,
+        seed: int = 0,
+        skills: Mapping[str, SkillFactory] | None = None,
+        off: Sequence[RobotId] = (),
+        start: datetime | float | None = None,
+    ) -> None:
+        stage = _read_stage(team, world, scenario)
+        if unknown := ', '.join(sorted({*(skills or ())} - stage.team.skills.keys())):
+            raise ConfigurationError(f'{stage.team_file}: add {unknown} to its `skills`')
+        if start is not None:
+            date = (
+                start
+                if isinstance(start, datetime)
+                else datetime.fromtimestamp(start, timezone.utc)
+            )
+            stage = replace(stage, scenario=stage.scenario.model_copy(update={'date': date}))
+        self._stage = stage
+        self._rehearsal = Rehearsal(stage, seed, has_clients=True, skills=skills)
+        assert self._rehearsal.link is not None
+        self._link = self._rehearsal.link
+        self._stack = contextlib.ExitStack()
+        self._stack.callback(self._link.close)
+        self.simulation = self._rehearsal.team_run
+        """The simulation's internals, which may change in any release."""
+        self.trace = self.simulation.trace
+        """What has happened, a line for each event."""
+        for name in [off] if isinstance(off, str) else off:
+            self.switch_off(name)
+
+    def __enter__(self) -> VirtualTeam:
+        """Run until the team is ready. One without a majority is given a minute."""
+        self._rehearsal.begin()
+        with contextlib.suppress(WaitTimeoutError):
+            self.run_until(lambda: self._rehearsal.elapsed_s > 0.5, 60.0)
+        return self
+
+    def __exit__(self, kind: object, *error: object) -> None:
+        with self._stack, self._link.lock:
+            if kind is None:
+                self.run(0.0)
+                self.simulation.check_ledger()
+
+    @cached_property
+    def client(self) -> Client:
+        """An open client of this team."""
+        return self._stack.enter_context(Client(transport=self.transport()))
+
+    def transport(self, rate: float = math.inf) -> VirtualTransport:
+        """For `Client` or `AsyncClient`. `rate` limits the simulated seconds in a real one."""
+        if not rate > 0:
+            raise ConfigurationError(f'rate is {rate}, but must be more than 0')
+        return VirtualTransport(self._link, rate)
+
+    @property
+    def now(self) -> float:
+        """[s] team time."""
+        return self.simulation.node_time
+
+    @property
+    def leader(self) -> RobotId:
+        """Empty while nobody leads."""
+        return self.simulation.leader
+
+    def pose(self, robot: RobotId) -> Pose2D:
+        """Where a body truly is."""
+        return self._robot(robot).body.pose
+
+    def run(self, seconds: float) -> None:
+        """Let time pass."""
+        if not 0 <= seconds < math.inf:
+            raise ConfigurationError(f'seconds is {seconds}, but must be finite and at least 0')
+        self._link.advance(seconds)
+
+    def run_until(self, condition: Callable[[], object], timeout: float = 120.0) -> None:
+        """Let time pass until a condition holds; WaitTimeoutError after `timeout` seconds."""
+        deadline = self._link.monotonic() + timeout
+        while not condition():
+            if not self._link.monotonic() < deadline:
+                raise WaitTimeoutError(f'the condition does not hold after {timeout:g} s')
+            self.run(LOOK_S)
+
+    def inject(self, failure: str, robot: RobotId = LEADER, **options: Any) -> RobotId:
+        """Begin a failure of `muster inject`, and return the robot that it hits.
+
+        Options are `severity`, `duration_s`, `companions` and `lane`.
+        """
+        wanted = Failure(self._robot(robot).name, failure, **options)
+        for name in wanted.companions:
+            self._stage.team.require_member(name)
+        for field, why in failure_offences(wanted, self._stage.team, self._stage.world):
+            raise ConfigurationError(f'{field} {why}')
+        with self._link.lock:
+            self._rehearsal.injector.inject(wanted)
+        return wanted.robot
+
+    def switch_off(self, robot: RobotId) -> None:
+        """Cut a member's power. Its body stays where it is."""
+        self._robot(self.inject('process_kill', robot)).is_away = True
+
+    def switch_on(self, robot: RobotId) -> None:
+        """Start a member that is switched off, or whose process was killed."""
+        with self._link.lock:
+            self._robot(robot).is_away = False
+            self._robot(robot).boot()
+
+    def move(self, robot: RobotId, to: StopEntry) -> None:
+        """Carry a robot to a place, or to `(x, y)` or `(x, y, yaw)` on its level."""
+        for field, why in move_offences(robot, to, self._stage.team, self._stage.world):
+            raise ConfigurationError(f'{field} {why}')
+        with self._link.lock:
+            self._rehearsal.injector.move(robot, stop_of(to))
+
+    def _robot(self, name: RobotId) -> SimulatedRobot:
+        if name == LEADER and not (name := self.leader):
+            raise NoTeamError('nobody leads now: name a robot, or wait with run_until')
+        self._stage.team.require_member(name)
+        return self.simulation.robots[name]
+
+
+def _read_stage(team: File | None, world: File | None, scenario: File | None) -> Stage:
+    if scenario is not None:
+        if team or world:
+            raise ConfigurationError('a scenario names its own team and world: leave those out')
+        return read_scenario(find_config(os.fspath(scenario), 'scenarios'))
+    file = find_config(os.fspath(team or 'trio'), 'teams')
+    members, site = read_team(file, find_config(os.fspath(world), 'worlds') if world else None)
+    empty = Scenario.model_construct(title='', team=str(file), time_limit_s=math.inf, tasks=())
+    return Stage(empty, file, members, file, site)
