@@ -132,7 +132,10 @@ def test_a_witness_gets_a_process_and_no_body(tmp_path):
 
 @pytest.mark.parametrize(
     ('old', 'new', 'cause'),
-    [('name: laptop', 'name: g1_1', 'g1_1'), ('g1_2, squad: alpha', 'g1_2, squad: beta', 'squad')],
+    [
+        ('name: laptop', 'name: g1_1', 'g1_1'),
+        ('name: laptop', 'name: laptop, squad: beta', 'beta'),
+    ],
 )
 def test_a_witness_that_cannot_work_is_a_mistake_in_the_file(old, new, cause, tmp_path):
     (tmp_path / 'team.yaml').write_text(FILE.read_text().replace(old, new))

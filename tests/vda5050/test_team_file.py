@@ -74,9 +74,8 @@ def test_a_vehicle_is_listed_once(tmp_path):
         read_team(write_team(tmp_path, (CART, CART | {'name': 'again'})))
 
 
-def test_a_team_of_several_squads_only_watches(tmp_path):
-    with pytest.raises(ConfigurationError, match='one squad'):
-        read_team(write_team(tmp_path, robots=TWO_SQUADS))
+def test_a_team_of_several_squads_commands_or_watches(tmp_path):
+    assert read_team(write_team(tmp_path, robots=TWO_SQUADS))[0].vehicles[0].is_commanded
     assert read_team(write_team(tmp_path, (CART | {'control': 'watch'},), robots=TWO_SQUADS))
 
 

@@ -739,6 +739,12 @@ class Duty(_Sparse, frozen=True):
     help: tuple[HelpRequest, ...] = ()
     """Each robot's newest request, oldest first. One that is answered stays while its attempt
     lasts, so that the robot learns the answer."""
+    leaving: dict[RobotId, int] = {}
+    """With several squads: robots that are dismissed, each with the `number` of that moment."""
+    left: dict[RobotId, int] = {}
+    """Likewise, those that have left, until a robot joins under the name."""
+    heirs: dict[GroupId, GroupId] = {}
+    """For each squad that has no robots any more, the one that admits newcomers in its place."""
 
     @property
     def inbox(self) -> tuple[HelpRequest, ...]:

@@ -31,7 +31,7 @@ from muster.runtime.files.team_file import (
     Team,
 )
 from muster.runtime.files.world_file import EVACUATION, PARKING, World
-from muster.runtime.site_traffic import floor_graph_of, traffic_of, walking_only_of
+from muster.runtime.site_traffic import floor_graph_of, spots_of, walking_only_of
 
 
 def coordinator_config(
@@ -57,7 +57,6 @@ def coordinator_config(
     times = team.coordination
     costs = load_costs(team.costs)
     profiles = _profiles(team, costs)
-    aisles, spots = traffic_of(world)
     return CoordinatorConfig(
         me=robot,
         team=team.team,
@@ -95,8 +94,7 @@ def coordinator_config(
         robot_kind=entry.model if entry else '',
         floor=floor_graph_of(world, FloorConfig(**team.body.model_dump())),
         max_speed=entry.max_speed if entry else None,
-        aisles=aisles,
-        spots=spots,
+        spots=spots_of(world),
         starts={one.name: team.start_pose(one.name) for one in team.robots},
         home_places={one.name: one.home for one in team.robots if one.home},
         vehicles={one.name: one.config() for one in team.vehicles},
@@ -114,8 +112,8 @@ def upper_groups(team: Team, newcomer: RobotId = '') -> tuple[UpperGroup, ...]:
     newcomer : a robot that joins a team at work, whose seats were given out without it.
     """
     squads: dict[GroupId, tuple[RobotId, ...]] = {}
-    for entry in team.robots:
-        squads[entry.squad] = (*squads.get(entry.squad, ()), entry.name)
+    for name, squad in team.member_squads().items():
+        squads[squad] = (*squads.get(squad, ()), name)
     times = _membership(team.coordination)
     between = team.between_squads
     of_units = replace(
@@ -146,13 +144,13 @@ def _home(team: Team, world: World, robot: RobotId) -> Pose2D | None:
     if name:
         return world.pose_of(name)
     start = team.start_pose(robot)
-    is_in_aisle = traffic_of(world)[0].at(start) is not None
+    is_in_aisle = spots_of(world).is_in_aisle(start)
     return None if is_in_aisle or world.one_at_a_time().at(start) else start
 
 
 def _profiles(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, RobotProfile]:
     capabilities = _with_granted(team, costs)
-    witness = RobotProfile(squad=team.robots[0].squad, is_witness=True)
+    squads = team.member_squads()
     return {
         entry.name: RobotProfile(
             squad=entry.squad,
@@ -161,7 +159,7 @@ def _profiles(team: Team, costs: Mapping[str, Cost]) -> dict[RobotId, RobotProfi
             motion=_own_motion(team, entry),
         )
         for entry in team.robots
-    } | {one.name: witness for one in team.witnesses}
+    } | {one.name: RobotProfile(squad=squads[one.name], is_witness=True) for one in team.witnesses}
 
 
 def _own_motion(team: Team, robot: RobotEntry) -> dict[str, float]:

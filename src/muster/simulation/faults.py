@@ -25,6 +25,9 @@ STEERED = 0.3
 SENT = 0.5
 """Share of the runs of several squads in which robots are sent to another one."""
 
+REPLACED = 0.3
+"""Share of the runs of several squads in which a robot leaves, and another joins in its name."""
+
 WIPED = 0.3
 """Share of the runs of one squad with fixed members in which a robot loses its log."""
 
@@ -379,6 +382,9 @@ def draw_schedule(
         at = round(rng.uniform(0.2, 0.7) * quiet_from_s, 3)
         survivors = tuple(sorted(rng.sample(robots, rng.randint(1, len(robots) // 2))))
         faults.append(LostMajority(at, round(quiet_from_s - at, 3), survivors, rng.random() < 0.5))
+    if 1 < squads <= len(robots) // 3 and rng.random() < REPLACED:
+        at = round(rng.uniform(0.1, 0.7) * quiet_from_s, 3)
+        faults.append(Replacement(at, round(0.2 * quiet_from_s, 3), rng.choice(robots)))
     return (*faults, *absences)
 
 

@@ -62,6 +62,7 @@ class Yard(GivenTeamRun):
         world: World = YARD,
         team_fields: Mapping[str, Any] | None = None,
         has_neighbours: bool = False,
+        squads: int = 1,
     ) -> None:
         entries = [
             {'name': name, 'manufacturer': 'acme', 'serial_number': name, **fields}
@@ -72,7 +73,12 @@ class Yard(GivenTeamRun):
                 'team': 'mixed',
                 'world': world.name,
                 'robots': [
-                    {'name': f'robot_{n + 1}', 'start': (2 + 2 * n, -3, 0)} for n in range(robots)
+                    {
+                        'name': f'robot_{n + 1}',
+                        'start': (2 + 2 * n, -3, 0),
+                        'squad': f'squad_{n % squads}' * (squads > 1),
+                    }
+                    for n in range(robots)
                 ],
                 'skills': {kind: {} for kind in ('go_to', 'inspect', 'pick', 'drop', 'charge')},
                 'vda5050': {'broker': {'host': 'localhost'}, 'vehicles': entries},

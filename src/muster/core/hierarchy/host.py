@@ -159,7 +159,9 @@ class Host:
                 self.top_replica,
                 self._top_seats,
                 self._top_floor,
-                partial(VehicleService, config, rng=rng) if config.vehicles else None,
+                partial(VehicleService, config, rng=rng, watch_above=self._vehicle_watch)
+                if config.vehicles
+                else None,
             )
         own = tuple(records.get('', ()))
         if not above:
@@ -274,6 +276,11 @@ class Host:
         """The machine that has the highest of this robot's ledgers."""
         above = (floor.station for floor in reversed(self._floors))
         return next(filter(None, above), None) or self.coordinator
+
+    def _vehicle_watch(self) -> Watch | None:
+        """Where the leader of several squads looks for the state of vehicles."""
+        station = self._floors[-1].station if self._floors else None
+        return station.directorate.vehicles.watch if station and station.directorate else None
 
     def _top_floor(self) -> FloorGraph | None:
         """The floor of the team's site; None while the robot lacks that version."""
@@ -527,6 +534,7 @@ class Host:
         place = self._floors.index(floor)
         below = self._floors[place - 1].station if place else self.coordinator
         seats = {*floor.group.seats, *(below.ledger.seats_above if below is not None else ())}
+        seats = seats - self.coordinator.ledger.duty.left.keys() or seats
         if floor.station is not None:
             seats.update(floor.station.replica.raft.membership.everyone)
         if floor.agent is not None:

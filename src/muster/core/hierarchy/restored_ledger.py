@@ -67,6 +67,8 @@ def ledger_beneath(saved: Ledger) -> Ledger:
     ledger.enabled = saved.enabled | SUPPORTED
     ledger.turns_taken = saved.turns_taken + TURNS_APART
     ledger.closed_lanes = saved.closed_lanes
-    ledger.duty = replace(saved.duty, help=(), number=saved.duty.number + TURNS_APART)
+    ledger.duty = replace(
+        saved.duty, help=(), leaving={}, left={}, heirs={}, number=saved.duty.number + TURNS_APART
+    )
     ledger.time_steps, ledger.last_stamp = saved.time_steps, saved.last_stamp
     return ledger

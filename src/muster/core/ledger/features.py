@@ -50,6 +50,8 @@ class Feature(enum.IntFlag):
     """The command `SetVehicle`, and hand-overs."""
     KEPT_WAITS = enum.auto()
     """A correction of team time keeps the waits that were given as durations."""
+    SQUADS = enum.auto()
+    """With several squads: `DismissRobot`, `NoteDepartures`, and tasks for vehicles."""
 
 
 _ALL = sum(Feature)

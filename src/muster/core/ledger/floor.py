@@ -19,9 +19,7 @@ MOST_LISTED = 32
 def set_floor(state: LedgerState, command: SetFloor) -> Applied:
     """Replace the records of some robots. A robot that has left the team gets none."""
     for robot, hold in command.holds.items():
-        if hold.strips and (
-            state.is_of_units or robot in state.members or robot in state.vehicles
-        ):
+        if hold.strips and state.may_hold_floor(robot):
             state.floor[robot] = hold
     return Applied()
 

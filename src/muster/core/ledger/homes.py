@@ -71,7 +71,8 @@ def follow_homes(state: LedgerState, command: FollowHomes) -> Applied:
     before = state.moving
     moving = {}
     for robot, has_arrived in command.elsewhere:
-        if robot in state.members:
+        is_dismissed = robot in state.leaving and robot in state.duty.leaving | state.duty.left
+        if robot in state.members and not is_dismissed:
             step = min(before.get(robot, Parting.TOLD), Parting.FREE)
             moving[robot] = Parting.ARRIVED if has_arrived else step
     if moving == before:

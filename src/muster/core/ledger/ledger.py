@@ -108,6 +108,7 @@ _EFFECTS: dict[type[commands.Command], Callable[[LedgerState, Any], Applied]] = 
     commands.FoundGroup: robots.found,
     commands.DescribeRobot: robots.describe,
     commands.AdmitRobot: robots.admit,
+    commands.NoteDepartures: robots.note_departures,
     commands.ForgetRobot: robots.forget,
     commands.JoinRobot: robots.join,
     commands.EnableFeatures: robots.enable_features,

@@ -63,7 +63,7 @@ def _is_meeting(task: Task) -> bool:
     if progress is None or task.state is not TaskState.EXECUTING:
         return False
     steps = task.spec.steps[: progress.step + 1][-2:]
-    return progress.attempt == task.attempt and any(one.kind == MEET for one in steps)
+    return task.includes(progress.attempt) and any(one.kind == MEET for one in steps)
 
 
 def note_step(state: LedgerState, command: NoteStep) -> Applied:

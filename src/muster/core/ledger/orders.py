@@ -56,6 +56,11 @@ def follow_duty(state: LedgerState, command: FollowDuty) -> Applied:
     """Have those work whom the group above wants to work."""
     if command.duty.number <= state.duty.number:
         return Applied()
+    # An earlier dismissal is not that of a robot that has joined under the same name since.
+    missed = (robot for robot, number in command.duty.left.items() if number > state.duty.number)
+    dismissed = state.members.keys() & {*command.duty.leaving, *missed}
+    state.leaving |= dismissed
+    state.moving = {robot: step for robot, step in state.moving.items() if robot not in dismissed}
     state.duty = command.duty
     carry_renames_over(state)
     return Applied((Change('duty_followed', detail=in_words(command.duty)),))
@@ -78,6 +83,8 @@ def in_words(duty: Duty) -> str:
         words.append(f'paused: {", ".join(duty.paused)}')
     if duty.inbox:
         words.append(f'waiting for help: {", ".join(one.robot for one in duty.inbox)}')
+    if duty.leaving:
+        words.append(f'leaving: {", ".join(duty.leaving)}')
     if duty.at_home:
         words.append(f'at home: {", ".join(duty.at_home)}')
     site = f'; version {duty.sites.current.number} of the site' if duty.sites else ''

@@ -235,6 +235,9 @@ def set_lane(state: LedgerState, command: SetLane) -> Applied:
 def dismiss(state: LedgerState, command: DismissRobot) -> Applied:
     """Have a robot leave the group when it has no work left."""
     robot = command.robot
+    if state.is_of_units:  # only the leader knows who belongs to the squads, and has checked
+        state.change_duty(leaving={robot: state.duty.number + 1, **state.duty.leaving})
+        return accept(state, command.request_id, '', Change('robot_leaving', robot=robot))
     others = state.members.keys() - state.leaving - {robot}
     if robot not in state.members:
         return reject(state, command.request_id, no_such_robot(robot))

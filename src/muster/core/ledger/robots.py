@@ -16,6 +16,7 @@ from muster.core.ledger.commands import (
     FoundGroup,
     JoinRobot,
     LoseRobot,
+    NoteDepartures,
     RecordLog,
     RecoverTeam,
 )
@@ -52,7 +53,8 @@ def admit(state: LedgerState, command: AdmitRobot) -> Applied:
     before, and, as the lives of robots whose disks were repaired do, from the time in ms. Turns
     count on from those that its body may have had elsewhere."""
     robot = command.robot
-    if not state.members or robot in state.members:
+    is_dismissed = robot in state.duty.leaving or (command.lives and robot in state.duty.left)
+    if not state.members or robot in state.members or is_dismissed:
         return Applied()
     before = state.roster[robot].incarnation if robot in state.roster else 0
     lives = max(before, command.lives)
@@ -91,6 +93,22 @@ def forget(state: LedgerState, command: ForgetRobot) -> Applied:
     state.roster[robot] = RosterEntry(known.incarnation, False)
     left = Change('robot_left', robot=robot, data={'incarnation': known.incarnation})
     return Applied((left,))
+
+
+def note_departures(state: LedgerState, command: NoteDepartures) -> Applied:
+    """Free the floor and the names of robots that have left a team of several squads."""
+    duty, homes = state.duty, state.homes
+    gone = [robot for robot in command.gone if robot in duty.leaving]
+    left = {robot: number for robot, number in duty.left.items() if robot not in command.back}
+    leaving, pinned, sent = dict(duty.leaving), dict(homes.pinned), dict(homes.robots)
+    for robot in gone:
+        left[robot] = leaving.pop(robot)
+        for records in (state.floor, pinned, sent):
+            records.pop(robot, None)
+    state.homes = msgspec.structs.replace(homes, pinned=pinned, robots=sent)
+    at_home = tuple(robot for robot in duty.at_home if robot not in gone)
+    state.change_duty(leaving=leaving, left=left, heirs=command.heirs, at_home=at_home)
+    return Applied(tuple(Change('robot_left', robot=robot) for robot in gone))
 
 
 def describe(state: LedgerState, command: DescribeRobot) -> Applied:

@@ -514,6 +514,11 @@ class LedgerState:
         entry = self.roster.get(robot)
         return self.commands_vehicle(robot) if entry is None else entry.is_present
 
+    def may_hold_floor(self, name: RobotId) -> bool:
+        """Whether a robot or a vehicle belongs to the team, whose ledger this must be."""
+        is_member = name not in self.duty.left if self.is_of_units else name in self.members
+        return is_member or name in self.vehicles
+
     def commands_vehicle(self, name: RobotId) -> bool:
         """Whether a name is that of a vehicle to which the team gives tasks."""
         return name in self.vehicles and self.vehicles[name].profile is not None

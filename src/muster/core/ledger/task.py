@@ -175,6 +175,12 @@ class Task(msgspec.Struct, frozen=True, kw_only=True):
         """A robot can do no more for it at present than stand ready."""
         return self.sets_out_together and not self.has_set_out
 
+    def includes(self, attempt: int) -> bool:
+        """Whether an attempt is the present one, or one that a squad has made under it."""
+        while attempt > self.attempt:
+            attempt //= ATTEMPTS_PER_ORDER
+        return attempt == self.attempt
+
     def is_at_work(self, robot: RobotId) -> bool:
         """Whether a robot holds the present attempt, and its body may be at it."""
         return self.is_held and robot in self.crew and robot not in self.ended

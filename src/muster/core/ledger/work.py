@@ -29,7 +29,7 @@ from muster.core.ledger.commands import (
 from muster.core.ledger.missions import next_attempt
 from muster.core.ledger.state import Applied, Change, LedgerState
 from muster.core.ledger.task import Task, wants_credit
-from muster.core.types import Outcome, RobotId, TaskState
+from muster.core.types import MEET, Outcome, RobotId, TaskState
 
 
 def award(state: LedgerState, command: AwardTasks) -> Applied:
@@ -273,7 +273,8 @@ def _leave(
         done = state.move(task, TaskState.DONE, detail=detail, ended_at=at)
         found = {'result': msgspec.to_builtins(done.result)} if done.result else {}
         return Applied((_of(done, 'task_done', detail, outcome=Outcome.SUCCEEDED.name, **found),))
-    if task.is_returned:
+    # Only the team's ledger knows how far a hand-over has come, so a squad does not try again.
+    if task.is_returned or (task.order and any(one.kind == MEET for one in task.spec.steps)):
         return Applied((_give_back(state, task, task.trouble, at),))
     if not task.failed_by or task.amended is not None:
         return Applied((release(state, task, task.trouble),))

@@ -74,6 +74,10 @@ class Summary(msgspec.Struct, frozen=True, array_like=True):
     """Of the robots of a squad; empty for a group of squads."""
     pace: Pace | None = None
     """The mean of what the robots have learned of their walking."""
+    released: dict[RobotId, int] = {}
+    """Those of `Duty.leaving` that have neither work nor a vote in the unit."""
+    can_dismiss: bool = False
+    """All robots that are present have `Feature.SQUADS`."""
 
 
 class Stage(enum.IntEnum):
@@ -297,6 +301,7 @@ class HomeGiven(msgspec.Struct, frozen=True, array_like=True):
     squad: str
     """`HomeAsked.squad`, carried back."""
     home: str
+    """Empty: the robot has left the team."""
     leader: RobotId
     """Of that squad: who admits it."""
 

@@ -21,6 +21,22 @@ def _can_pause(request: types.PauseRobot, team: Team) -> str:
     return '' if team.ledger.commands_vehicle(request.robot) else _is_member(request, team)
 
 
+def _can_leave(request: types.Leave, team: Team) -> str:
+    robot, ledger = request.robot, team.ledger
+    if ledger.is_of_units and not ledger.all_have(Feature.SQUADS):
+        return (
+            f'{robot} cannot leave a team of several squads while a member has release 0.3 or '
+            'older; upgrade the members that run, and first dismiss those that are lost'
+        )
+    if set(team.robots) == {robot}:
+        return f'{robot} is the last robot of the team: stop it instead'
+    # A robot whose squad was dissolved while it was away is known only by its floor.
+    is_known = (
+        robot in ledger.duty.leaving or robot in ledger.floor.keys() - ledger.vehicles.keys()
+    )
+    return '' if is_known else _is_member(request, team)
+
+
 def _has_squads(request: types.Pin, team: Team) -> str:
     is_single = len(team.squads) == 1 and not team.ledger.is_of_units
     return 'the team has one squad, and all its robots stay in that' if is_single else ''
@@ -125,7 +141,7 @@ ROWS = (
         'leave',
         types.Leave,
         Role.ADMIN,
-        check=_is_member,
+        check=_can_leave,
         command='DismissRobot',
         ros=Ros('LEAVE', robot='robot'),
         http=Http(

@@ -225,6 +225,9 @@ class CoordinatorNode(BaseLifecycleNode):
             members = machine.peers | {self._config.me} if is_linked else frozenset()
             known = Roster(own.config, own.ledger)
             bodies = members - {one for one in known if known[one].is_witness}
+            if self._groups:  # the other squads' witnesses, and robots that have left them
+                witnesses = self._groups[-1].robots - self._config.starts.keys()
+                bodies -= {*witnesses, *own.ledger.duty.left} - known.keys()
             vehicles = {name for name, one in own.config.vehicles.items() if one.is_commanded}
             self.roster = bodies | vehicles if members else frozenset()
         if self._contacts and machine.coordinator.is_outdated:

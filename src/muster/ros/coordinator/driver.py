@@ -425,7 +425,8 @@ class Driver:
         return self.is_listening and self.machine is not None and self.machine.leads_team
 
     def _is_stopped(self, vehicle: RobotId) -> bool:
-        record = self.machine.coordinator.ledger.vehicles.get(vehicle) if self.machine else None
+        top = self.machine.top_replica() if self.machine else None
+        record = top.ledger.vehicles.get(vehicle) if top is not None else None
         return record is not None and record.is_stopped
 
     def _disk_views(self) -> dict[GroupId, DiskView]:

@@ -22,6 +22,8 @@ class MemberEntry(Strict):
 
     name: str = RobotName
     """Also its ROS namespace: lower case, digits and underscores."""
+    squad: str = Field(default='', pattern=r'^([a-z][a-z0-9_]{0,30})?$')
+    """Left out, muster chooses one."""
     address: str = ''
     """The IPv4 address at which the others reach its computer."""
     interface: str = Field(default='', pattern=r'^[^\s/]{0,15}$')

@@ -109,8 +109,6 @@ class RobotEntry(MemberEntry):
     """One robot."""
 
     model: Literal['unitree_g1', 'booster_t1'] = 'unitree_g1'
-    squad: str = Field(default='', pattern=r'^([a-z][a-z0-9_]{0,30})?$')
-    """Left out, muster forms squads of those that name none."""
     start: tuple[float, float, Angle]
     """x [m], y [m], yaw [rad] at the start, map frame."""
     level: str = ''
@@ -425,6 +423,16 @@ class Team(Strict):
         """Some member has an address or an interface."""
         return any(one.address or one.interface for one in self.members)
 
+    def member_squads(self) -> dict[str, str]:
+        """The squad of each member. A witness that names none joins the smallest squad with an
+        even number of members, where its vote counts most, or else the smallest."""
+        squads = {one.name: one.squad for one in self.robots}
+        squads |= {one.name: one.squad for one in self.witnesses if one.squad}
+        for one in self.witnesses:
+            sizes = Counter(squads.values())
+            squads.setdefault(one.name, min((n % 2, n, squad) for squad, n in sizes.items())[2])
+        return squads
+
     def is_witness(self, name: str) -> bool:
         return any(one.name == name for one in self.witnesses)
 
@@ -480,18 +488,19 @@ class Team(Strict):
         return Pose2D(*robot.start, robot.level)
 
 
-def read_team(path: Path) -> tuple[Team, World]:
+def read_team(path: Path, world_file: Path | None = None) -> tuple[Team, World]:
     """Read a team file and the world file it names; ConfigurationError lists every mistake."""
     team = _with_squads(read_yaml(path, Team))
-    squads = {one.squad for one in team.robots}
-    if team.vda5050 and (mistakes := list(team.vda5050.mistakes_in_squads(len(squads)))):
+    if world_file is not None:
+        team = team.model_copy(update={'world': str(world_file)})
+    squads = sorted({one.squad for one in team.robots})
+    if mistakes := [
+        f'witnesses[{number}].squad is {one.squad!r}, but the robots are in {", ".join(squads)}; '
+        'name one of these, or leave it out'
+        for number, one in enumerate(team.witnesses)
+        if one.squad not in ('', *squads)
+    ]:
         raise file_error(path, mistakes)
-    if team.witnesses and len(squads) > 1:
-        mistake = (
-            f'witnesses are for a team of one squad, but this one has {len(squads)}; give all '
-            'robots the same squad, or remove the witnesses'
-        )
-        raise file_error(path, [mistake])
     world_file = find_config(team.world, 'worlds', beside=path.parent)
     world = read_world(world_file)
     if mistakes := list(_unknown_to_the_world(team, world)):

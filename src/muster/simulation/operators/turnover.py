@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 
 from muster.core.ledger.ledger import Ledger
@@ -63,6 +64,10 @@ class Turnover:
             robot.crash()
             for disk in robot.disks.values():
                 disk.records.clear()
+            robot.groups = tuple(  # as with --join, it has no seat from the team file
+                replace(group, seats=tuple(one for one in group.seats if one != robot.name))
+                for group in robot.groups
+            )
             robot.contacts = tuple(name for name in self._robots if name != robot.name)
             robot.boot()
 
@@ -86,8 +91,8 @@ class Turnover:
 
     def _see_off(self, robot: RobotId, request: Leave, then: Callable[[], None]) -> None:
         """Ask until it is answered, and wait until the robot has left."""
-        members = self._ledger().members
-        if members and robot not in members:
+        ledger = self._ledger()
+        if robot in ledger.duty.left or (ledger.members and robot not in ledger.members):
             self._bites['robots gone'] += 1
             then()
             return

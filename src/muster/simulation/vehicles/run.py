@@ -137,8 +137,6 @@ def _run_one(job: tuple[int, int | None, float]) -> RunResult:
 def _team_file_of(case: MixedCase) -> Team:
     document = floors.team_file_of(case).model_dump(exclude_unset=True)
     document['skills'] |= {'pick': {}, 'drop': {}, 'carry_parcel': {'stops': (2, 2)}}
-    for robot in document['robots']:
-        robot['squad'] = 'squad_1'
     vehicles = [
         {
             'name': name,

@@ -260,6 +260,8 @@ class Leadership(LeaderTerm):
         return [robot for robot in self._roster if self.watch.is_alive(robot, now.steady)]
 
     def _publish(self, change: Change, data: dict[str, Any]) -> None:
+        if change.kind == 'robot_left' and change.robot in self._ledger.duty.left:
+            return  # the team's leader has reported it
         self._outbox.report(
             change.kind,
             severity=SEVERITIES.get(change.kind, Severity.INFO),

@@ -10,6 +10,8 @@ remembers nothing that a next leader would need.
 
 from __future__ import annotations
 
+import msgspec
+
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.roster import Roster
@@ -60,7 +62,8 @@ class Registrar:
         for robot in self._roster:
             self._note(robot, now)
         for robot in sorted(self._ledger.leaving):
-            self._see_off(robot, now)
+            if robot not in self._ledger.duty.leaving:  # else the team's leader decides first
+                self._see_off(robot, now)
 
     # Coming
 
@@ -69,6 +72,11 @@ class Registrar:
         ledger, raft = self._ledger, self._replica.raft
         ticket = application.ticket
         ours = self._config.profile.squad
+        if application.profile.squad != ours and (
+            heir := ledger.duty.heirs.get(application.profile.squad)
+        ):
+            profile = msgspec.structs.replace(application.profile, squad=heir)
+            application = msgspec.structs.replace(application, profile=profile)
         if application.profile.squad != ours:
             return self._sent_on(application, now)
         both = (shared_terms(one, ledger) for one in (application.terms, terms_of(self._config)))
@@ -165,10 +173,10 @@ class Registrar:
                 self._replica.propose(_lose_key(robot), lose)
             self._forget(robot, now)
         elif step is not Parting.FREE and self._leaves_nothing_behind(robot):
-            if step is None:
-                self._forget(robot, now)
-            else:
+            if step is not None:
                 self._replica.propose(f'let go {robot}', LetGo(robot, now.node))
+            elif len(self._roster) > 1:
+                self._forget(robot, now)
 
     def _leaves_nothing_behind(self, robot: RobotId) -> bool:
         """The leader itself goes only when everybody else has gone, and all work."""

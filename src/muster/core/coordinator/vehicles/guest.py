@@ -35,6 +35,7 @@ from muster.core.vehicles.profile import described
 from muster.core.vehicles.records import Halt, Release, VehicleRecord, Work
 from muster.core.vehicles.relay import Estop
 from muster.core.vehicles.work import FILL, WAITING_KINDS
+from muster.core.waits import Wait, WaitKind
 
 SILENT = 'is not heard'
 GIVES_BACK_S = 10.0
@@ -63,7 +64,7 @@ class Guest:
     ) -> None:
         self.vehicle, self.driver = vehicle, driver
         self.plans = VehiclePlans(config, top.ledger, vehicle)
-        self.tasks = VehicleTasks(vehicle.name, top, self.plans)
+        self.tasks = VehicleTasks(vehicle.name, top, self.plans, config.levels)
         self.state: VehicleState | None = None
         """The newest that is not outdated."""
         self.heard_at = now
@@ -71,6 +72,7 @@ class Guest:
         self.trouble = SILENT
         """Why it takes no work."""
         self.activity = ''
+        self.wait: Wait | None = None
         self._config, self._top, self._ledger, self._link = config, top, top.ledger, link
         self._name, self._key, self._epoch = vehicle.name, f'vehicle {vehicle.name}', epoch
         self._sender = Sender(vehicle.name, link, top)
@@ -116,9 +118,11 @@ class Guest:
             self.driver.presume(record, base, self.plans.lanes(), now.steady)
         self._is_new &= not self.has_floor
         self.trouble, self.activity = self._trouble(record, state), ''
+        before, self.wait = self.wait, None
         change: dict[str, Any] = {}
         if self.vehicle.is_commanded:
             change = self._decide(record, state, now)
+            self.wait = self.wait and self.wait.after(before, now.node)
         else:
             self.driver.stand()
         if change:
@@ -235,9 +239,9 @@ class Guest:
         hold = self._ledger.floor.get(self._name)
         release = self.driver.drive(record, state, aim, hold, may_extend, is_busy, now.steady)
         if self.driver.waits_for and not state.is_driving:
-            self.activity = f'waiting for floor from {self.driver.waits_for}'
+            self.wait = Wait(WaitKind.FLOOR, self.driver.waits_for)
         elif self.driver.lacks_route:
-            self.activity += ': waiting for a free route'
+            self.wait = Wait(WaitKind.ROUTE, detail=self.activity)
         return {'order': release, 'orders': record.orders + (order is None)} if release else {}
 
     def _halt(self, record: VehicleRecord, state: VehicleState | None) -> dict[str, Any]:

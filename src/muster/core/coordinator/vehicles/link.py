@@ -189,6 +189,8 @@ class Link:
         (wish, since), state = self._own_stops[name], self._own[name].state
         record = top.ledger.vehicles.get(name) if top is not None else None
         is_recorded = record is not None and record.is_stopped
+        if top is None or (top.ledger.is_of_units and not top.raft.membership.is_voter(self._me)):
+            is_recorded = True  # it might never see the release, so the voters keep the stop
         if wish is Estop.STOP and not (state and state.is_paused):
             self._publish(name, self.instant(START_PAUSE), record)
         if wish is Estop.RELEASE and not is_recorded:

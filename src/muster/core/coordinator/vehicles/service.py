@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.effects import Warn
@@ -36,7 +36,14 @@ NOWHERE = ' and holds no floor, so robots do not avoid it'
 class VehicleService:
     """One member's, for the life of its process."""
 
-    def __init__(self, config: CoordinatorConfig, outbox: Outbox, rng: random.Random) -> None:
+    def __init__(
+        self,
+        config: CoordinatorConfig,
+        outbox: Outbox,
+        rng: random.Random,
+        watch_above: Callable[[], Watch | None],
+    ) -> None:
+        self._watch_above = watch_above
         self.names = frozenset(config.vehicles)
         self.link = Link(config.me, config.vehicles, outbox, rng.getrandbits(31))
         self._rng = rng
@@ -74,7 +81,7 @@ class VehicleService:
             return due
         if controller is not self._controller:
             self._begin(config, top, controller, now.steady)
-        raft = top.raft
+        raft, watch = top.raft, self._watch_above() if top.ledger.is_of_units else watch
         self.link.choose_speaker(raft.term, now.steady)
         self._spoke_at = now.steady if self.link.speaker else self._spoke_at
         # No other member can have been elected, so no later order can exist.
@@ -179,7 +186,8 @@ def _view(guest: Guest, record: VehicleRecord, speaker: RobotId, top: Replica) -
         pose=pose,
         radius_m=record.radius_m,
         battery=state.battery if state is not None else None,
-        activity=guest.activity,
+        activity=guest.wait.activity if guest.wait else guest.activity,
+        wait=guest.wait,
         task_id=task.id if task is not None else '',
         base=base,
         horizon=horizon,

@@ -21,7 +21,7 @@ from muster.core.coordinator.planning.vehicle_plans import VehiclePlans
 from muster.core.ledger.commands import BeginTask, EndTask, NoteStep, ReadyForTask
 from muster.core.ledger.hand_over.turns import loaded_with
 from muster.core.ledger.missions import may_leave_meeting
-from muster.core.ledger.task import Task
+from muster.core.ledger.task import ATTEMPTS_PER_ORDER, Task
 from muster.core.missions import CHARGE, DROP, PICK, is_later, is_same_step, timeout_in_words
 from muster.core.types import Outcome, Pose2D, Progress, RobotId, TaskState
 from muster.core.vehicles.records import Work
@@ -31,7 +31,9 @@ from muster.core.vehicles.work import WAITING_KINDS, CannotDoError, Leg, is_load
 class VehicleTasks:
     """For one vehicle and one term. Times are team time."""
 
-    def __init__(self, name: RobotId, top: Replica, plans: VehiclePlans) -> None:
+    def __init__(self, name: RobotId, top: Replica, plans: VehiclePlans, levels: int) -> None:
+        self._scale: int = ATTEMPTS_PER_ORDER**levels
+        """Progress is numbered as in a squad, since a robot may have had the mission before."""
         self._name, self._top, self._ledger, self._plans = name, top, top.ledger, plans
         self._waits: tuple[Progress, float] | None = None
         """The step that is not cleared, and since when this leader has seen it so."""
@@ -99,13 +101,18 @@ class VehicleTasks:
             self.end(task, Outcome.ROBOT_FAILED, f'{self._name} {refusal}', now)
         elif not task.awaits_others:
             return Work(task.id, task.attempt)
-        elif not is_promised:
+        elif not (is_promised or self._awaits_squad(task)):
             self._claim(ReadyForTask(task.id, task.attempt, self._name, now))
         return None
 
+    def _awaits_squad(self, task: Task) -> bool:
+        """A squad does not report that it is ready, so the vehicle sets out once that has."""
+        ledger, mates = self._ledger, self._ledger.setting_out_with(task)
+        return ledger.is_of_units and any(one.robot not in ledger.vehicles for one in mates)
+
     def is_called_back(self, task: Task, leg: Leg) -> bool:
         """The vehicle has gone back one leg, but its partner came before the ledger knew that."""
-        progress = Progress(step=leg.step, attempt=task.attempt, robot=self._name)
+        progress = Progress(step=leg.step, attempt=task.attempt * self._scale, robot=self._name)
         is_behind = task.progress is not None and is_later(task.progress, progress)
         return is_behind and not may_leave_meeting(self._ledger, task)
 
@@ -115,7 +122,7 @@ class VehicleTasks:
             if task.state is TaskState.AWARDED:
                 self._claim(BeginTask(task.id, task.attempt, self._name, now))
             return task.state is TaskState.EXECUTING
-        progress = Progress(step=leg.step, attempt=task.attempt, robot=self._name)
+        progress = Progress(step=leg.step, attempt=task.attempt * self._scale, robot=self._name)
         if task.progress is None or not is_same_step(progress, task.progress):
             self._claim(NoteStep(task.id, task.attempt, self._name, progress, now))
             return False

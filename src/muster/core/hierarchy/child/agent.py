@@ -166,7 +166,10 @@ class Agent:
             lanes = FollowLanes(grant.lanes, now.node)
             self.unit.replica.propose(f'lanes {fingerprint(grant.lanes)}', lanes)
         ledger = self.unit.replica.ledger
-        if added := grant.features & self.unit.common_features(now) & ~ledger.enabled:
+        offered = self.unit.common_features(now) | int(
+            Feature.SQUADS
+        )  # see `Directorate.requested`
+        if added := grant.features & offered & ~ledger.enabled:
             self.unit.replica.propose('features', EnableFeatures(added, now.node))
         if grant.blockers is not None and ledger.all_have(Feature.BLOCKERS):
             blockers = SetBlockers(
@@ -307,7 +310,10 @@ class Agent:
             self.contact = seats[(known + 1) % len(seats)]
             self._asked_at = now.steady
         news = self._news[:MOST_NEWS]
-        crews = self.unit.crews()
+        crews, summary = self.unit.crews(), self.unit.summary(now)
+        if not any(crews.values()) and (self._orders or self._stopped or not self._is_whole):
+            # The last robot stays until the group above has heard how its tasks have ended.
+            summary = msgspec.structs.replace(summary, released={})
         self._reported = (now.steady, news)
         raft, ledger = self.unit.replica.raft, self.unit.replica.ledger
         moving = ledger.moving.items()
@@ -316,7 +322,7 @@ class Agent:
             unit=self.unit.name,
             term=raft.term,
             sent_at=now.steady,
-            summary=self.unit.summary(now),
+            summary=summary,
             orders_term=self._term_above,
             orders_seen=self._seen,
             lanes=fingerprint(ledger.closed_lanes),

@@ -100,6 +100,9 @@ class Orphan:
 
     def given(self, answer: HomeGiven, coordinator: Coordinator, now: Instant) -> None:
         """Another squad is to have this robot: apply to it, or begin it."""
+        if answer.squad == self._squad and not answer.home:
+            coordinator.replica.part(f'{self._config.me} has left the team')
+            return
         is_known = (answer.home, answer.leader) == (self.home, self._admitter)
         if answer.squad != self._squad or is_known or self.beginning:
             return
@@ -132,6 +135,9 @@ class Orphan:
 
     def tick(self, coordinator: Coordinator, now: Instant) -> tuple[Effect, ...]:
         """Ask when it is time."""
+        me, ledger = self._config.me, coordinator.ledger
+        if me in ledger.duty.left and me in ledger.leaving and len(ledger.members) == 1:
+            coordinator.replica.part(f'{me} has left the team')  # no ledger drops its last member
         if coordinator.has_lease(now.steady) or coordinator.replica.has_left:
             self._well_at = now.steady  # or of no use to any squad until it is started anew
             if not (self.is_seeking or self.home or coordinator.ledger.moving):

@@ -32,9 +32,11 @@ from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import squad_of
 from muster.core.coordinator.base.sites import SiteLibrary
 from muster.core.coordinator.base.team_time import TeamTime
+from muster.core.coordinator.base.wire import KINDS
 from muster.core.coordinator.machine import Coordinator
 from muster.core.hierarchy.base.plan import UpperGroup, origin_of, squads_of
 from muster.core.hierarchy.child.orphan import Orphan, config_as_adopted
+from muster.core.membership.admission import JoinAsked
 from muster.core.types import GroupId, Instant, RobotId, RobotReport, StorageError
 
 LOOK_S = 0.05
@@ -98,7 +100,10 @@ class Residence:
         """Whether an envelope is of the robot's squad, or of the one that is to take it in; so is
         one of the robot's own name, which only a namesake sends, wherever that believes to be."""
         is_namesake = event.sender == self._config.me
-        return is_namesake or self.squad_named(event) in (self.squad, self.orphan.home)
+        is_newcomer = not event.group and KINDS.get(event.kind) is JoinAsked
+        return (
+            is_namesake or is_newcomer or self.squad_named(event) in (self.squad, self.orphan.home)
+        )
 
     def step(self, event: Event, now: Instant) -> list[Effect]:
         """Take an event that concerns the squad."""

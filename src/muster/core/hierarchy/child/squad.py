@@ -25,6 +25,7 @@ from muster.core.coordinator.requests.rescue import fallen_among
 from muster.core.hierarchy.base.summary import merge
 from muster.core.learning.model import Update
 from muster.core.ledger.commands import NoteHelp
+from muster.core.ledger.features import Feature, common
 from muster.core.ledger.state import Parting
 from muster.core.ledger.task import Task
 from muster.core.membership.clocks import Reading
@@ -84,11 +85,32 @@ class Squad:
         """How its robots fare."""
         able = [self._model(robot) for robot in self._roster if self._is_able(robot, now)]
         to_come = [self._to_come(model) for model in able]
-        unfit = [Summary(unfit=1, speed_factor=0.0)] * (len(self._roster) - len(able))
+        bodies = sum(not has.is_witness for has in self._roster.values())
+        unfit = [Summary(unfit=1, speed_factor=0.0)] * (bodies - len(able))
         whole = merge([*map(self._summary_of, able, to_come), *unfit])
         listed = zip(able[:MOST_LISTED], to_come, strict=False)
         schedules = tuple(self._schedule_of(model, tasks, now) for model, tasks in listed)
-        return msgspec.structs.replace(whole, schedules=schedules)
+        ledger = self.replica.ledger
+        shared = common(ledger.features.get(x, 0) for x in self._roster if ledger.is_present(x))
+        return msgspec.structs.replace(
+            whole,
+            schedules=schedules,
+            released=self._released(),
+            can_dismiss=bool(shared & int(Feature.SQUADS)),
+        )
+
+    def _released(self) -> dict[RobotId, int]:
+        """The squad's last robot keeps its vote."""
+        ledger, members = self.replica.ledger, self.replica.raft.membership
+        return {
+            robot: number
+            for robot, number in ledger.duty.leaving.items()
+            if not (
+                ledger.count_held(robot)
+                or any(x.robot == robot for x in ledger.reservations.values())
+            )
+            and (not members.is_voter(robot) or members.voters == (robot,))
+        }
 
     def crews(self) -> dict[GroupId, dict[RobotId, RobotProfile]]:
         """Who belongs to it: also who is to go to another squad, for as long as it has not arrived

@@ -54,6 +54,9 @@ class Adoption:
         squad, ledger = question.squad, self._replica.ledger
         if squad not in self._attendance.units or not self._replica.is_settled:
             return
+        if robot in ledger.duty.left and ledger.is_dissolved(squad):
+            self._outbox.send(robot, HomeGiven(squad, '', ''))
+            return
         if question.is_free and (home := home_of(ledger, robot, squad)):
             begins = is_to_begin(ledger, robot, home)
             leader = robot if begins else self._leader_of(home, robot)

@@ -29,9 +29,11 @@ from muster.core.coordinator.planning.batch import BatchWindow
 from muster.core.coordinator.requests.reception import REQUEST_KEY
 from muster.core.hierarchy.base.summary import guess
 from muster.core.hierarchy.parent.attendance import Attendance
-from muster.core.hierarchy.parent.order_book import as_ordered
+from muster.core.hierarchy.parent.order_book import as_ordered, urgency
 from muster.core.hierarchy.parent.team_plan import TeamPlan
+from muster.core.hierarchy.parent.vehicle_offers import VehicleOffers
 from muster.core.ledger.commands import Award, AwardTasks, RecallTask
+from muster.core.ledger.hand_over.turns import withheld
 from muster.core.ledger.task import Task
 from muster.core.types import GroupId, Instant, RobotId, TaskId, TaskState
 
@@ -73,9 +75,13 @@ class Dealer:
         attendance: Attendance,
         outbox: Outbox,
         plan: TeamPlan,
+        vehicles: VehicleOffers,
         has_robot: Callable[[GroupId, RobotId], bool] = lambda unit, robot: True,
     ) -> None:
         self._has_robot = has_robot
+        self._vehicles = vehicles
+        self._offered: set[TaskId] = set()
+        """In the last round. A hand-over that nobody took then lets others go first."""
         self._config = config
         self._replica = replica
         self._ledger = replica.ledger
@@ -141,7 +147,7 @@ class Dealer:
         companies = [
             company
             for company in companies
-            if any(room > 0 for room in rooms[_priority(company)].values())
+            if self._ledger.vehicles or any(x > 0 for x in rooms[_priority(company)].values())
         ][:MOST_DEALT]
         guesses = {
             task.id: self._guesses(task, rooms[_priority(company)])
@@ -171,6 +177,10 @@ class Dealer:
                 for mate in company
             ):
                 found.append(company)
+        if self._ledger.vehicles:
+            later = withheld(self._ledger, (x for one in found for x in one), self._offered)
+            found = [company for company in found if company[0].id not in later]
+            self._offered = {task.id for company in found for task in company}
         found.sort(key=lambda company: -_priority(company))
         return found
 
@@ -197,8 +207,10 @@ class Dealer:
             self._config.skills, task.spec, priority
         )
 
-    def _guesses(self, task: Task, units: Iterable[GroupId]) -> dict[GroupId, float]:
+    def _guesses(self, task: Task, units: Mapping[GroupId, int]) -> dict[GroupId, float]:
         config = self._config
+        if max(units.values(), default=0) <= 0:
+            return {}
         return {
             unit: guess(
                 self._attendance.summaries[unit],
@@ -223,7 +235,7 @@ class Dealer:
         asked = _worth_asking(companies)
         guessed = {task.id: dict(guesses[task.id]) for one in companies[asked:] for task in one}
         planned = self._plan.squads(now)
-        for company in companies[:asked]:
+        for company in filter(None, map(self._for_robots, companies[:asked])):
             if len(company) == 1 and planned.get(company[0].id) in self._totals(company, guesses):
                 guessed[company[0].id] = dict(guesses[company[0].id])
                 continue
@@ -243,12 +255,15 @@ class Dealer:
             )
             self._outbox.send(self._attendance.contacts[unit], offer)
 
+    def _for_robots(self, company: Company) -> Company:
+        return tuple(task for task in company if not self._vehicles.are_needed_for(task))
+
     def _totals(
         self, company: Company, costs: Mapping[TaskId, Mapping[GroupId, float]]
     ) -> dict[GroupId, float]:
         """What a company would cost each unit that could do all of it."""
         totals = {}
-        for unit in costs.get(company[0].id, ()):
+        for unit in costs.get(company[0].id, ()) if company else ():
             if any(
                 unit not in costs.get(task.id, ()) or (task.id, unit) in self._given_back
                 for task in company
@@ -276,15 +291,25 @@ class Dealer:
         planned = self._plan.squads(now)
         turn = {task_id: place for place, task_id in enumerate(planned)}
         companies = sorted(companies, key=lambda one: (-_priority(one), _turn(one[0], turn)))
-        for company in companies:
-            if any(self._ledger.tasks[task.id] is not task for task in company):
-                continue  # it has changed while its price was asked for
+        known = self._ledger.tasks  # a task may have changed while its price was asked for
+        companies = [one for one in companies if all(known[task.id] is task for task in one)]
+        offers = self._vehicles.costs([task for one in companies for task in one], now)
+        for whole in companies:
+            company, driven = self._for_robots(whole), self._to_vehicles(whole, offers, dealt)
+            if len(company) + len(driven) < len(whole):
+                continue
             able = self._totals(company, costs)
             totals = {
                 unit: total
                 for unit, total in able.items()
-                if rooms[_priority(company)].get(unit, 0) - dealt[unit] >= len(company)
+                if rooms[_priority(whole)].get(unit, 0) - dealt[unit] >= len(company)
             }
+            if len(driven) == len(whole):
+                if all(driven[0].cost < total + load[one] for one, total in totals.items()):
+                    awards += driven
+                    dealt.update(one.robot for one in driven)
+                    continue
+                driven = []
             if not totals:
                 continue
             is_planned = len(company) == 1 and planned.get(company[0].id) in able
@@ -294,6 +319,8 @@ class Dealer:
                 continue  # it waits for room there, or for the next round
             summary = self._attendance.summaries[unit]
             dealt[unit] += len(company)
+            dealt.update(one.robot for one in driven)
+            awards += driven
             new_s = max(totals[unit] - summary.backlog_s * len(company), 1.0)
             load[unit] += new_s / max(summary.robots, 1)
             reason = (
@@ -304,12 +331,38 @@ class Dealer:
                 for task in company
             )
         if awards:
-            self._replica.propose(_KEY, AwardTasks(tuple(awards), now.node))
+            self._replica.propose(_KEY, AwardTasks(tuple(awards), now.node, self._paths(awards)))
             self.wake()
+
+    def _to_vehicles(
+        self,
+        company: Company,
+        offers: Mapping[TaskId, Mapping[RobotId, float]],
+        busy: Iterable[str],
+    ) -> list[Award]:
+        """The cheapest free vehicle for each task that has one. Each gets one task in a round."""
+        awards: list[Award] = []
+        for task in sorted(
+            (x for x in company if x.id in offers), key=lambda x: len(offers[x.id])
+        ):
+            totals = self._totals((task,), offers)
+            if free := totals.keys() - {*busy, *(one.robot for one in awards)}:
+                cost, name = min((round(totals[one], 1), one) for one in free)
+                reason = f'it costs the vehicle {name} {cost:.0f}, and nobody who has room less'
+                awards.append(Award(task.id, task.attempt + 1, name, cost, reason))
+        return awards
+
+    def _paths(self, awards: Iterable[Award]) -> dict[RobotId, tuple[TaskId, ...]]:
+        """A vehicle does its most urgent task first."""
+        ledger, paths = self._ledger, {}
+        for award in (one for one in awards if one.robot in ledger.vehicles):
+            tasks = (*ledger.held_by(award.robot), ledger.tasks[award.task_id])
+            paths[award.robot] = tuple(x.id for x in sorted(tasks, key=urgency, reverse=True))
+        return paths
 
 
 def _priority(company: Company) -> int:
-    return max(task.spec.priority for task in company)
+    return max(map(urgency, company))
 
 
 def _turn(task: Task, planned: Mapping[TaskId, int]) -> float:

@@ -39,18 +39,26 @@ from muster.core.hierarchy.base.summary import guess, merge
 from muster.core.hierarchy.parent.adoption import Adoption
 from muster.core.hierarchy.parent.attendance import Attendance
 from muster.core.hierarchy.parent.dealer import Dealer
-from muster.core.hierarchy.parent.intake import as_they_are
+from muster.core.hierarchy.parent.departures import Departures
+from muster.core.hierarchy.parent.intake import as_they_are, without
 from muster.core.hierarchy.parent.order_book import OrderBook
 from muster.core.hierarchy.parent.seating import Seating
 from muster.core.hierarchy.parent.sizing import Sizing
 from muster.core.hierarchy.parent.team_plan import TeamPlan
 from muster.core.hierarchy.parent.turns import Turns
+from muster.core.hierarchy.parent.vehicle_offers import VehicleOffers
 from muster.core.ledger import missions
 from muster.core.ledger.cargo import is_news
-from muster.core.ledger.commands import BeginTask, EndTask, NoteCargo, NoteHelp, NoteStep
+from muster.core.ledger.commands import (
+    BeginTask,
+    EnableFeatures,
+    EndTask,
+    NoteCargo,
+    NoteHelp,
+    NoteStep,
+)
 from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Applied, Change
-from muster.core.ledger.state import Homes
 from muster.core.membership.clocks import Reading
 from muster.core.membership.units import (
     LearningGrant,
@@ -70,6 +78,7 @@ from muster.core.types import (
     Blocker,
     GroupId,
     Instant,
+    Leave,
     Outcome,
     Pose2D,
     Progress,
@@ -104,7 +113,8 @@ TOLD_AT_THE_TOP = frozenset(
         *('task_resumed', 'schedule_set', 'schedule_removed', 'schedule_missed'),
         *('rollout_started', 'rollout_steered', 'rollout_advanced', 'rollout_rolled_back'),
         *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended'),
-        *('alert_acknowledged', 'schedule_skipped', 'site_changed'),
+        *('alert_acknowledged', 'schedule_skipped', 'site_changed', 'meeting_ended'),
+        *('robot_leaving', 'robot_left'),
         *OF_HELP,
         *('model_learned', 'learning_steered', 'floor_cleared', 'time_stepped'),
     }
@@ -113,6 +123,7 @@ TOLD_AT_THE_TOP = frozenset(
 OF_DUTY = (
     *('team_paused', 'team_resumed', 'robot_sent_home', 'robot_called_back', 'duty_followed'),
     *('robot_paused', 'robot_resumed', 'evacuation_started', 'evacuation_ended', 'site_changed'),
+    *('robot_leaving', 'robot_left'),
     *OF_HELP,
 )
 """Changes that all units are to hear of."""
@@ -148,23 +159,26 @@ class Directorate(LeaderTerm):
         self.attendance = Attendance(group, replica, time.now)
         self._group = group
         self._has_authority = has_authority
-        team = Planner(config, replica.ledger).team
+        self._planner = Planner(config, replica.ledger)
+        self.vehicles = VehicleOffers(config, replica.ledger, self._planner, time.now)
+        team = self._planner.team
         self._plan = TeamPlan(team, group.name, replica, self.attendance, self._crews_now, outbox)
         self._dealer = Dealer(
-            config, replica, self.attendance, outbox, self._plan, self._has_robot
+            config, replica, self.attendance, outbox, self._plan, self.vehicles, self._has_robot
         )
         self._seating = Seating(group, replica, outbox)
         self._seats_due = -math.inf
         self._turns = Turns(replica, lambda: self.attendance.units, self._is_top)
         self._sizing = Sizing(group, replica, self.attendance, self._crews_now, config.skills)
         self.adoption = Adoption(group, replica, self.attendance, outbox)
+        self._departures = Departures(config.team, group, replica, self.attendance)
         self._books: dict[GroupId, OrderBook] = {}
         self._reports: dict[GroupId, UnitReport] = {}
         self._help: dict[str, NoteHelp] = {}
         self._crews: dict[GroupId, dict[GroupId, dict[RobotId, RobotProfile]]] = {}
         """Of each unit's squads."""
         self._crews_heard = 0
-        self._crews_basis: tuple[int, Homes, tuple[GroupId, ...]] | None = None
+        self._crews_basis: tuple[object, ...] = ()
         self._crews_to_be: dict[GroupId, dict[RobotId, RobotProfile]] = {}
         self._stale: set[GroupId] = set(group.units)
         """Units whose books do not show yet what has changed in the ledger."""
@@ -182,7 +196,8 @@ class Directorate(LeaderTerm):
     def summary(self, now: Instant) -> Summary:
         """Of all robots beneath that are heard."""
         summaries = self.attendance.summaries
-        return merge([summaries[unit] for unit in self.attendance.present(now)])
+        whole = merge([summaries[unit] for unit in self.attendance.present(now)])
+        return msgspec.structs.replace(whole, released=self._departures.released())
 
     def crews(self) -> dict[GroupId, dict[RobotId, RobotProfile]]:
         """Who belongs to each squad, or is to belong to one that is split off. Requests come by
@@ -190,7 +205,7 @@ class Directorate(LeaderTerm):
         present = tuple(
             unit for unit in self.attendance.units if not self._ledger.is_dissolved(unit)
         )
-        basis = (self._crews_heard, self._ledger.homes, present)
+        basis = (self._crews_heard, self._ledger.homes, present, self._ledger.duty.number)
         if basis != self._crews_basis:
             self._crews_basis = basis
             self._crews_to_be = crews_to_be(self._ledger, self._crews_now())
@@ -198,11 +213,19 @@ class Directorate(LeaderTerm):
 
     def _crews_now(self) -> dict[GroupId, dict[RobotId, RobotProfile]]:
         """As the units have told; of those that have not yet, nothing."""
-        found: dict[GroupId, dict[RobotId, RobotProfile]] = {}
-        for unit in self.attendance.units:
-            lost = self._ledger.is_dissolved(unit)
-            found.update({unit: {}} if lost else self._crews.get(unit, {}))
-        return found
+        units = map(self._crews_of, self.attendance.units)
+        return {squad: crew for crews in units for squad, crew in crews.items()}
+
+    def _crews_of(self, unit: GroupId) -> dict[GroupId, dict[RobotId, RobotProfile]]:
+        """Without the robots of whose dismissal the unit had not heard when it reported."""
+        crews, duty = self._crews.get(unit, {}), self._ledger.duty
+        if self._ledger.is_dissolved(unit):
+            return {unit: {}}
+        if not crews or not (duty.leaving or duty.left):
+            return crews
+        known = self._reports[unit].duty
+        gone = {*duty.leaving, *(robot for robot, number in duty.left.items() if number > known)}
+        return {squad: without(crew, gone) for squad, crew in crews.items()}
 
     def common_features(self, now: Instant) -> int:
         return self.attendance.common_features(now)
@@ -299,11 +322,23 @@ class Directorate(LeaderTerm):
         self._turns.reported(report, now)
         book = self._books.get(unit)
         if book is None or book.unit_term != report.term:
-            book = self._books[unit] = OrderBook(unit, report.term)
+            book = self._books[unit] = OrderBook(unit, report.term, self._config)
             self._stale.add(unit)
         if report.orders_term == self._replica.raft.term:
             book.acknowledge(report.orders_seen)
         self._send(unit, now, self._lease_for(unit, now))
+
+    def requested(self, request: Request, now: Instant) -> None:
+        """A robot that was lost with an older release must not prevent its own dismissal. The
+        feature is then enabled without it, and the request is answered when it is repeated."""
+        if isinstance(request, Leave) and not self._ledger.all_have(Feature.SQUADS):
+            lost = {*self._group.robots, *self.silent(now)} - self._heard_robots(now)
+            awaited = set(filter(self._ledger.is_present, self.attendance.units))
+            is_known = awaited and awaited <= self._crews.keys() & self._heard(now)
+            if is_known and request.robot in lost and self.summary(now).can_dismiss:
+                self._replica.propose('features', EnableFeatures(int(Feature.SQUADS), now.node))
+                return
+        super().requested(request, now)
 
     def heard_help(self, notes: Sequence[NoteHelp]) -> None:
         """A unit has passed on requests for help."""
@@ -330,22 +365,23 @@ class Directorate(LeaderTerm):
     def site_changed(self) -> None:
         super().site_changed()
         self._judged_by = None
-        self._plan.team = Planner(self._config, self._ledger).team
+        self._planner.take_site()
+        self._plan.team = self._planner.team
         self._dealer.wake()
 
     def _reason_to_refuse(self, request: Request, now: Instant) -> str:
         crews = self.crews()
         if self._judged_by is None or self._judged_by[0] is not crews:
-            self._judged_by = (crews, as_they_are(self._squads, crews))
+            self._judged_by = (crews, as_they_are(self._squads, crews, self._ledger.duty))
         return CheckedTeam(self._judged_by[1], self._ledger, now.node).reason_to_refuse(request)
 
     def _publish(self, change: Change, data: dict[str, Any]) -> None:
-        kind = change.kind
-        if kind in TOLD:
+        kind, is_of_vehicle = change.kind, change.robot in self._ledger.vehicles
+        if kind in TOLD and not is_of_vehicle:
             kind, data = TOLD[kind].kind, {'entry': data['entry'], 'group': self._group.name}
-        elif not (self._is_top and (kind in TOLD_AT_THE_TOP or 'by' in data)):
+        elif not (self._is_top and (kind in TOLD_AT_THE_TOP or 'by' in data or is_of_vehicle)):
             return
-        names_robot = change.kind in TOLD or kind in OF_HELP or not change.task_id
+        names_robot = is_of_vehicle or change.kind in TOLD or kind in OF_HELP or not change.task_id
         self._outbox.report(
             kind,
             severity=SEVERITIES.get(change.kind, Severity.INFO),
@@ -360,7 +396,11 @@ class Directorate(LeaderTerm):
         self.attendance.tick(now, may_lose=self._has_authority(now.steady))
         if now.steady >= self._seats_due:
             self._seats_due = now.steady + REVIEW_S
-            self._seating.tick(now)
+            crews = self.crews().values()
+            self._seating.tick(now, {x for crew in crews for x in crew if crew[x].is_witness})
+            duty = self._ledger.duty
+            if duty.leaving or duty.left or duty.heirs:
+                self._departures.tick({x: self._crews_of(x) for x in self.attendance.units}, now)
         self._sizing.tick(now)
 
     def _allocate(self, now: Instant) -> None:
@@ -380,7 +420,7 @@ class Directorate(LeaderTerm):
 
     def _count_robots(self) -> int:
         known = sum(len(crew) for squads in self._crews.values() for crew in squads.values())
-        return max(known, len(self._group.robots))
+        return max(known, len(self._group.robots - self._ledger.duty.left.keys()))
 
     def _lease_for(self, unit: GroupId, now: Instant) -> float:
         if not (self.attendance.may_be_granted(unit) and self._has_authority(now.steady)):

@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.types import (
+    Duty,
     GroupId,
     RobotId,
     RobotProfile,
@@ -19,6 +20,7 @@ from muster.core.types import (
 def as_they_are(
     squads: Sequence[CoordinatorConfig],
     crews: Mapping[GroupId, Mapping[RobotId, RobotProfile]],
+    duty: Duty = Duty(),
 ) -> tuple[CoordinatorConfig, ...]:
     """Squads with the robots that belong to them now, and without those that are no more.
 
@@ -28,7 +30,7 @@ def as_they_are(
     """
     present = []
     for config in squads:
-        crew = crews.get(config.profile.squad, config.founders)
+        crew = crews.get(config.profile.squad, without(config.founders, duty.leaving | duty.left))
         if crew == config.founders:
             present.append(config)
         elif crew:
@@ -37,7 +39,14 @@ def as_they_are(
     present += (
         _with_crew(squads[0], crew) for one, crew in crews.items() if one not in known and crew
     )
-    return tuple(present)
+    return tuple(present or squads)
+
+
+def without(
+    crew: Mapping[RobotId, RobotProfile], gone: Container[RobotId]
+) -> dict[RobotId, RobotProfile]:
+    """A squad's robots, except some."""
+    return {robot: has for robot, has in crew.items() if robot not in gone}
 
 
 def _with_crew(

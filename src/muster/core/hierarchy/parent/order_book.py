@@ -13,6 +13,9 @@ from itertools import groupby
 
 import msgspec
 
+from muster.core.allocation.priority import HIGH_PRIORITY
+from muster.core.coordinator.base.config import CoordinatorConfig
+from muster.core.coordinator.planning.meeting_spots import step_for_body
 from muster.core.ledger.cargo import spec_for_attempt
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
@@ -28,7 +31,10 @@ RESEND_S = 0.3
 class OrderBook:
     """For one leader of one unit."""
 
-    def __init__(self, unit: GroupId, unit_term: int) -> None:
+    def __init__(
+        self, unit: GroupId, unit_term: int, config: CoordinatorConfig | None = None
+    ) -> None:
+        self._config = config
         self.unit_term = unit_term
         self._unit = unit
         self._told: dict[TaskId, int] = {}
@@ -66,7 +72,9 @@ class OrderBook:
         for task in wanted.values():
             is_told = self._told.get(task.id) == task.attempt
             if is_told and self._priorities[task.id] != task.spec.priority:
-                self._steps.append(OrderGiven(task.id, task.attempt, _ordered(ledger, task, ())))
+                self._steps.append(
+                    OrderGiven(task.id, task.attempt, self._ordered(ledger, task, ()))
+                )
         self._priorities = {task.id: task.spec.priority for task in wanted.values()}
         fresh.sort(key=lambda task: (task.group, len(task.id), task.id))
         for group, members in groupby(fresh, lambda task: task.group):
@@ -74,7 +82,7 @@ class OrderBook:
             for place, task in enumerate(company):
                 before = tuple(one.id for one in company[:place]) if group else ()
                 size = len(company) if group and not place else 1
-                spec = _ordered(ledger, task, before)
+                spec = self._ordered(ledger, task, before)
                 self._steps.append(OrderGiven(task.id, task.attempt, spec, size))
                 self._told[task.id] = task.attempt
 
@@ -97,9 +105,18 @@ class OrderBook:
             self._sent_at = now
         return number, steps
 
+    def _ordered(self, ledger: Ledger, task: Task, before: tuple[TaskId, ...]) -> TaskSpec:
+        spec = spec_for_attempt(ledger, task)
+        if task.hand_over and self._config:  # a squad knows neither the vehicle nor the partner
+            steps = (step_for_body(self._config, ledger, task, *x) for x in enumerate(spec.steps))
+            spec = msgspec.structs.replace(spec, steps=tuple(steps))
+        return as_ordered(msgspec.structs.replace(task, spec=spec), before)
 
-def _ordered(ledger: Ledger, task: Task, before: tuple[TaskId, ...]) -> TaskSpec:
-    return as_ordered(msgspec.structs.replace(task, spec=spec_for_attempt(ledger, task)), before)
+
+def urgency(task: Task) -> int:
+    """A task's priority in a squad. Unloading a vehicle comes before all that is not urgent."""
+    unloads = task.hand_over and task.id == task.hand_over.parts[-1]
+    return max(task.spec.priority, HIGH_PRIORITY - 1 if unloads else 0)
 
 
 def as_ordered(task: Task, before: tuple[TaskId, ...]) -> TaskSpec:
@@ -107,6 +124,7 @@ def as_ordered(task: Task, before: tuple[TaskId, ...]) -> TaskSpec:
     return msgspec.structs.replace(
         task.spec,
         retries=max(0, task.spec.retries - task.failures),
+        priority=urgency(task),
         predecessors=(),
         starts_with=before,
     )

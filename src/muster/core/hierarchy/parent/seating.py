@@ -13,10 +13,11 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.leader.leadership import HANDOVER_RETRY_S
 from muster.core.coordinator.peers.seats import plan_seats
 from muster.core.hierarchy.base.plan import MOST_SEATS, UpperGroup
 from muster.core.membership.admission import Admission
@@ -38,7 +39,7 @@ class Seating:
         self._unit_of = {robot: unit for unit, beneath in group.units.items() for robot in beneath}
         self._named_at: dict[RobotId, float] = {}
         """When a unit last said that a robot is well."""
-        self._told_at = -math.inf
+        self._told_at = self._handover_due = -math.inf
 
     def heard(self, report: UnitReport, now: Instant) -> None:
         """A unit tells who could take a seat."""
@@ -46,12 +47,18 @@ class Seating:
             self._unit_of[robot] = report.unit
             self._named_at[robot] = now.steady
 
-    def tick(self, now: Instant) -> None:
+    def tick(self, now: Instant, witnesses: Collection[RobotId]) -> None:
         """Begin a change of seats if one is due, and see those through that have begun."""
-        present = self._raft.membership
+        present, me, duty = self._raft.membership, self._raft.config.me, self._replica.ledger.duty
+        gone = duty.leaving | duty.left
         lost = [robot for robot in present.voters if self._is_lost(robot, now)]
-        staying = [robot for robot in present.voters if robot not in lost]
-        well = self._well(now)
+        staying = [robot for robot in present.voters if robot not in (*lost, *gone)]
+        if (me in gone or me in witnesses) and now.steady >= self._handover_due:
+            successors = [robot for robot in staying if me in gone or robot not in witnesses]
+            if self._raft.hand_over(successors, now.steady):
+                self._handover_due = now.steady + HANDOVER_RETRY_S
+                return
+        well = {robot: unit for robot, unit in self._well(now).items() if robot not in gone}
         spares = choose_spares(
             staying,
             {robot: unit for robot, unit in well.items() if robot not in present.voters},
@@ -61,14 +68,15 @@ class Seating:
         )
         planned = plan_seats(
             present,
-            robots=(*present.voters, *spares),
+            robots=(*(one for one in present.voters if one == me or one not in gone), *spares),
             ready=[one for one in spares if self._raft.is_up_to_date(one, now.steady)],
             lost=lost,
-            leader=self._raft.config.me,
+            leader=me,
             others=[
                 robot
                 for robot in present.learners
-                if robot not in spares and not self._raft.is_up_to_date(robot, now.steady)
+                if robot not in (*spares, *gone)
+                and not self._raft.is_up_to_date(robot, now.steady)
             ][-MOST_SEATS:],
         )
         self._replica.change_members(planned, now.steady)

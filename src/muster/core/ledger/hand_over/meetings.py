@@ -164,7 +164,7 @@ def _is_at(task: Task, step: int) -> bool:
     progress = task.progress
     if progress is None or task.state is not TaskState.EXECUTING or task.trouble:
         return False
-    return (progress.attempt, progress.step) == (task.attempt, step)
+    return task.includes(progress.attempt) and progress.step == step
 
 
 def _clear(state: LedgerState, task: Task, step: int) -> Iterator[Change]:

@@ -148,15 +148,6 @@ class Vda5050Entry(Strict):
                         f'{", ".join(levels)}; name one of them'
                     )
 
-    def mistakes_in_squads(self, squads: int) -> Iterator[str]:
-        """Only the leader of a single squad commands vehicles."""
-        for where, one in self._located():
-            if one.is_commanded and squads > 1:
-                yield (
-                    f'{where}: only a team of one squad commands vehicles, but this one has '
-                    f'{squads}; give all robots the same squad, or write `control: watch`'
-                )
-
     def _located(self) -> Iterator[tuple[str, VehicleEntry]]:
         return ((f'vda5050.vehicles[{n}]', one) for n, one in enumerate(self.vehicles))
 
