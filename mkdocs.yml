@@ -68,6 +68,7 @@ nav:
       - api.md
       - extending.md
       - simulation.md
+      - testing.md
       - campaigns.md
       - inference.md
       - policies.md

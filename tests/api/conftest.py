@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Real teams with their servers, and a server in front of a ledger."""
+"""Real teams with their servers, and a server in front of a team in virtual time."""
 
 import contextlib
 from functools import partial
@@ -9,8 +9,9 @@ from functools import partial
 import pytest
 import requests
 from tests import forking
+from tests.virtual_hall import idle_team
 
-from .ledger_team import LedgerTeam, Server
+from .api_server import Server
 from .served_team import ServedTeam
 
 
@@ -21,8 +22,14 @@ def serve(tmp_path, domain, domain_id):
 
 
 @pytest.fixture
-def server(tmp_path):
-    with contextlib.closing(Server(LedgerTeam(), tmp_path)) as one:
+def hall():
+    """The arguments of `idle_team`. A test may parametrize them."""
+    return {}
+
+
+@pytest.fixture
+def server(tmp_path, hall):
+    with idle_team(tmp_path, **hall) as team, contextlib.closing(Server(team, tmp_path)) as one:
         yield one
 
 

@@ -10,7 +10,6 @@ from muster import Client
 from muster.client import RefusedError
 from muster.core.types import Patch, Response, Stop
 
-from .ledger_team import NOW
 from .test_server import TASK, problem
 
 
@@ -31,15 +30,15 @@ def test_a_change_may_depend_on_the_etag(server, call):
 
 
 def test_a_leader_of_an_earlier_release_still_changes_tasks(server, call, monkeypatch):
-    answer = server.team._answer
+    send = server.transport.request_all
     reason = 'parameters._muster: Object contains unknown field `patch`; see "Missions"'
-    monkeypatch.setattr(
-        server.team,
-        '_answer',
-        lambda one: (
-            Response(one.request_id, False, '', reason) if type(one) is Patch else answer(one)
-        ),
-    )
+
+    async def request_all(requests, *rest):
+        if type(requests[0]) is Patch:
+            return [Response(requests[0].request_id, False, '', reason)]
+        return await send(requests, *rest)
+
+    monkeypatch.setattr(server.transport, 'request_all', request_all)
     call('POST', '/tasks', TASK | {'retries': 5})
     assert call('PATCH', '/tasks/task_0001', {'priority': 1}).ok
     conditional = call('PATCH', '/tasks/task_0001', {'priority': 2}, headers={'If-Match': '"a"'})
@@ -55,7 +54,7 @@ def test_a_leader_of_an_earlier_release_still_changes_tasks(server, call, monkey
         ('5h', '2h', 422),
         ('2040-03-01', '20400301', 201),
         ('2040-03-01T17:00Z', '2040-03-01T16:00Z', 422),
-        (NOW + 600.25, NOW + 601.75, 201),
+        (1600.25, 1601.75, 201),
     ],
 )
 def test_a_corrected_deadline_is_no_repetition(call, first, second, status):
@@ -83,13 +82,19 @@ def test_a_batch_takes_the_forms_of_the_single_operations(server, call):
         call,
         {'type': 'submit', 'spec': work},
         {'type': 'patch', 'task_id': 'task_0002', 'spec': {'priority': 7}},
-        {'type': 'submit', 'spec': {'kind': 'go_to', 'stops': [{'place': 'a'}], 'deadline_s': 9}},
+        {
+            'type': 'submit',
+            'spec': {'kind': 'go_to', 'stops': [{'place': 'a'}], 'deadline_s': 9e3},
+        },
         {'type': 'set_schedule', 'schedule': {'name': 'n', 'every_s': 60, 'spec': work}},
     )
     assert [one['accepted'] for one in answer.json()['responses']] == [True] * 4
-    single, batched, stored = (task.spec for task in server.team.ledger.tasks.values())
-    assert batched == msgspec.structs.replace(single, priority=7)
-    assert (batched.deadline_s, stored.deadline_s, stored.stops) == (NOW + 600, 9, (Stop('a'),))
+    single, batched, stored = server.team.client.tasks()
+    for task in (single, batched):
+        assert task.spec.deadline_s == pytest.approx(task.submitted_at + 600, abs=0.2)
+    same = msgspec.structs.replace(single.spec, priority=7, deadline_s=batched.spec.deadline_s)
+    assert batched.spec == same
+    assert (stored.spec.deadline_s, stored.spec.stops) == (9e3, (Stop('a'),))
     assert call('GET', '/schedules').json()['schedules'][0]['task']['deadline_in_s'] == 600
 
 
@@ -109,7 +114,7 @@ def test_a_batch_takes_the_forms_of_the_single_operations(server, call):
 def test_an_unknown_field_of_a_batch_is_named(server, call, request_, pointer):
     response = batch(call, {'type': 'submit', 'spec': TASK}, request_)
     assert [one['pointer'] for one in response.json()['errors']] == [f'/requests/1/{pointer}']
-    assert not server.team.ledger.tasks
+    assert not server.team.client.tasks()
 
 
 def test_filters_take_the_spellings_of_a_submission_and_drop_none(call):

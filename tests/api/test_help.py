@@ -19,7 +19,9 @@ def people(server):
     rights = {'ann': Right.OPERATOR, 'bob': Right.OPERATOR, 'eve': Right.OBSERVER}
     ann, bob, eve = (Client(server.url, token=server.token(*one)) for one in rights.items())
     with ann, bob, eve:
-        server.team.ask_for_help(ann.submit('go_to', ['a']).id, reason='<b>locked</b>')
+        server.team.inject('mend', 'r1')
+        ann.submit('ask', ['a'])
+        server.team.run_until(server.team.client.help_requests)
         yield ann, bob, eve
 
 
@@ -38,15 +40,19 @@ def test_an_observer_sees_the_request_and_the_picture_but_cannot_act(people, cal
         eve.drive('r1', 0.1)
 
 
-def test_only_the_person_who_took_a_request_drives_and_answers_and_all_is_recorded(people):
+def test_only_the_person_who_took_a_request_drives_and_answers_and_all_is_recorded(people, server):
     ann, bob, _ = people
     ann.answer_help('r1', 'take')
     for act in (lambda: bob.drive('r1', 0.1), lambda: bob.answer_help('r1', 'done')):
         with pytest.raises(RefusedError):
             act()
+    server.team.run(1.0)
+    before = server.team.pose('r1')
     assert ann.drive('r1', 0.2, ticket=ann.drive('r1').ticket).is_obeyed
+    server.team.run(1.0)
+    assert server.team.pose('r1').x > before.x + 0.02
     task_id = ann.answer_help('r1', 'done').task_id
-    assert (ann.task(task_id).state, ann.help_requests()) == (TaskState.DONE, [])
+    assert (ann.wait(task_id, 5).state, ann.help_requests()) == (TaskState.DONE, [])
     acts = [one for one in ann.actions() if one.operation == 'answer_help']
     assert [(one.by, one.arguments['action'], one.accepted) for one in acts] == [
         ('ann', 'take', True),

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 import requests
+from tests.virtual_hall import WORLD, idle_team
 
 from muster import AsyncClient, Client
 from muster.api import server as limits
@@ -24,17 +25,17 @@ from muster.client import (
     OutcomeUnknownError,
     wire,
 )
-from muster.core.floor.messages import Hold, Strip
-from muster.core.ledger.commands import EnableFeatures, StartRollout
-from muster.core.ledger.features import SUPPORTED
-from muster.core.model_versions import Phase, RolloutPlan, Stage, Version
+from muster.core.model_versions import Phase, RolloutPlan, Stage
 from muster.core.rollout.agent import LadderStatus
+from muster.core.rollout.plans import version_of
 from muster.core.rollout.status import Models
-from muster.core.types import ConfigurationError, Stop, Submit, TaskSpec
+from muster.core.transfer.messages import describe_bytes
+from muster.core.types import ConfigurationError, StartRollout, Stop, Submit, TaskSpec
 from muster.runtime.access.operators import Right
 
-from .ledger_team import NOW, LedgerTeam, Server
+from .api_server import Server
 
+TRIO = pytest.mark.parametrize('hall', [{'squads': 'aaa'}])
 TASK = {'kind': 'go_to', 'stops': ['west']}
 
 
@@ -62,8 +63,9 @@ def test_a_key_makes_one_task_for_each_operator(server, call):
 
 def test_a_rollout_is_read_and_steered(server, call):
     assert problem(call('POST', '/rollouts/walk/pause')) == (404, 'not-found')
-    plan = RolloutPlan(ladder='walk', version=Version('c0ffee', ()))
-    server.team.ledger.apply(StartRollout('start', plan, NOW))
+    files = (describe_bytes('ladder.yaml', b'rungs')[0],)
+    plan = RolloutPlan(ladder='walk', version=version_of(files))
+    server.team.client.request(StartRollout('start', plan))
     observer = server.token('eve', Right.OBSERVER)
     assert problem(call('POST', '/rollouts/walk/promote', token=observer)) == (403, 'forbidden')
     for action, is_paused in (('pause', True), ('resume', False)):
@@ -78,7 +80,7 @@ def test_a_rollout_is_read_and_steered(server, call):
 
 
 def test_learning_is_frozen_reset_and_thawed(server, call):
-    ledger, observer = server.team.ledger, server.token('eve', Right.OBSERVER)
+    ledger, observer = server.team.simulation.ledger, server.token('eve', Right.OBSERVER)
     assert problem(call('POST', '/learning/freeze', token=observer)) == (403, 'forbidden')
     for action, expected in (('freeze', (True, 0)), ('reset', (True, 1)), ('thaw', (False, 1))):
         assert call('POST', f'/learning/{action}').ok
@@ -89,23 +91,24 @@ def test_learning_is_frozen_reset_and_thawed(server, call):
 
 
 def test_team_time_is_set(server, call):
-    ledger = server.team.ledger
-    ledger.apply(EnableFeatures(SUPPORTED, 0.0))
+    ledger = server.team.simulation.ledger
     with Client(server.url, token=server.owner_token) as team:
         team.set_time(1.8e9)
     assert [one.after for one in ledger.time_steps] == [1.8e9]
 
 
+@pytest.mark.parametrize('hall', [{'squads': 'aaaaa'}])
 def test_the_floor_of_a_robot_is_cleared(server, call):
-    ledger, observer = server.team.ledger, server.token('eve', Right.OBSERVER)
-    ledger.apply(EnableFeatures(SUPPORTED, 0.0))
-    ledger.floor |= dict.fromkeys(('r1', 'r2'), Hold(1, (Strip('', (0, 0)),)))
+    run, observer = server.team.simulation, server.token('eve', Right.OBSERVER)
+    for robot in ('r1', 'r2'):
+        server.team.switch_off(robot)
+    server.team.run(10.0)
     assert problem(call('POST', '/robots/r1/clear-floor', token=observer)) == (403, 'forbidden')
     assert call('POST', '/robots/r1/clear-floor').ok
-    assert list(ledger.floor) == ['r2']
+    assert sorted(run.ledger.floor) == ['r2', 'r3', 'r4', 'r5']
     with Client(server.url, token=server.owner_token) as team:
         team.clear_floor('r2')
-    assert not ledger.floor
+    assert sorted(run.ledger.floor) == ['r3', 'r4', 'r5']
 
 
 def test_a_phase_survives_the_wire():
@@ -119,7 +122,7 @@ def test_roles_and_a_removed_token(server, call):
     assert call('POST', '/estop', token=token).ok
     for path in ('/tasks', '/estop/release', '/requests'):
         assert problem(call('POST', path, {}, token)) == (403, 'forbidden')
-    assert server.team.stops == [(True, 'eve')]
+    assert [(one.operation, one.by) for one in server.team.client.actions()] == [('estop', 'eve')]
     for wrong in ('', 'eve.guess', 'nobody.x'):
         refused = call('GET', '/tasks', token=wrong)
         assert problem(refused) == (401, 'unauthorized')
@@ -148,9 +151,10 @@ def test_a_wrong_field_is_named(server, call, fields, pointer):
     response = call('POST', '/tasks', TASK | fields)
     assert problem(response) == (400, 'invalid-request')
     assert [one['pointer'] for one in response.json()['errors']] == [pointer]
-    assert not server.team.ledger.tasks
+    assert not server.team.simulation.ledger.tasks
 
 
+@TRIO
 def test_every_error_is_a_problem(server, call):
     as_json = {'Content-Type': 'application/json'}
     large = b' ' * (wire.MOST_BODY_BYTES + 1)
@@ -162,12 +166,13 @@ def test_every_error_is_a_problem(server, call):
     assert problem(call('POST', '/tasks', data={'kind': 'x'})) == (415, 'unsupported-media-type')
     for data in (large, iter([large])):
         assert problem(call('POST', '/tasks', data=data, headers=as_json)) == (413, 'too-large')
-    server.team.fault = 'no team'
+    for robot in ('r1', 'r2', 'r3'):
+        server.team.switch_off(robot)
     assert problem(call('POST', '/tasks', TASK)) == (503, 'no-team')
-    server.team.fault = 'no answer'
+    server.team.switch_on('r1')
     unknown = call('POST', '/tasks', TASK)
     assert problem(unknown) == (504, 'outcome-unknown')
-    server.team.fault = ''
+    server.team.switch_on('r2')
     key = {'Idempotency-Key': unknown.json()['idempotency_key']}
     assert call('POST', '/tasks', TASK, headers=key).json()['task_id'] == 'task_0001'
     assert call('POST', '/tasks/task_0001/cancel').ok
@@ -177,7 +182,7 @@ def test_every_error_is_a_problem(server, call):
 def test_the_rate_limit_spares_stops_and_other_operators(tmp_path, monkeypatch):
     monkeypatch.setattr(limits, 'RATE_PER_S', 0.01)
     monkeypatch.setattr(limits, 'BURST', 2)
-    with contextlib.closing(Server(LedgerTeam(), tmp_path)) as server:
+    with idle_team(tmp_path) as team, contextlib.closing(Server(team, tmp_path)) as server:
 
         def post(path, token):
             headers = {'Authorization': f'Bearer {token}'}
@@ -190,6 +195,20 @@ def test_the_rate_limit_spares_stops_and_other_operators(tmp_path, monkeypatch):
         assert post('/estop/release', server.token('bob')).ok
 
 
+STOREYS = {
+    'levels': {'L1': {'elevation': 0}, 'L2': {'elevation': 4}},
+    'places': WORLD['places']
+    | {
+        '1,2': {'x': 2, 'y': 0},
+        'up': {'x': 0, 'y': 3, 'level': 'L2'},
+        'top': {'x': 3, 'y': 0, 'level': 'L2'},
+    },
+    'lanes': [*WORLD['lanes'], ['a', '1,2'], ['up', 'top']],
+    'lifts': {'lift': {'places': ['c', 'up']}},
+}
+
+
+@pytest.mark.parametrize('hall', [{'world': STOREYS}])
 def test_a_task_is_read_as_it_was_written(server, call):
     steps = [{'kind': 'pick', 'stops': [{'place': 'a'}], 'parameters': {'parcel': '=ü'}}]
     mission = {'steps': steps, 'on_cancel': steps, 'labels': {'order': 'a=b'}, 'priority': 3}
@@ -199,30 +218,33 @@ def test_a_task_is_read_as_it_was_written(server, call):
     (first,) = call('GET', '/tasks', params={'label': 'order=a=b', 'state': 'pending'}).json()[
         'tasks'
     ]
-    assert (
-        first['spec'].items() >= (mission | {'deadline': NOW + 60, 'requester': 'owner'}).items()
-    )
+    assert first['spec'].items() >= (mission | {'requester': 'owner'}).items()
+    assert first['spec']['deadline'] == pytest.approx(first['submitted_at'] + 60, abs=0.2)
     with Client(server.url, token=server.owner_token) as team:
         specs = [task.spec for task in team.tasks()]
-    assert specs == [task.spec for task in server.team.ledger.tasks.values()]
+    assert specs == [task.spec for task in server.team.simulation.ledger.tasks.values()]
     assert (specs[1].deadline_s, specs[1].stops[0].pose.level) == (3600, 'L2')
 
 
+@pytest.mark.parametrize('hall', [{'retention': {'archive_days': 1e-4}}])
 def test_a_stream_resumes_after_the_last_event_id(server, call):
     for _ in range(3):
         call('POST', '/tasks', TASK)
-    with call('GET', '/events?cursor=0', headers={'Last-Event-ID': '1.0'}, stream=True) as stream:
+    first = next(server.team.client.events('0', kinds='task_submitted')).id
+    with call('GET', '/events?cursor=0', headers={'Last-Event-ID': first}, stream=True) as stream:
         assert stream.headers['Content-Type'] == 'text/event-stream'
         data = (line[6:] for line in stream.iter_lines(1) if line.startswith(b'data: '))
         assert [json.loads(next(data))['task_id'] for _ in range(2)] == ['task_0002', 'task_0003']
-    server.team.lost_before = 2
+    server.team.run(10.0)
+    call('POST', '/tasks', TASK)
     assert problem(call('GET', '/events?cursor=1')) == (410, 'events-lost')
     with Client(server.url, token=server.owner_token) as team:
         with pytest.raises(EventsLostError) as lost:
             next(team.events('1'))
-        assert next(team.events(lost.value.cursor)).task_id == 'task_0003'
+        assert next(team.events(lost.value.cursor)).task_id == 'task_0004'
 
 
+@TRIO
 def test_the_client_tells_refused_from_unknown_and_from_unsent(server, tmp_path):
     gone = Server(server.team, tmp_path)
     gone.close()
@@ -234,13 +256,14 @@ def test_the_client_tells_refused_from_unknown_and_from_unsent(server, tmp_path)
     with Client([gone.url, server.url], token=server.owner_token, timeout=0.3) as team:
         with pytest.raises(InvalidRequestError, match=r'stops\[0\]'):
             team.submit('go_to', ['1,,2'])
-        server.team.fault = 'no answer'
+        server.team.switch_off('r2')
+        server.team.switch_off('r3')
         with pytest.raises(OutcomeUnknownError):
             team.request(order, timeout=1.0)
-        server.team.fault = ''
+        server.team.switch_on('r2')
         assert team.request(order, timeout=30).task_id == 'task_0001'
         assert team.estop('r1').done == team.release_estop('r1').done == ('r1',)
-    assert list(server.team.ledger.tasks) == ['task_0001']
+    assert list(server.team.simulation.ledger.tasks) == ['task_0001']
 
 
 @pytest.mark.parametrize('url', ['g1:6878', 'ftp://g1', 'http://', 'http://g1:port'])
@@ -271,4 +294,4 @@ def test_schemathesis_finds_nothing(server, tmp_path, breadth):
     environment = {**os.environ, 'NO_COLOR': '1', 'SCHEMATHESIS_HOOKS': hooks}
     run = subprocess.run(command, cwd=tmp_path, env=environment, capture_output=True, text=True)
     assert run.returncode == 0, run.stdout[-8000:]
-    assert server.team.ledger.requests
+    assert server.team.simulation.ledger.requests

@@ -3,6 +3,7 @@
 
 """Listings, filters, health, evacuations and paused robots, through the API and the client."""
 
+import contextlib
 from datetime import datetime, timezone
 
 import pytest
@@ -12,16 +13,17 @@ from muster import Client
 from muster.client import InvalidRequestError, RefusedError
 from muster.client.models import PeriodModel, parse
 from muster.client.transport import Closure
-from muster.core.ledger.commands import CancelTask, FireSchedule, FoundGroup, SetSchedule
+from muster.core.ledger.commands import CancelTask, FireSchedule, SetSchedule
 from muster.core.ledger.history import Archive
 from muster.core.ledger.ledger import Ledger
-from muster.core.types import Pose2D, RobotProfile, Schedule, TaskSpec
-from muster.core.vehicles.messages import VehicleView
+from muster.core.types import Schedule, Stop, TaskSpec
 from muster.runtime.access.operators import Right
-from muster.runtime.files.share import find_config
 from muster.runtime.files.team_file import read_team
 from muster.runtime.files.world_file import World
 from muster.runtime.storage.archive import ArchiveFile, Query
+from muster.testing import VirtualTeam
+
+from .api_server import Server
 
 DAY = datetime(2027, 3, 1, tzinfo=timezone.utc).timestamp()
 
@@ -32,8 +34,8 @@ def client(server):
         yield one
 
 
-def test_places_skills_the_map_and_closures_are_those_of_the_team(client, call):
-    team, world = read_team(find_config('trio', 'teams'))
+def test_places_skills_the_map_and_closures_are_those_of_the_team(client, call, tmp_path):
+    team, world = read_team(tmp_path / 'team.yaml')
     assert {one.name: (one.x, one.kind) for one in client.places()} == {
         name: (one.x, one.kind) for name, one in world.places.items()
     }
@@ -44,19 +46,27 @@ def test_places_skills_the_map_and_closures_are_those_of_the_team(client, call):
     assert call('GET', '/closures').json() == {'closures': [{'a': 'a', 'b': 'b'}]}
 
 
-def test_vehicles_are_listed_with_their_base(server, client, call):
+def test_vehicles_are_listed_with_their_base(client, tmp_path):
     assert client.vehicles() == []
-    cart = VehicleView(name='cart', is_commanded=True, pose=Pose2D(1, 2), base=(Pose2D(3, 2),))
-    server.team.vehicles = (cart, VehicleView(name='tug', is_commanded=False))
-    assert client.vehicles() == list(server.team.vehicles)
-    first, second = call('GET', '/vehicles').json()['vehicles']
-    assert (first['name'], first['base'][0]['x'], second['pose']) == ('cart', 3, None)
+    with (
+        VirtualTeam(scenario='mixed') as team,
+        contextlib.closing(Server(team, tmp_path)) as server,
+        Client(server.url, token=server.owner_token) as remote,
+    ):
+        team.run_until(lambda: any(one.base for one in team.client.vehicles()))
+        assert 'agv_1' in remote.estop().done
+        team.run(3.0)
+        (seen,), (own,) = remote.vehicles(), team.client.vehicles()
+        assert (seen.name, seen.pose, seen.base) == ('agv_1', own.pose, own.base)
+        headers = {'Authorization': f'Bearer {server.owner_token}'}
+        listed = requests.get(f'{server.url}/api/v1/vehicles', headers=headers, timeout=30).json()
+        assert listed['vehicles'][0]['base'][0]['x'] == own.base[0].x
 
 
 def test_health_needs_no_token_and_fails_without_a_leader(server):
     url = f'{server.url}/api/v1/health'
     assert requests.get(url, timeout=30).status_code == 200
-    server.team.fault = 'no team'
+    server.team.switch_off('r1')
     assert requests.get(url, timeout=30).status_code == 503
 
 
@@ -81,7 +91,6 @@ def test_a_task_explains_that_it_waits_for_the_end_of_an_evacuation(client):
 
 
 def test_a_robot_is_paused_and_resumed(server, call, client):
-    server.team.ledger.apply(FoundGroup({'r1': RobotProfile()}, 0.0))
     assert call('PUT', '/robots/r1/pause', {'is_paused': True}).ok
     assert client.status().paused == ('r1',)
     client.resume_robot('r1')
@@ -91,21 +100,22 @@ def test_a_robot_is_paused_and_resumed(server, call, client):
 @pytest.mark.parametrize(
     ('times', 'numbers'),
     [
-        ({'submitted_after': DAY + 3600}, [2, 3]),
-        ({'submitted_before': '2027-03-01T01:00Z'}, [1]),
-        ({'submitted_after': '2027-03-01T01:30+01:00', 'submitted_before': DAY + 7200}, [2]),
+        ({'submitted_after': DAY + 10}, [2, 3]),
+        ({'submitted_before': '2027-03-01T00:00:10Z'}, [1]),
+        ({'submitted_after': '2027-03-01T01:00:09+01:00', 'submitted_before': DAY + 20}, [2]),
         ({'ended_before': DAY + 86400}, [1, 2]),
-        ({'ended_after': DAY + 3601.5}, [2]),
+        ({'ended_after': DAY + 11.5}, [2]),
     ],
 )
+@pytest.mark.parametrize('hall', [{'start': DAY + 1}])
 def test_tasks_are_filtered_by_time_in_the_ledger_and_in_an_archive(
     server, client, call, tmp_path, times, numbers
 ):
-    for hour in range(3):
-        server.team.time = DAY + 3600 * hour
+    for turn in range(3):
+        server.team.run(max(DAY + 10 * turn + 0.5 - server.team.now, 0))
         task = client.submit('go_to', ['west'])
-        server.team.time += 60
-        if hour < 2:
+        server.team.run(2.0)
+        if turn < 2:
             task.cancel()
     expected = [f'task_000{number}' for number in numbers]
     assert [task.id for task in client.tasks(**times)] == expected
@@ -140,10 +150,15 @@ def test_events_are_filtered_by_kind_and_the_cursor_passes_the_others(client, ca
 
 @pytest.mark.parametrize(('skips', 'made'), [(True, [1, 1, 2]), (False, [1, 2, 3])])
 def test_a_schedule_can_skip_occurrences_while_its_last_task_is_open(skips, made, client):
-    client.set_schedule('round', {'kind': 'go_to'}, every_s=10, skips_if_open=skips)
+    client.set_schedule(
+        'round', {'kind': 'go_to', 'stops': ['a']}, every_s=10, skips_if_open=skips
+    )
     schedule = client.schedules()[0].schedule
     assert schedule == Schedule(
-        name='round', spec=TaskSpec(kind='go_to'), every_s=10.0, skips_if_open=skips
+        name='round',
+        spec=TaskSpec(kind='go_to', stops=(Stop('a'),)),
+        every_s=10.0,
+        skips_if_open=skips,
     )
     ledger, counts = Ledger(), []
     ledger.apply(SetSchedule('set', schedule, 0.0))

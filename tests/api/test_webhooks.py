@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Webhooks, from servers in front of a real ledger to a receiver on loopback."""
+"""Webhooks, from servers in front of a team in virtual time to a receiver on loopback."""
 
 import asyncio
 import contextlib
@@ -11,20 +11,20 @@ import stat
 
 import pytest
 from click.testing import CliRunner
+from tests.virtual_hall import idle_team
 from tests.waiting import wait_until
 
 from muster.api import webhooks
 from muster.cli.main import cli
-from muster.core.types import Cancel, ConfigurationError, Submit, TaskSpec
+from muster.core.types import ConfigurationError
 from muster.runtime.access.webhooks import WebhooksFile
 
-from .ledger_team import LedgerTeam
 from .receiver import Receiver
 
 
 class Site:
-    def __init__(self, folder, receiver):
-        self.team, self.receiver = LedgerTeam(), receiver
+    def __init__(self, folder, team, receiver):
+        self.team, self.receiver = team, receiver
         self.file = WebhooksFile(folder / 'webhooks.json')
         self.servers = {}
         self.submitted = []
@@ -33,18 +33,17 @@ class Site:
         if not self.file.all():
             self.receiver.secret = self.file.add('wms', self.receiver.url, kinds).secret
         for name in names:
-            serving = webhooks.serve_webhooks(self.team, self.file, name)
+            serving = webhooks.serve_webhooks(self.team.transport(rate=20), self.file, name)
             self.servers[name] = asyncio.create_task(serving)
-        await until(lambda: self.team.ledger.deliveries)
+        await until(lambda: self.team.simulation.ledger.deliveries)
 
     def submit(self, count=1):
         for _ in range(count):
-            request = Submit(f'job_{len(self.submitted)}', TaskSpec(kind='go_to'))
-            self.submitted.append(self.team._answer(request).task_id)
+            self.submitted.append(self.team.client.submit('go_to', ['a']).id)
 
     @property
     def record(self):
-        return self.team.ledger.deliveries[0]
+        return self.team.simulation.ledger.deliveries[0]
 
     async def all_arrive(self):
         await until(lambda: len(self.receiver.taken) >= len(self.submitted))
@@ -56,12 +55,12 @@ async def until(is_true):
 
 
 @pytest.fixture
-def site(tmp_path, monkeypatch):
+def site(tmp_path, monkeypatch, hall):
     quick = {'TAKEOVER_S': 0.1, 'NOTE_S': 0.01, 'LOOK_S': 0.02, 'RETRY_S': (0.01, 0.05)}
     for name, value in quick.items():
         monkeypatch.setattr(webhooks, name, value)
-    with contextlib.closing(Receiver()) as receiver:
-        yield Site(tmp_path, receiver)
+    with contextlib.closing(Receiver()) as receiver, idle_team(tmp_path, **hall) as team:
+        yield Site(tmp_path, team, receiver)
 
 
 @pytest.mark.parametrize('status', [500, 404, 307])
@@ -99,23 +98,31 @@ def test_no_event_is_lost_when_senders_die_and_the_receiver_fails(site, seed):
             await site.all_arrive()
 
     asyncio.run(story())
-    assert {action.operation for action in site.team._actions} == {'submit'}
-    assert len(site.team.ledger.requests) == len(site.submitted)
+    assert {action.operation for action in site.team.client.actions()} == {'submit'}
+    assert len(site.team.simulation.ledger.requests) == len(site.submitted)
 
 
+@pytest.mark.parametrize('hall', [{'retention': {'archive_days': 1e-3}}])
 def test_a_webhook_gets_only_its_kinds_and_is_told_of_a_gap(site):
     async def story():
         await site.start('a', kinds=['task_cancelled'])
         site.submit(2)
-        site.team._answer(Cancel('stop', site.submitted[1]))
+        site.team.client.cancel(site.submitted[1])
         await until(lambda: site.receiver.taken)
-        site.team.lost_before = 1000
+        await until(lambda: site.record.cursor == site.receiver.taken[0]['id'])
+        site.servers['a'].cancel()
+        await asyncio.wait(site.servers.values())
+        site.submit()
+        site.team.run(90.0)
+        site.submit()
+        await site.start('a')
         await until(lambda: len(site.receiver.taken) == 2)
 
     asyncio.run(story())
     cancelled, lost = site.receiver.taken
     assert (cancelled['kind'], cancelled['task_id']) == ('task_cancelled', 'task_0002')
-    assert (lost['kind'], lost['id']) == ('events_lost', '1000')
+    assert lost['kind'] == 'events_lost'
+    assert next(site.team.client.events(lost['id'])).task_id == 'task_0004'
 
 
 def test_a_damaged_file_keeps_the_running_webhooks(site, caplog):

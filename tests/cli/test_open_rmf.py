@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""RMF's tools on one side of the adapter, something that talks like a team on the other.
+"""RMF's tools on one side of the adapter, a team in virtual time on the other.
 
 RMF's messages are stood in for, with the fields of the real ones: the package is seldom installed.
 """
@@ -10,8 +10,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import os
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -25,18 +23,18 @@ from typing import Any, ClassVar
 import pytest
 from aiohttp import web
 from click.testing import CliRunner
-from tests import forking
+from tests.virtual_hall import write_hall
 from tests.waiting import wait_until
 
 from muster.cli.main import cli
 from muster.client.ros.live_runs import LiveRuns
-from muster.rmf_adapter import interfaces, server_link, topics
+from muster.rmf_adapter import interfaces, server_link, service, topics
 from muster.rmf_adapter.adapter import Terms
 from muster.rmf_adapter.server_link import ServerLink
 from muster.rmf_adapter.service import relay
 from muster.rmf_adapter.topics import QUALITY, RmfTopics
+from muster.testing import VirtualTeam
 
-FAKE = Path(__file__).with_name('fake_team.py')
 PATIENCE_S = 60.0
 
 
@@ -137,14 +135,27 @@ def adapter(environment: dict[str, str]) -> Iterator[Stage]:
 
 
 @pytest.fixture
-def stage(domain: dict[str, str]) -> Iterator[Stage]:
-    team = forking.Popen([sys.executable, str(FAKE)], env={**os.environ, **domain})
-    try:
-        with adapter(domain) as one:
-            yield one
-    finally:
-        team.kill()
-        team.wait()
+def stage(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Stage]:
+    def connect(environment: object, watcher: Any) -> Any:
+        def watch(link: Any) -> Iterator[None]:
+            watcher.connected(link)
+            while not is_closed.is_set():
+                watcher.turn(link)
+                yield
+
+        async def close() -> None:
+            is_closed.set()
+            await transport.ended
+
+        is_closed = threading.Event()
+        transport: Any = team.transport(rate=20)
+        transport.ended = asyncio.ensure_future(transport.run(watch))
+        transport.close = close
+        return transport
+
+    monkeypatch.setattr(service, 'RosTransport', connect)
+    with VirtualTeam(write_hall(tmp_path, 'aa')) as team, adapter({}) as one:
+        yield one
 
 
 def patrol(place: str) -> dict[str, Any]:
@@ -159,7 +170,7 @@ def test_a_script_gets_its_answer_and_the_dashboard_sees_the_task_through(
     monkeypatch.setattr(topics, 'STARTING_S', 1e9)
     tools = stage.tools
     stage.until(lambda: tools.updates('fleet_state_update'))
-    assert set(tools.updates('fleet_state_update')[-1]['robots']) == {'g1_1', 'g1_2'}
+    assert set(tools.updates('fleet_state_update')[-1]['robots']) == {'r1', 'r2'}
     tools.ask('yesterday', patrol('a'), age_s=3600.0)
     tools.ask('latched', patrol('a'), age_s=300.0)
     tools.ask('now', patrol('b'), age_s=31.0)
@@ -172,12 +183,12 @@ def test_a_script_gets_its_answer_and_the_dashboard_sees_the_task_through(
     stage.until(lambda: tools.updates('task_state_update')[-1]['status'] == 'completed')
     shown = tools.updates('task_state_update')
     assert {one['booking']['id'] for one in shown} == {task}
-    assert shown[-1]['assigned_to'] == {'group': 'fake', 'name': 'g1_2'}
+    assert shown[-1]['assigned_to'] == {'group': 'hall', 'name': 'r2'}
     stage.until(lambda: tools.updates('task_log_update'))
     assert 'task submitted' in tools.updates('task_log_update')[0]['log'][0]['text']
     tools.ask('end', {'type': 'cancel_task_request', 'task_id': task})
     stage.until(lambda: 'end' in tools.answers)
-    assert tools.answers['end']['errors'][0]['detail'] == 'nothing can be cancelled here'
+    assert 'done' in tools.answers['end']['errors'][0]['detail'].lower()
     assert 'yesterday' not in tools.answers, 'nobody waits for it, and no robot sets out for it'
     assert not tools.answers['latched']['success']
     monkeypatch.setattr(topics, 'STARTING_S', 0.0)

@@ -133,6 +133,12 @@ def test_a_demo_answers_the_confirmation_of_a_mission(muster, tmp_path):
     robot = {'name': 'a', 'start': [-6.0, 0.0, 3.14], 'tier': 'kinematic'}
     team = {'team': 'one', 'world': 'halls.yaml', 'robots': [robot], 'skills': {'go_to': {}}}
     scenario = {'title': 'wait', 'team': 'one.yaml', 'time_limit_s': 60, 'tasks': [job]}
+    scenario['requests'] = [
+        {'at': 0, 'operation': 'apply_site', 'arguments': {'world': 'copy.yaml'}},
+        {'at': 0, 'operation': 'confirm_pose', 'arguments': {'robot': 'a'}},
+        {'at': 0, 'operation': 'close_lane', 'arguments': {'a': 'east', 'b': 'east_door'}},
+    ]
+    (tmp_path / 'copy.yaml').write_text(HALLS + '# a copy')
     (tmp_path / 'halls.yaml').write_text(HALLS)
     (tmp_path / 'one.yaml').write_text(json.dumps(team))
     (tmp_path / 'wait.yaml').write_text(json.dumps(scenario))
@@ -141,6 +147,8 @@ def test_a_demo_answers_the_confirmation_of_a_mission(muster, tmp_path):
     events = (tmp_path / json.loads(result.stdout)['folder'] / 'events.jsonl').read_text()
     at = {one['kind']: one['at'] for one in map(json.loads, events.splitlines())}
     assert at['confirmation_needed'] + 2.5 < at['task_confirmed'] < at['task_done']
+    assert at.keys() >= {'site_changed', 'robot_located', 'lane_closed'}
+    assert [one['problem'] for one in json.loads(result.stdout)['requests']] == [''] * 3
 
 
 def test_a_demo_passes_and_leaves_its_record(muster, tmp_path):

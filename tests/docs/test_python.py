@@ -22,6 +22,7 @@ from muster.core.coordinator.base.events import BodySensed
 from muster.core.types import Outcome, Pose2D, RobotReport, Stop, TaskSpec
 from muster.execution.piloted import Getting, Leg
 from muster.execution.skills import BodyView, Trouble, Twist2D
+from muster.testing.fixtures import virtual_team as virtual_team
 
 from .pages import DOCS, ROOT, all_blocks, blocks, relative
 
@@ -35,6 +36,7 @@ SAMPLES = {
     'docs/policies.md': 1,
     'docs/rollouts.md': 1,
     'docs/simulation.md': 2,
+    'docs/testing.md': 1,
     'docs/tutorial.md': 2,  # test_tutorial.py
 }
 """How many a page has. Raise it along with a test that runs the new one."""
@@ -56,6 +58,10 @@ def run(page: Path, number: int, **given: Any) -> dict[str, Any]:
 
 def test_each_sample_is_run_by_a_test() -> None:
     assert Counter(relative(one.page) for one in all_blocks('python')) == SAMPLES
+
+
+def test_a_program_is_tested_against_a_virtual_team(virtual_team: Any) -> None:
+    run(DOCS / 'testing.md', 0)['test_an_order_outlives_its_robot'](virtual_team)
 
 
 def test_a_coordinator_takes_events_and_time() -> None:

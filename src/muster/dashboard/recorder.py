@@ -24,7 +24,7 @@ from muster.invariants.record import LEDGER_TASK, LedgerTask, Record, encode_lin
 
 ROBOT_POSE = 'robot_pose'
 """subject = robot; data: x, y [m], yaw [rad], battery [0..1], task_id, is_fit,
-activity, and if there are any: level, next_task, queued_for (names of resources by kind)."""
+activity, wait, and if there are any: level, next_task, queued_for (resources by kind)."""
 _UNKNOWN_BATTERY = {'battery': 1.0, 'battery_unknown': True}
 """Programs written for release 0.1 expect a number in every record."""
 ROTATED_FILES = 4
@@ -127,6 +127,7 @@ def pose_data(view: RobotView, queued_for: Mapping[str, str] | None = None) -> d
         'task_id': view.task_id,
         'is_fit': view.is_fit,
         'activity': view.activity,
+        **({'wait': msgspec.to_builtins(view.wait)} if view.reports_waits else {}),
         **({'next_task': view.schedule[0]} if view.schedule else {}),
         **({'queued_for': dict(queued_for)} if queued_for else {}),
     }
@@ -154,4 +155,5 @@ def ledger_entry(task: Task, capable: tuple[RobotId, ...] = ()) -> LedgerTask:
         awarded_at_s=task.awarded_at,
         started_at_s=task.started_at,
         ended_at_s=task.ended_at,
+        hard_deadline_s=0.0 if task.spec.deadline_is_soft else task.spec.deadline_s,
     )

@@ -5,9 +5,9 @@
 
 The clock of a waiting task runs only while the team could award it: a majority of the robots
 lives, and a capable one that is fit and not sent home has room in its schedule. It also stands
-while a lane is closed: whether another way leads to the task is more than a history tells. It is
-the recorder's steady clock, because leases and elections are, so the bounds hold however fast a
-simulation runs.
+while a lane is closed, and once the site has changed: whether a way leads to the task is then
+more than a history tells. It is the recorder's steady clock, because leases and elections are, so
+the bounds hold however fast a simulation runs.
 """
 
 from __future__ import annotations
@@ -70,6 +70,8 @@ class _Team:
     at_home: set[RobotId] = field(default_factory=set)
     """Robots that an operator has sent there."""
     paused: set[RobotId] = field(default_factory=set)
+    halts: set[str] = field(default_factory=set)
+    """Interrupted tasks, and reasons for which no task need be awarded."""
     closed_lanes: set[str] = field(default_factory=set)
     holds: dict[TaskId, tuple[RobotId, ...]] = field(default_factory=dict)
     attempts: dict[TaskId, int] = field(default_factory=dict)
@@ -119,6 +121,12 @@ class _Replay:
             'robot_resumed': lambda record: self._team.paused.discard(record.subject),
             'lane_closed': lambda record: self._team.closed_lanes.add(record.detail),
             'lane_opened': lambda record: self._team.closed_lanes.discard(record.detail),
+            'robot_leaving': lambda record: self._team.alive.discard(record.subject),
+            'task_interrupted': lambda record: self._team.halts.add(record.task_id),
+            'task_resumed': lambda record: self._team.halts.discard(record.task_id),
+            'evacuation_started': lambda record: self._team.halts.add('evacuation'),
+            'evacuation_ended': lambda record: self._team.halts.discard('evacuation'),
+            'site_changed': lambda record: self._team.halts.add('site'),
             PROCESS_EXITED: self._died,
             PROCESS_STARTED: self._started,
         }
@@ -165,7 +173,7 @@ class _Replay:
 
     def _is_awardable(self, task_id: TaskId, node_time: float) -> bool:
         task = self._ledger.get(task_id)
-        if task is None:
+        if task is None or self._team.halts & {task_id, 'evacuation', 'site'}:
             return False
         if node_time < task.earliest_start_s or not self._team.over.issuperset(task.predecessors):
             return False

@@ -63,6 +63,8 @@ PROCESS_GIVEN_UP = 'process_given_up'
 on purpose, and it is not started again."""
 REQUEST_SENT = 'request_sent'
 """data: request_id, operation, is_repeat."""
+REQUEST_PLAYED = 'request_played'
+"""One of a scenario's `requests` has its outcome; data: a `RequestLine`."""
 REQUEST_ANSWERED = 'request_answered'
 """task_id, detail = reason; data: request_id, operation, accepted, answered_by."""
 FAULT_INJECTED = 'fault_injected'
@@ -101,6 +103,12 @@ class LedgerTask(msgspec.Struct, frozen=True, kw_only=True):
     awarded_at_s: float = 0.0
     started_at_s: float = 0.0
     ended_at_s: float = 0.0
+    hard_deadline_s: float = 0.0
+
+    def misses_deadline(self, now: float) -> bool:
+        """Whether it has a hard deadline, and has failed or was still open then."""
+        end = float('inf') if self.state == 'FAILED' else self.ended_at_s or now
+        return 0.0 < self.hard_deadline_s < end
 
 
 _encoder = msgspec.json.Encoder()

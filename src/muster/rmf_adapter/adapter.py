@@ -13,7 +13,7 @@ from typing import Any, Protocol
 
 import msgspec
 
-from muster.client.ros.team_link import TeamLink
+from muster.client.jobs.link import Link
 from muster.core.ledger.task import Task
 from muster.core.types import Request, RequestId, Response, Severity, TaskId
 from muster.invariants.record import Record
@@ -77,11 +77,11 @@ class FleetAdapter:
         """The number of the newest entry of a log. Numbers follow the time, so that those of the
         next adapter are greater."""
 
-    def connected(self, link: TeamLink) -> None:
+    def connected(self, link: Link) -> None:
         self._link, self._told, self._tasks = link, None, ()
         link.observer.hear_records(self._log)
 
-    def turn(self, link: TeamLink) -> None:
+    def turn(self, link: Link) -> None:
         link.want_tasks()
         team, now = link.observer.team, time.monotonic()
         if team is not None:

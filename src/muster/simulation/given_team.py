@@ -6,6 +6,7 @@ what befalls it, is for the caller to say."""
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -72,8 +73,9 @@ class GivenTeam:
     """What moves bodies in a world, in place of `KinematicLegs`."""
     vehicles: Mapping[RobotId, VehicleSetup] = field(default_factory=dict)
     """Vehicles of the configuration that do not start at home, full and as it describes them."""
-    has_archives: bool = False
-    """Robots hand their history to `Surroundings.on_published`."""
+    has_clients: bool = False
+    """Robots hand their history to `Surroundings.on_published`. No wait counts as too long (I4 and
+    I10), because a client may close the only lane, or stop a robot in a doorway."""
     start_s: float = NODE_TIME_S
     """[s] since 1970 that the wall clocks show at the start."""
 
@@ -103,6 +105,8 @@ class GivenTeamRun(TeamRun):
             has_operators=False,
             has_zones=bool(first.zones),
         )
+        for referee in self.progress if team.has_clients else ():
+            referee.bound_s = math.inf
         self._mission_referee = JobReferee(self.agenda, self._newest, self.bites)
         self._mission_referee.vehicles = first.vehicles
         self.referee.on_began = self._mission_referee.began
@@ -192,7 +196,7 @@ class GivenTeamRun(TeamRun):
         setting = Setting(self.agenda, self.terrain, *judges, lambda *end: self.on_ended(*end))
         for name in names:
             config = team.configs[name]
-            config = config if team.has_archives else replace(config, archive_s=0.0)
+            config = config if team.has_clients else replace(config, archive_s=0.0)
             config = config if team.world is not None else replace(config, floor=None)
             stated = config.own_motion
             truth = team.truths.get(name, stated)
@@ -212,6 +216,7 @@ class GivenTeamRun(TeamRun):
                 flaws = team.pose_error_m, team.pose_lag_s
                 odometry = Odometry(self._stream(f'pose {name}'), *flaws) if any(flaws) else None
                 body = KinematicBody(*parts, team.skills, truth, team.legs.get(name), odometry)
+                body.may_wait_for_ever = team.has_clients
             # Wall clocks are set, as on one computer: a jump of the team's time after a restart
             # would count as missed deadlines.
             clock = replace(

@@ -9,8 +9,7 @@ import contextlib
 import math
 import os
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import replace
-from datetime import datetime, timezone
+from datetime import datetime
 from functools import cached_property
 from typing import Any
 
@@ -69,15 +68,9 @@ class VirtualTeam:
         stage = _read_stage(team, world, scenario)
         if unknown := ', '.join(sorted({*(skills or ())} - stage.team.skills.keys())):
             raise ConfigurationError(f'{stage.team_file}: add {unknown} to its `skills`')
-        if start is not None:
-            date = (
-                start
-                if isinstance(start, datetime)
-                else datetime.fromtimestamp(start, timezone.utc)
-            )
-            stage = replace(stage, scenario=stage.scenario.model_copy(update={'date': date}))
+        start_s = start.timestamp() if isinstance(start, datetime) else start
         self._stage = stage
-        self._rehearsal = Rehearsal(stage, seed, has_clients=True, skills=skills)
+        self._rehearsal = Rehearsal(stage, seed, has_clients=True, skills=skills, start_s=start_s)
         assert self._rehearsal.link is not None
         self._link = self._rehearsal.link
         self._stack = contextlib.ExitStack()

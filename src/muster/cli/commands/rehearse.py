@@ -10,6 +10,7 @@ import os
 import shlex
 import sys
 import time
+from collections import Counter
 
 import click
 
@@ -57,7 +58,7 @@ def rehearse(
         raise click.UsageError('--trace shows one run: give a single seed, e.g. --seeds 7')
     from muster.runtime.files.scenario_file import read_scenario
     from muster.runtime.files.share import find_config
-    from muster.scenarios.play.rehearsal import rehearse_stage
+    from muster.scenarios.play.rehearsal import RehearsalResult, rehearse_stage
     from muster.scenarios.play.rehearsal_faults import FAULT_MARK
     from muster.scenarios.play.rehearsal_fields import ignored_in
     from muster.simulation.campaign import sum_up
@@ -79,7 +80,18 @@ def rehearse(
     shown = RunProgress(len(seeds))
     played = ((stage, seed) for seed in seeds)
     processes = min(jobs or len(os.sched_getaffinity(0)), len(seeds))
-    result = sum_up(results_of(rehearse_stage, played, processes, scheduler), shown.after)
+    missed: Counter[str] = Counter()
+    requests: Counter[str] = Counter()
+
+    def note(run: RehearsalResult) -> RehearsalResult:
+        missed.update(run.missed_deadlines)
+        requests.update(list(dict.fromkeys(map(str, run.requests))))
+        return run
+
+    result = sum_up(
+        map(note, results_of(rehearse_stage, played, processes, scheduler)), shown.after
+    )
+    sensed = stage.scenario.sensors.describe()
     shown.close()
     took_s = time.monotonic() - began
     failure = result.failure
@@ -87,12 +99,17 @@ def rehearse(
         import msgspec
 
         told = {'ok': failure is None, 'scenario': scenario, 'took_s': round(took_s, 2)}
+        told |= {'sensed': sensed, 'requests': requests, 'missed_deadlines': missed}
         echo(json.dumps(msgspec.to_builtins(result) | told | {'ignored': ignored}))
     else:
         verdict = 'every task done, all invariants held' if failure is None else 'one FAILED'
         runs = '1 run' if result.runs == 1 else f'{result.runs} runs'
         echo(f'{scenario}: {runs} in {took_s:.1f} s: {verdict}')
-        echo(team_summary(result))
+        echo(f'{team_summary(result)}\n  {sensed}')
+        for line, count in requests.items():
+            echo(f'  {line} ({count} of {runs})')
+        for name, count in missed.items():
+            echo(f'  {name} MISSED its hard deadline ({count} of {runs})')
         if failure is not None:
             repeat = f'muster rehearse {shlex.quote(scenario)} --seeds {failure.seed} --trace'
             faults = [line.strip() for line in failure.trace if FAULT_MARK in line]

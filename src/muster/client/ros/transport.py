@@ -29,6 +29,7 @@ from muster.client.ros import assistance, queries
 from muster.client.ros.body_operations import operate
 from muster.client.ros.live_runs import team_environment
 from muster.client.ros.request_window import Batch, RequestWindow
+from muster.client.ros.survey import survey
 from muster.client.ros.team_link import Job, TeamLink
 from muster.client.transport import (
     CameraPicture,
@@ -36,6 +37,7 @@ from muster.client.transport import (
     DriveState,
     OnAnswer,
     StopReport,
+    Survey,
 )
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.rollout.status import Models
@@ -156,6 +158,9 @@ class RosTransport(JobTransport[TeamLink]):
 
     async def models(self) -> Models:
         return await self.run(queries.models)
+
+    async def survey(self) -> Survey:
+        return await self.run(survey)
 
     async def explain(self, task_id: TaskId) -> Explanation:
         return await self.run(lambda link: queries.explain(link, task_id))

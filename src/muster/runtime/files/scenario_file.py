@@ -19,13 +19,20 @@ from datetime import datetime
 from pathlib import Path
 from typing import Annotated, Any
 
-from pydantic import AwareDatetime, BeforeValidator, ConfigDict, Field, model_validator
+from pydantic import (
+    BeforeValidator,
+    ConfigDict,
+    Field,
+    field_validator,
+    model_validator,
+)
 
 from muster.core.ledger.hand_over.parts import STOPS
 from muster.core.types import (
     CONFIRM,
     HAND_OVER,
     MISSION,
+    ConfigurationError,
     Pose2D,
     RobotId,
     Role,
@@ -34,12 +41,15 @@ from muster.core.types import (
     TaskSpec,
 )
 from muster.runtime.faults.failures import Failure, offences
+from muster.runtime.files.moments import UNIX_TIMES
 from muster.runtime.files.share import find_config
+from muster.runtime.files.site_entries import seconds_since_1970
 from muster.runtime.files.team_file import Amounts, Team, read_team
 from muster.runtime.files.text_file import decode, read_bytes
 from muster.runtime.files.world_file import World
 from muster.runtime.files.yaml_file import Strict, file_error, read_yaml
 from muster.runtime.files.yaml_values import Angle, Deadline, Time
+from muster.runtime.scenario_requests import check_request
 
 LEADER = 'leader'
 """Whoever leads when the fault is due."""
@@ -224,6 +234,25 @@ class Fault(_Timed):
         )
 
 
+class RequestEntry(_Timed):
+    """Something that an operator asks for."""
+
+    at: Time = Field(ge=0)
+    """[s]"""
+    operation: str
+    arguments: dict[str, Any] = Field(default_factory=dict)
+    """A `task_id` may be the name of one of the scenario's tasks."""
+
+
+class Move(_Timed):
+    """People carry a robot to another spot."""
+
+    at: Time = Field(ge=0)
+    """[s]"""
+    robot: str
+    to: Annotated[StopEntry, BeforeValidator(_as_tuple)]
+
+
 class BodyEntry(Strict):
     """The true values of a body in a rehearsal. Those left out are as the team file states."""
 
@@ -250,7 +279,7 @@ class Sensors(Strict):
 
     def describe(self) -> str:
         """A sentence for a run's summary."""
-        error = f'to within {self.pose_error_m:g} m' if self.pose_error_m else 'exactly'
+        error = f'with an error of {self.pose_error_m:g} m' if self.pose_error_m else 'exactly'
         lag = f' ({self.pose_lag_s:g} s late)' if self.pose_lag_s else ''
         others = (
             'but no robots, people or' if self.only_odometry else 'and nearby robots, people and'
@@ -266,17 +295,26 @@ class Scenario(Strict):
     """A team file: a name in config/teams, or a path relative to the scenario."""
     time_limit_s: float = Field(gt=0)
     """[s] after which work still open counts as undone."""
-    tasks: tuple[Arrival, ...] = Field(min_length=1)
+    tasks: tuple[Arrival, ...] = ()
     faults: tuple[Fault, ...] = ()
     hoist_needs_company: bool = False
     """Whoever falls is helped up only while another robot stands by."""
     bodies: dict[str, BodyEntry] = Field(default_factory=dict)
     """By robot. Its coordinator still plans with the values of the team file."""
+    requests: tuple[RequestEntry, ...] = ()
+    moves: tuple[Move, ...] = ()
     sensors: Sensors = Sensors()
     switched_off: tuple[str, ...] = ()
     """Members that are never started. A robot's body stands at its start."""
-    date: AwareDatetime | None = None
-    """At which a rehearsal begins; by default, now."""
+    date: str = ''
+    """At which a rehearsal begins, with its offset from UTC; by default, now."""
+
+    @field_validator('date')
+    @classmethod
+    def _is_a_date(cls, date: str) -> str:
+        if date and not UNIX_TIMES[0] <= seconds_since_1970(date) < UNIX_TIMES[1]:
+            raise ValueError(f'is {date}, but must be within the years 2020 to 2099')
+        return date
 
     def kinds(self) -> list[str]:
         """The kind of every task, and of every step of a mission."""
@@ -285,6 +323,8 @@ class Scenario(Strict):
 
     @model_validator(mode='after')
     def _names_are_unique(self) -> Scenario:
+        if not (self.tasks or self.requests):
+            raise ValueError('tasks: there are none, and no requests; give at least one')
         counts = Counter(task.name for task in self.tasks)
         twice = sorted(name for name, count in counts.items() if count > 1)
         if twice:
@@ -301,6 +341,16 @@ class Stage:
     team: Team
     team_file: Path
     world: World
+
+    def for_processes(self) -> Scenario:
+        """The scenario, for robots in real time. ConfigurationError if it needs a rehearsal."""
+        if mistakes := [
+            f'{name} works only in virtual time: use `muster rehearse`, or leave it out'
+            for name in ('sensors', 'switched_off', 'moves', 'date')
+            if getattr(self.scenario, name) != Scenario.model_fields[name].default
+        ]:
+            raise file_error(self.scenario_file, mistakes)
+        return self.scenario
 
     def site_file(self) -> tuple[str, bytes]:
         """The name and content of the world file, as robots keep it."""
@@ -326,6 +376,30 @@ def read_scenario(path: Path) -> Stage:
         for name in scenario.bodies
         if name not in robots
     ]
+    offences += [
+        f'switched_off names {name!r}, but members are {", ".join(team.member_names)}'
+        for name in scenario.switched_off
+        if name not in team.member_names
+    ]
+    offences += [
+        f'faults[{index}].target is {fault.target}, which is switched off; choose another'
+        for index, fault in enumerate(scenario.faults)
+        if fault.target in scenario.switched_off
+    ]
+    for index, move in enumerate(scenario.moves):
+        found = move_offences(move.robot, move.to, team, world)
+        offences += (f'moves[{index}].{field} {why}' for field, why in found)
+    names = {task.name for task in scenario.tasks}
+    for index, request in enumerate(scenario.requests):
+        try:
+            check_request(request.operation, request.arguments, names)
+            if request.operation == 'apply_site':
+                given = request.arguments
+                given['world'] = find_config(given['world'], 'worlds', beside=path.parent)
+        except ConfigurationError as error:
+            offences.append(f'requests[{index}].arguments.world: {error}')
+        except ValueError as error:
+            offences.append(f'requests[{index}].{error}')
     if offences:
         raise file_error(path, offences)
     return Stage(scenario, path, team, team_file, world)

@@ -12,7 +12,7 @@ from typing import Literal
 from pydantic import ConfigDict, Field, field_validator, model_validator
 
 from muster.core.site.local_rules import Period
-from muster.runtime.cron import next_cron
+from muster.runtime.cron import date_at, next_cron
 from muster.runtime.files.limits import MAX_CORNERS
 from muster.runtime.files.moments import parse_time
 from muster.runtime.files.yaml_file import Strict
@@ -102,7 +102,7 @@ class Area(Strict):
     @field_validator('until')
     @classmethod
     def _is_a_moment(cls, until: str) -> str:
-        _seconds_since_1970(until)
+        seconds_since_1970(until)
         return until
 
     @model_validator(mode='after')
@@ -122,15 +122,15 @@ class Area(Strict):
     @property
     def period(self) -> Period:
         """When it is in force."""
-        until = _seconds_since_1970(self.until)
+        until = seconds_since_1970(self.until)
         return Period(until, self.cron, self.duration_s or 0.0, self.time_zone)
 
     def is_in_force(self, now: float) -> bool:
-        """Whether it applies at a team time [s]."""
-        return self.period.at(now, next_cron)[0]
+        """Whether it applies at the present team time [s]."""
+        return self.period.at(date_at(now), next_cron)[0]
 
 
-def _seconds_since_1970(text: str) -> float:
+def seconds_since_1970(text: str) -> float:
     """Every robot must read the same moment, whatever its time zone and whenever it starts."""
     if not text:
         return math.inf

@@ -250,7 +250,7 @@ given away."""
 def random_kill(scenario: Scenario, robots: Collection[RobotId], rng: random.Random) -> Scenario:
     """The same work with one fault instead of the scenario's: any robot is killed at any time of
     it."""
-    last = max(task.at for task in scenario.tasks)
+    last = max([one.at for one in scenario.tasks] + [one.at for one in scenario.requests])
     fault = Fault(
         at=round(rng.uniform(2.0, last + 20.0), 2),
         target=rng.choice(sorted(robots)),

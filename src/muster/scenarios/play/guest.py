@@ -16,12 +16,14 @@ from functools import partial
 from muster.client.exits import FailedError, NoTeamError
 from muster.client.jobs.archive_reader import has_left_ledger, read_tasks
 from muster.client.ros.injector import Bite
+from muster.client.ros.live_runs import team_environment
 from muster.client.ros.team_link import TeamLink
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId
 from muster.runtime.storage.archive import TaskFilter
 from muster.scenarios.play.director import Ask, Break, Director, Scene
+from muster.scenarios.play.requests import RequestPlayer, cancelled_by, requests_over_ros
 from muster.scenarios.play.simulated_time import SimulatedTime
 
 SILENT_S = 30.0
@@ -44,7 +46,9 @@ class Guest:
 
     def __init__(self, link: TeamLink, director: Director, tell: Callable[[str], None]) -> None:
         self.harmless: list[str] = []
-        """Faults that were refused, or have not bitten."""
+        """Faults and requests that were refused, and faults that have not bitten."""
+        self.cancelled: set[TaskId] = set()
+        """By the scenario's own requests."""
         self._link = link
         self._director = director
         self._tell = tell
@@ -65,14 +69,23 @@ class Guest:
         FailedError
             at the time limit of a scenario with faults, whose targets might never turn up.
         """
+        with requests_over_ros(self._director, team_environment()) as requests:
+            tasks = self._play(requests)
+        self.harmless += [str(one) for one in requests.lines if one.problem]
+        self.cancelled = cancelled_by(requests.lines)
+        return tasks
+
+    def _play(self, requests: RequestPlayer) -> list[Task]:
         link, scenario = self._link, self._director.scenario
         ended: dict[TaskId, Task] = {}
         while min(link.silence, self._time.silence) < SILENT_S:
             self._step()
+            for line in requests.step(self._played_s, link.desk.answers):
+                self._tell(str(line))
             mine = {answer.task_id for answer in link.desk.answers.values() if answer.accepted}
             listed = link.observer.tasks
             ended |= {one.id: one for one in listed if one.id in mine and one.state.is_final}
-            if self._director.is_over and link.desk.is_clear:
+            if self._director.is_over and link.desk.is_clear and requests.is_over:
                 missing = mine - ended.keys()
                 if all(has_left_ledger(one, listed) for one in missing):
                     tasks = (*ended.values(), *self._from_archive(missing))
@@ -131,6 +144,7 @@ class Guest:
                 if one.is_alive and not (one.is_witness or self._is_killed(one.robot))
             ],
             busy=[one.robot for one in team.robots if one.task_id],
+            answers=self._link.desk.answers,
         )
 
     def _is_killed(self, robot: RobotId) -> bool:

@@ -58,7 +58,7 @@ def play_all(performance: Performance, repeat: int) -> bool:
     """Play `repeat` times with seeds that follow each other; whether all passed."""
     stage = read_scenario(find_config(performance.scenario, 'scenarios'))
     check_before_run(stage.team, stage.world)
-    if stage.scenario.bodies:
+    if stage.for_processes().bodies:
         echo('muster: warning: `bodies` has no effect with physics; use muster rehearse', err=True)
     summaries: list[tuple[Path, RunSummary]] = []
     for number in range(repeat):

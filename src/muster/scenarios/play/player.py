@@ -11,12 +11,15 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
+import msgspec
+
 from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.request_desk import RequestDesk
 from muster.client.ros.requester import Requester
 from muster.core.types import Request, RequestId, Response, RobotId, Submit, TaskState
-from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_SENT
+from muster.invariants.record import FAULT_INJECTED, REQUEST_ANSWERED, REQUEST_PLAYED, REQUEST_SENT
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
+from muster.scenarios.play.requests import requests_over_ros
 from muster.scenarios.runs.team_run import TeamRun
 
 PATIENCE_S = 15.0
@@ -48,12 +51,13 @@ class Player:
         self._numbers = itertools.count()
         self._ready_at = 0.0
         self._confirmations: set[RequestId] = set()
+        self._requests = run.keep(requests_over_ros(director, run.live.environment))
         run.observer.hear_responses(self._note_answer)
 
     @property
     def has_asked_all(self) -> bool:
         """The scenario has no more actions, and every request has its answer."""
-        return self._director.is_over and self._desk.is_clear
+        return self._director.is_over and self._desk.is_clear and self._requests.is_over
 
     def begin(self) -> None:
         """The team is ready: the scenario's times count from now."""
@@ -113,6 +117,8 @@ class Player:
         for confirm in self._director.confirmations(scene.now, tasks, self._desk.answers):
             self._confirmations.add(confirm.request_id)
             self._desk.ask(confirm)
+        for line in self._requests.step(scene.now, self._desk.answers):
+            run.recorder.note(REQUEST_PLAYED, detail=str(line), data=msgspec.to_builtins(line))
         self._requester.work()
         self._give_up_waiting()
 
@@ -123,7 +129,7 @@ class Player:
         missing = [name for name in run.plan.team.member_names if name not in run.alive]
         parts = [
             f'tasks not ended: {", ".join(still)}' if still else '',
-            '' if self._desk.is_clear else 'requests not answered',
+            '' if self._desk.is_clear and self._requests.is_over else 'requests not answered',
             f'robots not back: {", ".join(missing)}' if missing else '',
             '' if self._director.is_over else 'the scenario was not played to its end',
         ]
@@ -136,11 +142,14 @@ class Player:
         known = {self._requester.own_id(task.request_id): task for task in run.observer.tasks}
         accepted = {request for request, answer in self._desk.answers.items() if answer.accepted}
         accepted -= self._confirmations
+        done = [one for one in self._requests.lines if not one.problem]
+        staying = len(run.plan.team.member_names) - sum(one.operation == 'leave' for one in done)
         return (
             self.has_asked_all
             and all(request in known for request in accepted)
             and all(task.state.is_final for task in known.values())
-            and len(run.alive | set(run.dead)) >= len(run.plan.team.member_names)
+            and len(run.alive | set(run.dead)) >= staying
+            and {one.task_id for one in done} <= {'', *(task.id for task in run.observer.tasks)}
         )
 
     def _kill(self, action: Break, was_leader: bool) -> None:

@@ -8,25 +8,31 @@
 
 from __future__ import annotations
 
+import contextlib
 import random
 import time
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 import msgspec
 
 from muster.core.transfer.messages import describe_bytes
 from muster.core.types import HAND_OVER, TEAM, TaskState
+from muster.dashboard.recorder import ledger_entry
 from muster.execution.skills import SkillFactory
 from muster.runtime.configure import coordinator_config, upper_groups
-from muster.runtime.files.scenario_file import Stage, read_scenario
+from muster.runtime.files.scenario_file import Stage, read_scenario, stop_of
+from muster.runtime.files.site_entries import seconds_since_1970
 from muster.runtime.files.world_file import Parcel, World
 from muster.scenarios.play.director import EARLY, Ask, Break, Director, Restart, Scene
 from muster.scenarios.play.rehearsal_faults import FaultInjector
 from muster.scenarios.play.rehearsal_fields import runnable_skills
+from muster.scenarios.play.requests import RequestLine, RequestPlayer, cancelled_by
 from muster.scenarios.play.slow_heartbeats import POLL_SCALE, with_slow_heartbeats
 from muster.scenarios.virtual.link import VirtualLink
+from muster.scenarios.virtual.transport import VirtualTransport
 from muster.simulation.bodies.parcels import FETCHING
 from muster.simulation.clock import NODE_TIME_S
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
@@ -40,7 +46,15 @@ LOOK_S = 0.1
 """Between two looks at the team."""
 
 
-def rehearse_stage(job: tuple[Stage, int]) -> RunResult:
+class RehearsalResult(RunResult, frozen=True, kw_only=True):
+    """What a rehearsal came to."""
+
+    requests: tuple[RequestLine, ...]
+    missed_deadlines: tuple[str, ...]
+    """The tasks that were not done by their hard deadline, by their names."""
+
+
+def rehearse_stage(job: tuple[Stage, int]) -> RehearsalResult:
     """A scenario that has been read, with a seed."""
     return Rehearsal(*job).run()
 
@@ -61,6 +75,7 @@ class Rehearsal:
     slows_heartbeats : for speed, where nothing fails; see `slow_heartbeats`.
     has_clients : programs will use `link`, and may ask for any work.
     skills : in addition to the installed ones.
+    start_s : [s] since 1970, in place of the scenario's `date`.
     """
 
     def __init__(
@@ -71,10 +86,12 @@ class Rehearsal:
         slows_heartbeats: bool = False,
         has_clients: bool = False,
         skills: Mapping[str, SkillFactory] | None = None,
+        start_s: float | None = None,
     ) -> None:
         if slows_heartbeats:
             stage = replace(stage, team=with_slow_heartbeats(stage.team))
         self._stage = stage
+        has_clients = has_clients or bool(stage.scenario.requests)
         robots = [entry.name for entry in stage.team.robots]
         is_supplied = supplies_parcels or not stage.world.parcels
         world, spare = (
@@ -90,6 +107,7 @@ class Rehearsal:
             configs = {name: replace(x, world_file=file) for name, x in configs.items()}
         needs_date = has_clients or any(one.until or one.cron for one in world.areas.values())
         now = float(int(time.time())) if needs_date else NODE_TIME_S
+        date = seconds_since_1970(scenario.date) if scenario.date else now
         team = GivenTeam(
             configs=configs,
             groups=upper_groups(stage.team),
@@ -105,8 +123,8 @@ class Rehearsal:
             has_neighbours=not scenario.sensors.only_odometry,
             pose_error_m=scenario.sensors.pose_error_m,
             pose_lag_s=scenario.sensors.pose_lag_s,
-            has_archives=has_clients,
-            start_s=scenario.date.timestamp() if scenario.date else now,
+            has_clients=has_clients,
+            start_s=date if start_s is None else start_s,
         )
         self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
         self._run.is_over = self._is_over
@@ -115,6 +133,12 @@ class Rehearsal:
         self.link = VirtualLink(self._run, stage) if has_clients else None
         self._director = Director(stage.scenario, RUN, random.Random(f'{seed}/director'))
         self.injector = FaultInjector(self._run, stage)
+        self._requests: RequestPlayer | None = None
+        if (link := self.link) is not None:
+            transport = VirtualTransport(link, advances=False)
+            self._requests = RequestPlayer(
+                self._director, transport, lambda work: link.start(work.__await__())
+            )
         self._ready_at: float | None = None
         """The scenario's times count from here."""
         self.asked_at: dict[str, float] = {}
@@ -130,6 +154,11 @@ class Rehearsal:
         """On the scenario's clock, which starts when the team is ready."""
         return 0.0 if self._ready_at is None else self._run.agenda.now - self._ready_at
 
+    @property
+    def requests(self) -> list[RequestLine]:
+        """What has come of the scenario's requests so far."""
+        return self._requests.lines if self._requests else []
+
     def begin(self) -> None:
         """Start the team and the scenario, for a caller that lets the time pass."""
         self._run.agenda.after(LOOK_S, self._direct)
@@ -138,23 +167,44 @@ class Rehearsal:
     def play(self) -> RunResult:
         """Play to the end: the result's `violation` is a broken invariant."""
         self._run.agenda.after(LOOK_S, self._direct)
-        return self._run.run()
+        with contextlib.closing(self.link) if self.link else contextlib.nullcontext():
+            return self._run.run()
 
-    def run(self) -> RunResult:
+    def run(self) -> RehearsalResult:
         """The verdict: its `violation` is a broken invariant, or else what is not done."""
+        run, missed = self._run, dict[str, str]()
+
+        def is_over() -> bool:  # it looks all the time, because the ledger forgets old tasks
+            for task in run.ledger.tasks.values():
+                if task.spec.deadline_s and ledger_entry(task).misses_deadline(run.node_time):
+                    missed[task.id] = task.request_id.removeprefix(f'{RUN}/') or task.id
+            return self._is_over()
+
+        run.is_over = is_over
         result = self.play()
-        undone = '' if result.violation else '; '.join(self._undone())
-        if not undone:
-            return result
-        limit = self._stage.scenario.time_limit_s
-        when = '' if self._is_over() else f' at the time limit of {limit:g} s'
-        self._run.note(complaint := f'not done{when}: {undone}')
-        return msgspec.structs.replace(result, violation=complaint, trace=tuple(self._run.trace))
+        when = (
+            '' if is_over() else f' at the time limit of {self._stage.scenario.time_limit_s:g} s'
+        )
+        if not result.violation and (undone := '; '.join(self._undone())):
+            run.note(complaint := f'not done{when}: {undone}')
+            result = msgspec.structs.replace(result, violation=complaint, trace=tuple(run.trace))
+        return RehearsalResult(
+            **msgspec.structs.asdict(result),
+            requests=tuple(self.requests),
+            missed_deadlines=tuple(missed.values()),
+        )
+
+    @property
+    def _is_played(self) -> bool:
+        has_moved = all(one.at < self.elapsed_s for one in self._stage.scenario.moves)
+        return (
+            self._director.is_over and has_moved and (not self._requests or self._requests.is_over)
+        )
 
     def _is_over(self) -> bool:
         """Everything was asked, answered, broken, brought back, and ended."""
         run = self._run
-        if not (self._director.is_over and run.leader):
+        if not (self._is_played and run.leader):
             return False
         answers = [
             run.operators.answers.get(f'{RUN}/{one.name}') for one in self._stage.scenario.tasks
@@ -185,14 +235,18 @@ class Rehearsal:
                 names[answer.task_id] = arrival.name
             elif not ledger.has_forgotten(answer.task_id):
                 yield f'no running robot knows what became of {arrival.name}'
+        yield from (str(one) for one in self.requests if one.problem)
+        cancelled = cancelled_by(self.requests)
         for task in ledger.tasks.values():
-            is_void = task.spec.requester == TEAM and task.state is TaskState.CANCELLED
+            is_void = (
+                task.spec.requester == TEAM or task.id in cancelled
+            ) and task.state is TaskState.CANCELLED
             if task.state is not TaskState.DONE and not is_void:
                 why = f': {task.detail}' if task.detail else ''
                 yield f'{task.id} ({names.get(task.id, task.spec.kind)}) is {task.state.name}{why}'
         if failed := ledger.forgotten.ends.get(TaskState.FAILED):
             yield f'{failed} earlier tasks FAILED'
-        if not self._director.is_over:
+        if not self._is_played:
             yield 'the scenario was not played to its end'
 
     def _direct(self) -> None:
@@ -204,7 +258,13 @@ class Rehearsal:
             self._ready_at = run.agenda.now
             run.seconds += self._ready_at
             run.note('the team is ready: the times of the scenario count from here')
+            for move in self._stage.scenario.moves:
+                run.agenda.after(
+                    move.at, partial(self.injector.move, move.robot, stop_of(move.to))
+                )
         now = run.agenda.now - self._ready_at
+        for line in self._requests.step(now, run.operators.answers) if self._requests else ():
+            run.note(f'request: {line}')
         tasks = run.ledger.open_tasks()
         for confirm in self._director.confirmations(now, tasks, run.operators.answers):
             run.operators.ask(confirm)

@@ -73,7 +73,9 @@ class FaultInjector:
         body = self._run.terrain.bodies[robot]
         self._run.note(f'{FAULT_MARK}{robot} is carried to ({pose.x:g}, {pose.y:g})')
         self._run.bites['robots moved by hand'] += 1
-        body.carried_to(Pose2D(pose.x, pose.y, pose.yaw, pose.level or body.pose.level))
+        pose = Pose2D(pose.x, pose.y, pose.yaw, pose.level or body.pose.level)
+        self._run.traffic.appears(robot, pose)
+        body.carried_to(pose)
 
     def _end(self, number: int) -> None:
         if number in self._active:

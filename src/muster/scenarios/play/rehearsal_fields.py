@@ -54,7 +54,11 @@ HONOURED: Mapping[str, str] = {
     'Area': 'kind polygon level speed until cron duration_s time_zone',
     'Restriction': 'lanes lifts stairs requires max_width_m',
     'OccupancyMap': 'level resolution origin png',
-    'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies',
+    'Scenario': 'title team time_limit_s tasks faults hoist_needs_company bodies requests moves '
+    'sensors switched_off date',
+    'RequestEntry': 'at operation arguments',
+    'Move': 'at robot to',
+    'Sensors': 'only_odometry pose_error_m pose_lag_s',
     'BodyEntry': 'speed battery_j idle_w walking_w charge_w',
     'Arrival': 'name at kind stops priority deadline_s deadline_is_soft late_cost duration_s '
     'duration_spread_s capabilities quantities robots_needed roles is_critical exclusive retries '

@@ -30,12 +30,17 @@ def report(summary: RunSummary) -> Iterable[RenderableType]:
         yield _failover_line(failover)
     for back in summary.returns:
         yield _return_line(back)
+    for request in summary.requests:
+        yield Text(f'Request: {request}', style='red' if request.problem else '')
+    if summary.missed_deadlines:
+        yield Text(f'Hard deadlines MISSED: {", ".join(summary.missed_deadlines)}', style='red')
+    yield Text(summary.sensed)
     if summary.apart:
         yield _apart(summary.apart)
     yield _verdicts(summary.verdicts)
     yield from _offences(summary.verdicts)
     if summary.passed:
-        asked = summary.facts.expected_tasks
+        asked = sum(one.state == 'DONE' and not one.is_own for one in summary.tasks)
         yield Text(
             f'PASSED: {asked} of {asked} tasks done in {summary.lasted_s:.0f} s, '
             'every invariant held',

@@ -22,6 +22,7 @@ from muster.invariants.record import (
     PROCESS_GIVEN_UP,
     PROCESS_STARTED,
     REQUEST_ANSWERED,
+    REQUEST_PLAYED,
     RUN_ENDED,
     RUN_READY,
     RUN_STARTED,
@@ -30,7 +31,9 @@ from muster.invariants.record import (
     ledger_of,
 )
 from muster.invariants.separation import check_separation
+from muster.runtime.files.scenario_file import Sensors
 from muster.runtime.files.team_file import Coordination
+from muster.scenarios.play.requests import RequestLine, cancelled_by
 from muster.simulation.vehicles.vehicle import TOUCHED
 
 NEWS_S = 1.0
@@ -131,6 +134,11 @@ class RunSummary(msgspec.Struct, frozen=True, kw_only=True):
     verdicts: tuple[Verdict, ...]
     shortcomings: tuple[str, ...]
     apart: tuple[ApartLine, ...] = ()
+    requests: tuple[RequestLine, ...] = ()
+    missed_deadlines: tuple[TaskId, ...] = ()
+    """The tasks that were not done by their hard deadline."""
+    sensed: str = Sensors(pose_error_m=0.01).describe()
+    """As in the physics simulation."""
 
     @property
     def passed(self) -> bool:
@@ -185,6 +193,8 @@ def summarise(history: History) -> RunSummary:
         returns=returns,
         verdicts=verdicts,
         apart=tuple(_apart(history)),
+        requests=_requests(history),
+        missed_deadlines=tuple(key for key in sorted(ledger) if ledger[key].misses_deadline(end)),
         shortcomings=tuple(
             _shortcomings(history, facts, tasks, faults, failovers, returns, verdicts)
         ),
@@ -216,10 +226,13 @@ def _shortcomings(
         yield ending.detail
     told = ending.detail if ending is not None else ''
     asked = sum(not task.is_own for task in tasks)
-    if asked != facts.expected_tasks:
+    requests = _requests(history)
+    yield from (str(one) for one in requests if one.problem)
+    if asked < facts.expected_tasks or (asked > facts.expected_tasks and not requests):
         yield f'{asked} tasks are in the ledger, but {facts.expected_tasks} were asked for'
     for task in tasks:
-        is_void = task.is_own and task.state == TaskState.CANCELLED.name
+        is_meant = task.is_own or task.task_id in cancelled_by(requests)
+        is_void = is_meant and task.state == TaskState.CANCELLED.name
         if not TaskState[task.state].is_final:
             yield f'{task.task_id} ({task.what}) is not done: it is {task.state}'
         elif task.state != TaskState.DONE.name and not is_void:
@@ -245,6 +258,10 @@ def _shortcomings(
     for verdict in verdicts:
         if not verdict.holds:
             yield f'{verdict.invariant} ({verdict.promise}) is broken: {verdict.offences[0].text}'
+
+
+def _requests(history: History) -> tuple[RequestLine, ...]:
+    return tuple(msgspec.convert(x.data, RequestLine) for x in history if x.kind == REQUEST_PLAYED)
 
 
 def _task_line(task_id: TaskId, task: LedgerTask) -> TaskLine:

@@ -68,7 +68,7 @@ def run_until_stopped(
     )
     director = None
     if work is not None:
-        scenario = read_scenario(work).scenario.model_copy(update={'faults': ()})
+        scenario = read_scenario(work).for_processes().model_copy(update={'faults': ()})
         director = Director(scenario, folder.name, random.Random(seed))
     with StopSignals() as stop:
         try:

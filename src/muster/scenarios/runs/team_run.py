@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from pathlib import Path
 from types import TracebackType
+from typing import TypeVar
 
 from muster.client.exits import FailedError
 from muster.client.ros.live_runs import LiveRun, LiveRuns, run_folder
@@ -46,6 +47,7 @@ STANDSTILL_S = 30.0
 """[s] after which simulated time that does not pass will not pass any more."""
 POSE_S = 0.25
 """[s] between recorded poses of a robot."""
+Kept = TypeVar('Kept')
 NEVER_RESTARTED = RestartPolicy(limit=0)
 
 
@@ -124,6 +126,10 @@ class TeamRun:
         trace: TracebackType | None,
     ) -> None:
         self._cleanup.close()
+
+    def keep(self, context: contextlib.AbstractContextManager[Kept]) -> Kept:
+        """Enter a context that ends before the team does."""
+        return self._cleanup.enter_context(context)
 
     def _open(self) -> None:
         plan = self.plan

@@ -69,6 +69,8 @@ class VirtualFiles:
             site = read_version(stage.team, stage.world, robot, file, path)
         if isinstance(world := site.world, World):
             self._worlds[file.sha256] = world
+            if (world.one_way, world.places) != (stage.world.one_way, stage.world.places):
+                self._run.traffic.routes = None  # this checker knows only the first version
             spare = self._run.terrain.world.parcels[len(stage.world.parcels) :]
             site = replace(site, world=world.model_copy(update={'parcels': world.parcels + spare}))
         self._run.robots[robot].prepared(site)

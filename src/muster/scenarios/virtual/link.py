@@ -9,6 +9,7 @@ import threading
 from collections import deque
 from collections.abc import Sequence
 from concurrent.futures import Future
+from functools import partial
 from typing import Any
 
 from muster.client.errors import NoTeamError, NotFoundError
@@ -67,6 +68,8 @@ class VirtualLink(Link):
     def close(self) -> None:
         with self.lock:
             self.failure = self.failure or RuntimeError('the simulated team has been closed')
+            for job, _ in self._jobs:
+                job.close()
             for archive in self._archives.values():
                 archive.close()
 
@@ -137,7 +140,7 @@ class VirtualLink(Link):
         try:
             while not self._answers[key] and (left_s := deadline - self.monotonic()) > 0:
                 for robot in self.run.robots.values():
-                    robot.request(typed)
+                    self.run.agenda.after(0.0, partial(robot.request, typed))
                 yield from self.until(lambda: bool(self._answers[key]), min(left_s, RESEND_S))
             return self._answers[key]
         finally:

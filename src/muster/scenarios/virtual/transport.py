@@ -14,7 +14,14 @@ from muster.client.errors import NoTeamError, NotFoundError
 from muster.client.jobs.link import FIND_S, Job, Result
 from muster.client.jobs.runner import TURN_S
 from muster.client.jobs.transport import JobTransport
-from muster.client.transport import CameraPicture, DriveCommand, DriveState, OnAnswer, StopReport
+from muster.client.transport import (
+    CameraPicture,
+    DriveCommand,
+    DriveState,
+    OnAnswer,
+    StopReport,
+    Survey,
+)
 from muster.core.coordinator.status.explanation import Explanation, explain_ended
 from muster.core.rollout.status import Models, RobotModels, merged, summaries_of
 from muster.core.types import Request, Response, RobotId, ScheduleStatus, Stop, TaskId
@@ -77,6 +84,9 @@ class VirtualTransport(JobTransport[VirtualLink]):
     async def models(self) -> Models:
         return await self.run(_models)
 
+    async def survey(self) -> Survey:
+        return await self.run(_survey)
+
     async def explain(self, task_id: TaskId) -> Explanation:
         return await self.run(lambda link: _explain(link, task_id))
 
@@ -94,6 +104,13 @@ class VirtualTransport(JobTransport[VirtualLink]):
 
     async def help_picture(self, robot: RobotId) -> CameraPicture:
         return await self.run(lambda link: bodies.picture(link, robot))
+
+
+def _survey(link: VirtualLink) -> Job[Survey]:
+    """These robots have neither health monitors nor keys."""
+    leader, hosts = (yield from link.found()).leader, link.observer.hosts
+    resources = sorted(hosts[leader].resource_views() or (), key=lambda x: (x.kind, x.name))
+    return Survey(squads={k: x.squad_view() for k, x in hosts.items()}, resources=tuple(resources))
 
 
 def _models(link: VirtualLink) -> Job[Models]:

@@ -79,7 +79,7 @@ class KinematicBody(ExecutorBody):
         self.period_s = PERIOD_S
         """[s] between two steps of its executor while it moves."""
         self.odometry = odometry
-        self.has_scanner = False
+        self.has_scanner = self.may_wait_for_ever = False
         self._rng = rng
         self._installed = skills
         self._moved_at = setting.agenda.now
@@ -247,7 +247,12 @@ class KinematicBody(ExecutorBody):
         """Whether only other robots can be what keeps the body standing: I4 covers waits for a
         zone, a lift or a leader."""
         executor = self.executor
-        if executor is None or executor.is_held or not self.is_getting_on:
+        if (
+            self.may_wait_for_ever
+            or executor is None
+            or executor.is_held
+            or not self.is_getting_on
+        ):
             return False
         permit = self._authority.floor
         return executor.wait_at is None and (permit is None or self._link.steady() < permit.until)
