@@ -22,7 +22,7 @@ from traffic_floor import starts, warehouse
 from traffic_peer import peer_tasks_per_hour
 from traffic_run import Result, TrafficRun
 
-from muster.runtime.site_traffic import traffic_of
+from muster.runtime.site_traffic import spots_of
 from muster.sites.loading import load_site
 from muster.sites.trial import connected_places
 
@@ -100,13 +100,13 @@ def on_floor(
 def on_site(path: Path, robots: int, seconds: float, seed: int, tier: str) -> Result:
     """Between random places on the first level of an imported site."""
     world = load_site(path).world
-    aisles, spots = traffic_of(world)
+    spots = spots_of(world)
     zones, level = world.one_at_a_time(), world.level_of('')
     poses = {name: world.pose_of(name) for name in connected_places(world)}
     names = [name for name, at in poses.items() if at.level == level and not zones.at(at)]
     placed: list[list[float]] = []
     for name in random.Random(seed).sample(names, len(names)):
-        near = spots.near(poses[name]) if aisles.at(poses[name]) is None else ()
+        near = spots.near(poses[name]) if not spots.is_in_aisle(poses[name]) else ()
         if near and all(abs(near[0].x - x) + abs(near[0].y - y) > 2 for x, y, _ in placed):
             placed.append([near[0].x, near[0].y, 0.0])
         if len(placed) == robots:

@@ -29,7 +29,7 @@ from muster.execution.skills import SkillStep, Twist2D
 from muster.runtime.configure import coordinator_config, upper_groups
 from muster.runtime.files.team_file import Team, read_team
 from muster.runtime.files.world_file import World
-from muster.runtime.site_traffic import traffic_of
+from muster.runtime.site_traffic import spots_of
 from muster.simulation.agenda import Agenda
 from muster.simulation.given_team import GivenTeam, GivenTeamRun
 from muster.simulation.referees.crowd import STILL_M
@@ -144,10 +144,10 @@ class TrafficRun:
 
     def kill_one_in_aisle(self) -> bool:
         """Kill a robot that is well inside an aisle, if there is one."""
-        aisles = traffic_of(self.world)[0]
+        spots = spots_of(self.world)
         for robot in self.run.robots.values():
             at = robot.body.pose
-            if all(aisles.at(Pose2D(at.x + dx, at.y)) is not None for dx in (-2, 0, 2)):
+            if all(spots.is_in_aisle(Pose2D(at.x + dx, at.y)) for dx in (-2, 0, 2)):
                 robot.crash()
                 # Nobody can reach a place that it stands on.
                 picks = self._stops[0]

@@ -16,10 +16,10 @@ from urllib.request import urlopen
 import pytest
 from msgspec.structs import replace
 
-from muster.core.coordinator.execution.departure import WAITING
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, Severity, Stop, TaskSpec, TaskState
+from muster.core.waits import Wait, WaitKind
 from muster.dashboard.web.document import TeamDocument
 from muster.dashboard.web.floor import Floor
 from muster.runtime.brake import STOPPED
@@ -140,7 +140,9 @@ def test_tasks_say_why_they_wait_and_when_they_should_end(page, stage):
 
 def test_a_task_says_that_it_waits_for_its_turn_at_a_dead_end(page, stage):
     show = waiting_tasks(stage)
-    show.team.change('g1_1', task_id='', activity=f'{WAITING}pick_north')
+    show.team.change(
+        'g1_1', task_id='', wait=Wait(WaitKind.TURN, 'pick_north'), reports_waits=True
+    )
     show.go_on()
     expect(page.locator('#task-row-task_0002 .outlook')).to_contain_text('turn at pick_north')
 

@@ -87,6 +87,14 @@ IDLE = {'task_id': '', 'activity': ''}
 @pytest.mark.parametrize(
     ('fields', 'cause'),
     [
+        ({'wait': {'kind': 'floor', 'blocked_by': 'gate'}}, 'blocked'),
+        ({'wait': {'kind': 'door', 'blocked_by': 'gate'}}, 'door'),
+        ({'wait': {'kind': 'zone', 'blocked_by': f'{ZONE}+east'}}, 'lift'),
+        ({'wait': {'kind': 'of_a_later_release'}}, 'other'),
+        ({'wait': ['damaged']}, 'other'),
+        ({'wait': {'kind': 'pause'}}, None),
+        ({'wait': None, 'activity': 'waiting for gate'}, None),
+        # Releases up to 0.3.0 recorded no `wait`.
         ({'activity': 'waiting for an aisle'}, 'aisle'),
         ({'activity': f'waiting for {ZONE}'}, 'zone'),
         ({'activity': 'waiting on the way to a'}, 'zone'),
@@ -216,7 +224,13 @@ def test_a_recording_without_a_map_tells_who_queued_for_a_tool():
 
 def test_a_pose_record_has_a_numeric_battery_also_when_it_is_unknown():
     view = SimpleNamespace(
-        pose=Pose2D(0, 0), battery=math.nan, task_id='', is_fit=True, activity='', schedule=()
+        reports_waits=False,
+        pose=Pose2D(0, 0),
+        battery=math.nan,
+        task_id='',
+        is_fit=True,
+        activity='',
+        schedule=(),
     )
     assert pose_data(view)['battery'] == 1.0
     assert math.isnan(battery_of(pose_data(view)))

@@ -15,8 +15,10 @@ from muster_msgs.srv import ExplainTask
 from test_team import ALL, agreed_leader, request, start_all, submit, tasks
 from wire import RobotProcesses, Wire
 
+from muster.client.ros.inquiry import Inquiry
 from muster.dashboard.resources import ResourceObserver
 from muster.ros.base import names
+from muster.ros.base.conversions import explanation_from_msg
 
 pytestmark = [pytest.mark.ros, pytest.mark.team]
 
@@ -68,6 +70,12 @@ def test_why_is_told_by_the_leader_while_a_task_waits_and_by_anybody_afterwards(
     waiting = told[-1].explanation
     assert set(refusals(waiting).values()) == {'there is no way to it on the roadmap'}
     assert list(waiting.waits_for) == ['a way to it: the lane between east and far is closed']
+    inquiry = Inquiry(wire.node, task_id)
+    wire.until(lambda: inquiry.is_over() and inquiry.answer.is_leader, 'the answer for a client')
+    inquiry.close()
+    typed = explanation_from_msg(inquiry.answer.explanation)
+    assert [(one.kind, one.blocked_by) for one in typed.waits] == [('route', 'east~far')]
+    assert typed.refusals.keys() == set(ALL)
 
     asked(wire, TaskRequest.OPEN_LANE, lane_from='east', lane_to='far')
     wire.until(lambda: tasks(wire)['beyond'].state >= Task.AWARDED, 'somebody has it')

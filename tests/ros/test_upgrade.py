@@ -21,19 +21,8 @@ from muster_msgs.srv import Infer
 from tiny_models import write_ladder
 from wire import RobotProcesses, Wire
 
-from muster.core.coordinator.base.replica import decode_records
-from muster.core.ledger.commands import (
-    Command,
-    JoinRobot,
-    ReserveResources,
-    SetFloor,
-    decode_command,
-)
-from muster.core.ledger.features import Feature
-from muster.core.raft.messages import Entry, EntryKind
 from muster.core.types import Pose2D
 from muster.ros.base import qos
-from muster.runtime.storage.wal import WriteAheadLog
 
 pytestmark = [pytest.mark.ros, pytest.mark.team, pytest.mark.slow]
 RELEASES = {
@@ -154,7 +143,6 @@ class Shuttle:
         self.entries: list[str] = []
         """Robots that have walked into the aisle."""
         self.contacts: list[tuple[str, str]] = []
-        self.has_met_head_on = False
         self._inside: set[str] = set()
         self._touching: set[tuple[str, str]] = set()
         self._wire = wire
@@ -214,7 +202,6 @@ class Shuttle:
         inside = {one for one, at in poses.items() if self.AISLE_X[0] < at.x < self.AISLE_X[1]}
         self.entries += inside - self._inside
         self._inside = inside
-        self.has_met_head_on |= len({self._goal(robot)[0] for robot in inside}) > 1
         touching = {
             (a, b)
             for a, b in itertools.combinations(ALL, 2)
@@ -227,15 +214,6 @@ class Shuttle:
         """Wait until one of these robots walks into the aisle."""
         self.entries.clear()
         self._wire.until(lambda: {*robots} & {*self.entries}, f'{robots} in the aisle', 120.0)
-
-
-def stored_commands(robots: RobotProcesses, robot: str) -> list[Command]:
-    """Stop a robot, and read its log."""
-    assert robots.stop(robot) == 0
-    with WriteAheadLog(robots.data / robot / 'log', f'trio/{robot}') as log:
-        entries = {one.index: one for one in decode_records(log.read()) if isinstance(one, Entry)}
-    commands = (one for one in entries.values() if one.kind is EntryKind.COMMAND and one.data)
-    return [decode_command(one.data) for one in commands]
 
 
 @pytest.mark.timeout(400)
@@ -286,54 +264,31 @@ def test_a_team_at_work_keeps_its_bodies_apart_while_it_is_upgraded_robot_by_rob
 @pytest.mark.soak
 @pytest.mark.timeout(400)
 @pytest.mark.parametrize('old', ['0.2.0'], indirect=True)
-def test_a_team_at_work_reserves_aisles_until_its_last_robot_is_upgraded_and_then_holds_floor(
-    robots: RobotProcesses, wire: Wire, old: str
+def test_a_robot_among_those_of_release_0_2_stands_and_alerts_until_all_are_upgraded(
+    robots: RobotProcesses, wire: Wire, bodies: dict[str, Body], old: str
 ) -> None:
-    def holds_floor() -> bool:
-        return any(one.kind == 'features_enabled' and 'floor' in one.detail for one in wire.events)
-
     def upgrade(robot: str) -> None:
-        assert not holds_floor()
         assert robots.stop(robot) == 0
-        robots.start(robot, prelude=NO_NUMBA)
+        robots.forks = True
+        robots.start(robot)
         await_robot(robots, wire, robot)
 
-    shuttle = Shuttle(wire, robots.team_file)
     for robot in ALL:
         robots.start(robot, prelude=old)
     for robot in ALL:
         await_robot(robots, wire, robot)
-    shuttle.await_entry(*ALL)
-
     leader = wire.status['r1'].leader
     first, last = (robot for robot in ALL if robot != leader)
     upgrade(first)
+    start = bodies[first].pose
+    work(wire, 'mixed')
+    wire.until(lambda: 'floor_unprotected' in wire.warnings(), 'the alert', patience_s=60.0)
+    assert bodies[first].pose == start
     upgrade(leader)
-    shuttle.await_entry(first, leader)
-    assert not shuttle.has_met_head_on
     upgrade(last)
-    wire.until(holds_floor, 'held floor')
-
-    # Outside the aisle, release 0.2 does not keep bodies apart that have only odometry.
-    shuttle.await_entry(*ALL)
-    shuttle.has_orders, shuttle.contacts = False, []
-    asked = {one for some in shuttle.asked.values() for one in some}
-    wire.until(lambda: done(wire) == asked, 'the end of all walks', patience_s=120.0)
-    assert not shuttle.contacts
+    work(wire, 'upgraded')
+    wire.until(lambda: 'floor_unprotected' not in wire.warnings(), 'the end of the alert')
     assert not {'envelope_dropped', 'task_failed'} & set(wire.kinds())
-    assert not {'ledger_unreadable', 'other_release', 'internal_error'} & wire.warnings().keys()
-
-    upgraded, reserving, has_floor = set(), set(), False
-    for command in stored_commands(robots, first):
-        match command:
-            case JoinRobot(robot=robot, features=features) if features & Feature.FLOOR:
-                upgraded.add(robot)
-            case ReserveResources(robot=robot, kind='aisle'):
-                reserving |= {robot} & upgraded
-            case SetFloor():
-                assert upgraded == set(ALL)
-                has_floor = True
-    assert reserving and has_floor
 
 
 def test_robots_of_both_releases_forward_inference_to_each_other(

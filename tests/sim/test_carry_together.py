@@ -55,7 +55,7 @@ def test_when_one_falls_the_other_sets_its_end_down() -> None:
     stage.run(2.0, until=lambda: False)
     stage.world.submit(99, Failure('b', 'torque_loss', 0.95))
     assert stage.run(10.0, until=lambda: 'b' in stage.ends)
-    assert stage.run(10.0, until=lambda: 'mate' in stage.steps['a'].activity)
+    assert stage.run(10.0, until=lambda: getattr(stage.steps['a'].wait, 'kind', '') == 'partner')
     state = stage.snapshot
     assert state.is_fallen.tolist() == [False, True]
     assert not state.is_holding.any()

@@ -93,6 +93,11 @@ def hall(columns, rows):
     }
 
 
+def in_aisles(run):
+    """The robots that stand where nobody can pass them."""
+    return [x for x, one in run.robots.items() if one.config.spots.is_in_aisle(one.body.pose)]
+
+
 class Site:
     """A team that is ready for work."""
 
@@ -140,6 +145,9 @@ class Site:
         stops = tuple(Stop(place=one) for one in places)
         spec = TaskSpec(kind=kind, stops=stops, robots_needed=robots, **more)
         self.run.operators.ask(Submit(f'q{self.asked}', spec))
+
+    def in_aisles(self):
+        return in_aisles(self.run)
 
     def pose(self, robot):
         return self.run.robots[robot].body.pose

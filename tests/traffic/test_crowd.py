@@ -6,20 +6,14 @@
 import pytest
 
 from muster.core.floor.controller import TrafficController
-from muster.core.ledger import aisles as admission
 from muster.core.types import Leave, Pose2D, separation
 from muster.simulation.bodies.terrain import Terrain
 from muster.simulation.campaign import is_crowded, run_of
 from muster.simulation.referees.referee import InvariantViolationError
 
-from .floors import Site, hall, shelves, two_rooms
+from .floors import Site, hall, in_aisles, shelves, two_rooms
 
 WEST, EAST = [(1, 1.8), (2.2, 1.8)], [(17, 1.8)]
-
-
-def inside(site):
-    aisles = site.run.traffic.crowd.aisles
-    return [name for name in site.run.robots if aisles.at(site.pose(name)) is not None]
 
 
 def head_on(tmp_path, **more):
@@ -29,18 +23,11 @@ def head_on(tmp_path, **more):
     return site
 
 
-@pytest.mark.parametrize('more', [{'has_neighbours': False}, {'has_old_member': True}], ids=str)
-def test_robots_follow_each_other_and_the_direction_changes_for_who_waits(tmp_path, more):
-    site = head_on(tmp_path, **more)
-    site.until_all_done(120)
-    assert site.run.traffic.crowd.most_in_aisles == 2
+def test_robots_follow_each_other_and_the_direction_changes_for_who_waits(tmp_path):
+    site = head_on(tmp_path, has_neighbours=False)
+    site.until(lambda: len(site.in_aisles()) == 2, 60)
+    site.until_all_done(60)
     assert 3 < site.run.traffic.crowd.longest_standstill_s < 30
-
-
-def test_the_referee_finds_a_ledger_that_admits_both_directions(tmp_path, monkeypatch):
-    monkeypatch.setattr(admission, 'conflict', lambda first, second: False)
-    with pytest.raises(InvariantViolationError, match='I9'):
-        head_on(tmp_path, has_old_member=True).until_all_done(120)
 
 
 def test_the_referee_finds_a_jam(tmp_path, monkeypatch):
@@ -48,17 +35,6 @@ def test_the_referee_finds_a_jam(tmp_path, monkeypatch):
     monkeypatch.setattr('muster.simulation.referees.crowd.STANDSTILL_S', 10.0)
     with pytest.raises(InvariantViolationError, match='I10'):
         head_on(tmp_path).until_all_done(120)
-
-
-def test_robots_that_follow_each_other_up_to_an_obstacle_all_back_out(tmp_path):
-    site = Site(tmp_path, shelves(), [*WEST, (1, 4.2)], has_old_member=True)
-    site.run.terrain.put(Pose2D(11, 1.8))
-    for stops in (('dock_w0', 'e0'), ('w0', 'dock_e0')):
-        site.submit(*stops)
-    site.until(lambda: sum(site.pose(one).x > 9 for one in inside(site)) == 2, 40)
-    site.until(lambda: site.run.ledger.blockers, 20)
-    site.until_all_done(120)
-    assert all(task.attempt == 1 for task in site.run.ledger.tasks.values())
 
 
 def test_an_idle_robot_leaves_an_aisle_that_another_needs_for_a_parking_place(tmp_path):
@@ -69,7 +45,7 @@ def test_an_idle_robot_leaves_an_aisle_that_another_needs_for_a_parking_place(tm
     lot = site.world.pose_of('lot')
     site.submit('dock_w0', 'dock_e0')
     site.until_all_done(90)
-    assert not inside(site)
+    assert not site.in_aisles()
     site.until(lambda: any(separation(site.pose(one), lot) < 0.1 for one in ('r0', 'r1')), 30)
     site.run.agenda.run(site.run.agenda.now + 10)
     assert separation(site.pose('r0'), site.pose('r1')) > 0.8
@@ -135,9 +111,12 @@ CROWDED_SEEDS = list(filter(is_crowded, range(200)))
 )
 def test_campaigns_have_runs_among_shelves_that_keep_the_promises(seed, robots, squads):
     run = run_of(seed, robots, 40.0, squads=squads)
+    seen = []
+    for second in range(40):
+        run.agenda.at(second, lambda: seen.extend(in_aisles(run)))
     result = run.run()
     assert result.violation == ''
-    assert result.bites and run.traffic.crowd.most_in_aisles > 0
+    assert result.bites and seen
 
 
 def crowded(tmp_path, seed, robots, squads, tasks, **more):
@@ -162,8 +141,8 @@ def crowded(tmp_path, seed, robots, squads, tasks, **more):
 )
 def test_a_robot_that_stops_in_an_aisle_causes_no_lasting_jam(tmp_path, fault, seed, squads):
     site = crowded(tmp_path, seed, 9 if squads > 1 else 5, squads, tasks=8)
-    site.until(lambda: any(7 < site.pose(one).x < 11 for one in inside(site)), 60)
-    name = next(one for one in inside(site) if 7 < site.pose(one).x < 11)
+    site.until(lambda: any(7 < site.pose(one).x < 11 for one in site.in_aisles()), 60)
+    name = next(one for one in site.in_aisles() if 7 < site.pose(one).x < 11)
     robot = site.run.robots[name]
     stop, restore = {
         'crash': (robot.crash, robot.boot),
@@ -174,7 +153,7 @@ def test_a_robot_that_stops_in_an_aisle_causes_no_lasting_jam(tmp_path, fault, s
     site.until(lambda: any(one.robot == name for one in site.run.ledger.blockers), 15)
     before = site.ended()
     site.until(lambda: site.ended() >= before + 3, 120)
-    assert name in inside(site)
+    assert name in site.in_aisles()
     restore()
     site.until_all_done(300)
 

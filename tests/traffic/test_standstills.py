@@ -7,7 +7,6 @@ import itertools
 
 import pytest
 
-from muster.core.traffic.aisles import Aisles
 from muster.core.types import Pose2D
 from muster.simulation.agenda import Agenda
 from muster.simulation.referees.crowd import Crowd
@@ -17,7 +16,7 @@ from muster.simulation.referees.referee import InvariantViolationError
 def walk(xs, path_after):
     """Walk at 0.5 m/s through some points. `path_after` gives the path for each stretch."""
     agenda = Agenda()
-    crowd = Crowd(agenda, Aisles())
+    crowd = Crowd(agenda)
     for number, (start, end) in enumerate(itertools.pairwise(xs)):
         path, seconds = [Pose2D(x, 0) for x in path_after(number)], 2 * abs(end - start)
         for second in range(seconds):

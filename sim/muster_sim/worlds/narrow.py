@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import networkx as nx
+import numpy as np
 
-from muster.core.types import ConfigurationError, Pose2D
+from muster.core.types import ConfigurationError, Pose2D, separation
 from muster.runtime.files.world_file import World, ZoneEntry
-from muster.runtime.site_traffic import traffic_of
+from muster.runtime.site_traffic import spots_of
 
 
 def mark_narrow(world: World) -> World:
@@ -18,8 +19,12 @@ def mark_narrow(world: World) -> World:
     Parts that cannot be zones, because no end has room for two or a dock lies in them, are left to
     the robots' avoidance.
     """
-    aisles, _ = traffic_of(world.model_copy(update={'zones': {}}))
-    narrow = nx.Graph(piece.lane for piece in aisles.pieces)
+    spots = spots_of(world.model_copy(update={'zones': {}}))
+    narrow = nx.Graph(
+        ends
+        for ends in world.lanes
+        if any(spots.is_narrow(ends, at) and spots.is_in_aisle(at) for at in _along(world, ends))
+    )
     zones: dict[str, ZoneEntry] = {}
     for places in sorted(map(sorted, nx.connected_components(narrow))):
         lanes = tuple(ends for ends in world.lanes if ends in narrow.edges and ends[0] in places)
@@ -27,6 +32,13 @@ def mark_narrow(world: World) -> World:
         if _is_possible(world, zones | zone):
             zones |= zone
     return world.model_copy(update={'zones': zones})
+
+
+def _along(world: World, ends: tuple[str, str]) -> list[Pose2D]:
+    """Points of a lane, without its ends, which may lie in the mouth of another."""
+    a, b = map(world.pose_of, ends)
+    points = np.linspace((a.x, a.y), (b.x, b.y), 3 + int(separation(a, b) / 0.4))[1:-1]
+    return [Pose2D(x, y, 0.0, a.level) for x, y in points.tolist()]
 
 
 def _is_possible(world: World, zones: dict[str, ZoneEntry]) -> bool:

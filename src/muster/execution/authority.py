@@ -18,7 +18,7 @@ from dataclasses import dataclass
 
 from muster.core.coordinator.base.effects import ClearZone, GrantFloor, Reroute, SwitchSite
 from muster.core.site.rules import RouteConditions
-from muster.core.traffic.guide import Permit
+from muster.core.waits import Wait
 from muster.execution.results import ResultBox
 
 
@@ -57,7 +57,7 @@ class Authority:
 
     def grant_floor(self, effect: GrantFloor) -> None:
         """The coordinator passes on the traffic controller's answer."""
-        self.floor = effect if effect.is_enforced else None
+        self.floor = effect
 
     def reroute(self, effect: Reroute) -> None:
         """The coordinator says which lanes are closed or blocked."""
@@ -68,21 +68,16 @@ class Authority:
         self.site = effect
 
     @property
-    def lacks_site(self) -> bool:
-        """The robot is paused because it does not have the team's version of the site."""
-        return self._cleared.lacks_site
-
-    @property
-    def is_paused(self) -> bool:
-        """An operator has paused the robot."""
-        return self._cleared.is_paused
+    def standstill(self) -> Wait | None:
+        """Why the body may not walk anywhere."""
+        return self._cleared.standstill
 
     def cleared(self, now: float) -> ClearZone:
         """Its newest word on that; in none once the lease has run out."""
         word = self._cleared
         if now < self._word.exclusive_until:
             return word
-        return ClearZone('', word.order, None if word.aisles is None else Permit(has_lapsed=True))
+        return ClearZone('', word.order)
 
     def deadline(self, is_exclusive: bool, patience_s: float) -> float:
         """[s] steady time at which work must stop without a renewal; see `why_not`."""

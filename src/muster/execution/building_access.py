@@ -22,6 +22,7 @@ from muster.core.floor import geometry
 from muster.core.floor.messages import Strip
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
+from muster.core.waits import Wait, WaitKind
 from muster.execution.abandoned_sessions import AbandonedSessions
 from muster.execution.building_status import BuildingStatus, Needs
 from muster.execution.route_follower import steer
@@ -261,14 +262,14 @@ class BuildingAccess:
         self._waits = self._waits or (awaited, now)
         waited_s = now - self._waits[1]
         name = lift if must_wait or shut is None else shut.name
-        doing = f'riding {name} to {level}' if self._ride else f'waiting for {name}'
         is_out = must_wait and lift in self.status.out_of_service
-        doing = f'waiting for {name}, which is out of service' if is_out else doing
-        if doubt := self._doubt(name, must_wait):
-            doing = f'{doing}: {doubt}'
-            if waited_s > ALERT_S:
-                self._alerted.add((name, must_wait))
-        held = dataclasses.replace(step, command=Twist2D(), activity=doing)
+        doubt = self._doubt(name, must_wait)
+        if doubt and waited_s > ALERT_S:
+            self._alerted.add((name, must_wait))
+        held = dataclasses.replace(step, command=Twist2D(), activity=f'riding {name} to {level}')
+        if is_out or doubt or not self._ride:
+            why = '; '.join(filter(None, ('it is out of service' if is_out else '', doubt)))
+            held = held.waiting(Wait(WaitKind.LIFT if must_wait else WaitKind.DOOR, name, why))
         if must_wait and self._lifts_s + waited_s > LIFT_PATIENCE_S:
             self._waits, self._lifts_s = None, 0.0
             detail = f'{lift} has not opened at {level} in {waited_s:.0f} s: check its controller'

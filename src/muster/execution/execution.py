@@ -30,6 +30,7 @@ from muster.core.types import (
     TaskSpec,
     separation,
 )
+from muster.core.waits import Wait, WaitKind
 from muster.execution.authority import Authority
 from muster.execution.results import result_flaw
 from muster.execution.skills import BackgroundSkill, BodyView, Skill, SkillStep, Trouble
@@ -142,7 +143,9 @@ class Execution:
             detail = f'no odometry for {body.sensed_age_s:.1f} s'
             return self._end(Outcome.ROBOT_FAILED, detail, Trouble.NO_ODOMETRY)
         if body.is_localising:
-            return SkillStep(progress=self.last.progress, activity='waiting to be localised')
+            return SkillStep(progress=self.last.progress).waiting(
+                Wait(WaitKind.INPUT, 'localisation')
+            )
         if pose_problem:
             return self._end(Outcome.ROBOT_FAILED, pose_problem, Trouble.NOT_LOCALISED)
         if body.fault:
@@ -177,6 +180,13 @@ def _where(at: Pose2D, places: Mapping[str, Pose2D]) -> str:
     return f'{position} ({metres:.1f} m from {name})' if math.isfinite(metres) else position
 
 
+def _is_wait(wait: object) -> bool:
+    match wait:
+        case Wait(WaitKind(), str(), str()):
+            return True
+    return False
+
+
 def _flaw(step: object) -> str:
     """What is wrong with the step that a skill returned; empty when nothing is."""
     if not isinstance(step, SkillStep):
@@ -196,6 +206,8 @@ def _flaw(step: object) -> str:
         return f'returned the trouble {step.trouble!r}'
     if not (isinstance(step.activity, str) and isinstance(step.detail, str)):
         return f'returned activity {step.activity!r}, detail {step.detail!r}: not texts'
+    if step.wait is not None and not _is_wait(step.wait):
+        return f'returned the wait {step.wait!r}: not a Wait with a WaitKind and texts'
     if step.wake_s is not None and not 0.0 <= step.wake_s < math.inf:
         return f'returned wake_s {step.wake_s!r}: not a finite time from now'
     if step.outcome is not None and step.result is not None and (flaw := result_flaw(step.result)):

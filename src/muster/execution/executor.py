@@ -8,7 +8,7 @@ A driver has these duties:
 1. Renew the `Authority` from the coordinator, and pass on its clearances and route conditions.
 2. Call `admit` and then `begin` for each attempt.
 3. Call `step` at a fixed rate, also while there is no attempt, and carry out the `Output`.
-4. Report `whereabouts`, `obstacles` and `cargo` to the coordinator.
+4. Report `obstacles` and what is `sensed` to the coordinator.
 
 Each step applies, in this order: a stop, the lease, the body's fitness, the skill, collision
 monitoring, zones, doors and lifts, speed limits, areas and restrictions, the floor that the body
@@ -25,14 +25,13 @@ from msgspec import structs
 
 from muster.core.coordinator.base.config import DRIVE, CoordinatorConfig
 from muster.core.coordinator.base.effects import ClearZone, SwitchSite
-from muster.core.coordinator.base.events import Whereabouts
-from muster.core.coordinator.base.sites import CHANGED, LACKS_SITE
+from muster.core.coordinator.base.events import BodySensed, Whereabouts
+from muster.core.coordinator.base.sites import CHANGED
 from muster.core.floor.config import FloorConfig
 from muster.core.floor.messages import FloorRequest
 from muster.core.site.obstacles import ObstacleMemory
 from muster.core.site.renames import renamed_spec
 from muster.core.site.zones import Zones
-from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.spots import Spots
 from muster.core.types import (
     Cargo,
@@ -40,10 +39,12 @@ from muster.core.types import (
     MusterError,
     Outcome,
     Pose2D,
+    RobotReport,
     TaskId,
     TaskSpec,
     separation,
 )
+from muster.core.waits import Wait, WaitKind
 from muster.execution.authority import Authority
 from muster.execution.building_access import BuildingAccess
 from muster.execution.building_status import BuildingStatus, Needs
@@ -54,7 +55,7 @@ from muster.execution.gate import Gate
 from muster.execution.pilot import STANDING
 from muster.execution.safeguards.dead_man import DeadMan, path_for_doors
 from muster.execution.safeguards.drive_bounds import DriveBounds
-from muster.execution.safeguards.obstacle_stop import WAITING, stop_before_obstacles
+from muster.execution.safeguards.obstacle_stop import OBSTACLE, stop_before_obstacles
 from muster.execution.safeguards.place_keeper import PlaceKeeper
 from muster.execution.safeguards.pose_check import PoseCheck
 from muster.execution.safeguards.rule_keeper import RuleKeeper
@@ -63,11 +64,12 @@ from muster.execution.skills import BodyView, PilotAccess, Skill, SkillFactory, 
 from muster.execution.speed_limit import no_faster_than, within_speed_limit
 from muster.execution.values import replace
 from muster.runtime.files.world_file import World
-from muster.runtime.site_traffic import traffic_of
+from muster.runtime.site_traffic import spots_of
 
 IDLE = SkillStep()
-PAUSED = 'paused by an operator'
 AT_STOP_M = 0.5
+STILL_M, STILL_RAD, STILL_S = 0.2, 0.5, 3.0
+"""A body that moves and turns less than this for so long does not get on."""
 FRESH_S = 0.4
 """[s] age of the odometry up to which a body keeps its place by it."""
 
@@ -106,7 +108,7 @@ class SkillExecutor:
     skills : by task kind.
     zones : where the body may walk only with the coordinator's clearance.
     piloting : how skills walk on a robot that has a pilot.
-    traffic : the aisles and waiting spots; by default those of the world.
+    spots : where bodies wait for zones; by default those of the world.
     floor : the bounds on the body; None for one that takes up no room.
     max_speed : [m/s] that no command exceeds.
     """
@@ -118,7 +120,7 @@ class SkillExecutor:
         authority: Authority,
         zones: Zones,
         piloting: PilotAccess | None = None,
-        traffic: tuple[Aisles, Spots | None] | None = None,
+        spots: Spots | None = None,
         floor: FloorConfig | None = None,
         max_speed: float | None = None,
     ) -> None:
@@ -128,13 +130,16 @@ class SkillExecutor:
         """Takes a person's commands while they may drive the body."""
         self.cargo: tuple[TaskId, Cargo] | None = None
         """The newest parcel that was taken up."""
+        self.wait: Wait | None = None
+        """What the attempt waited for in the last step."""
+        self._headway = Pose2D(0.0, 0.0), math.inf
         self._take_world(world)
         self._skills = skills
         self._authority = authority
         self._piloting = piloting
         self._max_speed = math.inf if max_speed is None else max_speed
         self._fence = Fence()
-        self._gate = Gate(zones, *(traffic or traffic_of(world)))
+        self._gate = Gate(zones, spots or spots_of(world))
         self._access = BuildingAccess(world, zones)
         self._obstacles = ObstacleMemory()
         self._owes_release = False
@@ -182,12 +187,16 @@ class SkillExecutor:
         if (config := self._next_building) is not None and not self._access.is_riding:
             self._next_building, self.zones = None, config.zones
             gate, access = self._gate, self._access
-            self._gate = Gate(config.zones, config.aisles, config.spots)
+            self._gate = Gate(config.zones, config.spots)
             self._gate.whereabouts = gate.whereabouts
             self._access = BuildingAccess(self.world, config.zones)
             self._access.status, self._access.needs = access.status, access.needs
             if self.guard is not None:
                 self.guard.take_zones(config.zones)
+
+    def sensed(self, report: RobotReport) -> BodySensed:
+        """A report of the body, with what the coordinator needs to know of the executor."""
+        return BodySensed(report, self.whereabouts, self.cargo, self.floor_request, self.wait)
 
     @property
     def floor_request(self) -> FloorRequest | None:
@@ -196,7 +205,7 @@ class SkillExecutor:
 
     @property
     def whereabouts(self) -> Whereabouts:
-        """The zone and the aisle slots that the body uses or needs next."""
+        """The zone that the body uses or needs next."""
         seen = self._gate.whereabouts
         return structs.replace(seen, is_riding=True) if self._access.is_riding else seen
 
@@ -207,7 +216,7 @@ class SkillExecutor:
 
     @property
     def wait_at(self) -> Pose2D | None:
-        """Where the body waits for its turn in a zone or an aisle; None if it need not."""
+        """Where the body waits for its turn in a zone; None if it need not."""
         return self._gate.wait_at
 
     @property
@@ -279,16 +288,32 @@ class SkillExecutor:
         self.waits_unseeing = False
         if view.ranges is not None:
             wish, step = step, stop_before_obstacles(step, view.ranges, self._body)
-            if step.activity == WAITING:
+            if step.wait is OBSTACLE:
                 in_view = replace(view.ranges, remembered=None)
                 self.waits_unseeing = (
-                    stop_before_obstacles(wish, in_view, self._body).activity != WAITING
+                    stop_before_obstacles(wish, in_view, self._body).wait is not OBSTACLE
                 )
+        self.wait = self._wait_in(step, view, site_now)
         if step.command != STANDING:
             self.pose_check.commanded_at = site_now
         if step is output.step:
             return output
         return replace(output, step=step, is_keeping_place=is_keeping_place)
+
+    def _wait_in(self, step: SkillStep, view: BodyView, now: float) -> Wait | None:
+        """Besides the waits that a step states, a body queues for a zone, or has a path and does
+        not get on."""
+        (at, since), here = self._headway, view.pose
+        has_turned = abs(math.remainder(here.yaw - at.yaw, math.tau)) > STILL_RAD
+        if step.wait or not step.path or has_turned or separation(at, here) > STILL_M:
+            self._headway, since = (here, now), now
+        if self.execution is None or (self._access.is_riding and step.wait is None):
+            return None
+        if self.wait_at is not None and (step.wait is None or step.wait.kind is WaitKind.FLOOR):
+            return Wait(WaitKind.ZONE, self._gate.whereabouts.zone)
+        if now - since > STILL_S:
+            return Wait(WaitKind.FLOOR) if self.guard and self.guard.is_waiting else OBSTACLE
+        return step.wait
 
     def _keep_place(self, step: SkillStep, view: BodyView, now: float) -> SkillStep:
         """Add a correction to a step that lets the body stand."""
@@ -325,12 +350,13 @@ class SkillExecutor:
                 zones = (cleared.zone, self._gate.whereabouts.zone)
                 guard.limit(guard.steer(IDLE, view, zones, now), view, None, '', zones, now)
             return Output(self._keep_lift_clear(IDLE, view), None, self._access.needs, level)
-        is_paused = self._authority.is_paused
+        standstill = self._authority.standstill
+        is_paused = standstill is not None
         view = replace(
             view,
             pose=here,
             wait_at=self._gate.wait_at,
-            conditions=self._gate.conditions(self._rules.for_skill(execution.task_id), here),
+            conditions=self._rules.for_skill(execution.task_id),
             is_held=is_paused or self._access.is_held or (guard is not None and guard.holds_skill),
             is_led=guard is not None and guard.is_led,
             is_goal_taken=guard is not None and guard.is_beside,
@@ -340,9 +366,8 @@ class SkillExecutor:
         )
         step = self._access.lead_out(self._step_attempt(execution, view, now), view)
         step = self._rules.judge(step, execution, here)
-        if is_paused and (step.path or step.command != STANDING):
-            why = LACKS_SITE if self._authority.lacks_site else PAUSED
-            step = replace(step, command=STANDING, path=(), stops=(), activity=why)
+        if standstill is not None and (step.path or step.command != STANDING):
+            step = replace(step, command=STANDING, path=(), stops=()).waiting(standstill)
         if guard is not None:
             step = guard.steer(step, view, (cleared.zone, self._gate.whereabouts.zone), now)
         step = self._obey_site(step, view, cleared, site_now)

@@ -19,6 +19,7 @@ from muster.core.floor.config import TRACK_M, FloorConfig
 from muster.core.floor.messages import FloorRequest, Strip
 from muster.core.site.zones import Zones
 from muster.core.types import Pose2D, TaskSpec
+from muster.core.waits import Wait, WaitKind
 from muster.execution.held_floor import HeldFloor
 from muster.execution.itinerary import Itinerary, ItineraryReader
 from muster.execution.pilot import STANDING
@@ -227,10 +228,12 @@ class FloorGuard:
         if not (self.is_waiting and spec is not None):
             return step if share == 1.0 else replace(step, command=self._command)
         grant = self._permit.grant if self._permit and not self._has_lapsed else None
-        awaited = 'the leader' if grant is None else grant.waits_for
-        is_said = not awaited or step.activity.startswith('waiting') or step.outcome is not None
-        activity = step.activity if is_said else f'waiting for floor from {awaited}'
-        return replace(step, command=self._command, activity=activity)
+        step = replace(step, command=self._command)
+        if step.wait is not None or step.outcome is not None:
+            return step
+        if grant is None:
+            return step.waiting(Wait(WaitKind.LEADER))
+        return step.waiting(Wait(WaitKind.FLOOR, grant.waits_for)) if grant.waits_for else step
 
     def _cannot_follow(self, own_zone: str) -> bool:
         """Whether the floor enters a zone that the body queues for, or an area that has begun. The

@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Keeps a body out of zones and aisles that it may not walk in, whatever its skill wants.
+"""Keeps a body out of zones that it may not walk in, whatever its skill wants.
 
 Skills say which way they are going (`SkillStep.path`). The gate sees from that which zone comes
 next, so that the coordinator can ask for it in time, and tells the skill where to wait until it is
@@ -16,12 +16,10 @@ import math
 
 from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
-from muster.core.site.rules import RouteConditions
 from muster.core.site.zones import Zones
-from muster.core.traffic.aisles import Aisles
-from muster.core.traffic.guide import Demand, Guide, Permit
 from muster.core.traffic.spots import Spots, ZoneSpot
 from muster.core.types import Pose2D, separation
+from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import BodyView, SkillStep, Twist2D
 
 ASKS_M = 5.0
@@ -37,43 +35,33 @@ LOOKS_S = 1.5
 """[s] for which a command is taken to go on: a body needs some of it to come to a stop."""
 EDGE_M = 0.15
 """[m] before a zone at which a body that walks past it stops at the latest."""
-BRAKES_S = 0.8
-"""[s] likewise before an aisle, whose mouth robots pass closely."""
 
 
 class Gate:
     """Of one body."""
 
-    def __init__(
-        self, zones: Zones, aisles: Aisles = Aisles(), spots: Spots | None = None
-    ) -> None:
+    def __init__(self, zones: Zones, spots: Spots | None = None) -> None:
         self.whereabouts = Whereabouts()
         """What the coordinator is to know. Replaced as a whole: read it on any thread."""
         self.wait_at: Pose2D | None = None
         """Where the skill is to wait, by what it did last."""
         self._zones = zones
-        self._guide = Guide(aisles, spots) if aisles else None
         self._spot = ZoneSpot(zones, spots)
         self._stands = (Pose2D(0.0, 0.0), math.inf)
         self._yields_until = -math.inf
-
-    def conditions(self, known: RouteConditions, here: Pose2D) -> RouteConditions:
-        """The conditions under which this body is to plan its routes."""
-        return known if self._guide is None else self._guide.conditions(known, here)
 
     def stand(self, here: Pose2D, word: ClearZone) -> None:
         """The body has no work."""
         self.wait_at = None
         self._spot.forget()
         zone = self._zones.at(here)
-        demand = self._guide.stand(here, word.aisles) if self._guide is not None else Demand()
-        self.whereabouts = Whereabouts(zone, bool(zone), word.order, demand)
+        self.whereabouts = Whereabouts(zone, bool(zone), word.order)
 
     def let(
         self, step: SkillStep, here: Pose2D, word: ClearZone, view: BodyView | None = None
     ) -> SkillStep:
-        """What the body may do of what its skill wants; aisles need the skill's `view`."""
-        if not self._zones and self._guide is None:
+        """What the body may do of what its skill wants."""
+        if not self._zones:
             return step
         ahead = _projected(here, step.command, LOOKS_S)
         zone, metres = self._zones.at(here), 0.0
@@ -89,7 +77,7 @@ class Gate:
                 zone = zone if zone == self.whereabouts.zone else ''
         if view is not None and self._yields(bool(word.zone) and not is_inside, here, view):
             zone, metres = '', math.inf
-        self.wait_at, demand = None, Demand()
+        self.wait_at = None
         if zone != self.whereabouts.zone:
             self._spot.forget()
         if not is_inside and zone and zone != word.zone and metres < WAITS_M:
@@ -99,9 +87,7 @@ class Gate:
         if walks and not is_inside:
             entered, room_m = self._zones.ahead((here, ahead), ASKS_M)
         is_passing = bool(step.path) and (entered != zone or self.wait_at is not None)
-        if self._guide is not None and word.aisles is not None and view is not None:
-            step, demand = self._let_into_aisle(self._guide, step, view, word.aisles)
-        self.whereabouts = Whereabouts(zone, is_inside, word.order, demand)
+        self.whereabouts = Whereabouts(zone, is_inside, word.order)
         if entered in ('', word.zone):
             return step
         if is_passing and room_m > EDGE_M:  # it heads elsewhere, so it only needs to slow down
@@ -109,7 +95,7 @@ class Gate:
             slower = Twist2D(share * wish.vx, share * wish.vy, wish.wz)
             return dataclasses.replace(step, command=slower)
         turn = Twist2D(0.0, 0.0, 0.0 if is_inside else step.command.wz)
-        return dataclasses.replace(step, command=turn, activity=f'waiting for {entered}')
+        return dataclasses.replace(step, command=turn).waiting(Wait(WaitKind.ZONE, entered))
 
     def _yields(self, holds_zone: bool, here: Pose2D, view: BodyView) -> bool:
         """A body that is led and stands before its zone returns it for a moment, because the
@@ -120,22 +106,6 @@ class Gate:
         elif now - since > YIELDS_AFTER_S:
             self._yields_until = now + YIELDS_S
         return now < self._yields_until
-
-    def _let_into_aisle(
-        self, guide: Guide, step: SkillStep, view: BodyView, permit: Permit
-    ) -> tuple[SkillStep, Demand]:
-        ahead = _projected(view.pose, step.command, BRAKES_S)
-        guide.update(
-            view.pose, step.path, ahead, permit, view.conditions, view.neighbours, view.now_s
-        )
-        self.wait_at = guide.wait_at or self.wait_at
-        if guide.must_stand:
-            step = dataclasses.replace(
-                step, command=Twist2D(0.0, 0.0, step.command.wz if guide.may_turn else 0.0)
-            )
-        if guide.wait_at is not None:
-            step = dataclasses.replace(step, activity='waiting for an aisle')
-        return step, guide.demand
 
 
 def _projected(here: Pose2D, command: Twist2D, seconds: float) -> Pose2D:

@@ -23,11 +23,13 @@ from numpy.typing import NDArray
 
 from muster.core.site.rules import RouteConditions
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.core.waits import Wait
 from muster.execution.pilot import STANDING, DockingPilot, Leg
 from muster.execution.policy_link import JointCommand, PolicyLink
 from muster.execution.results import Result as Result
 from muster.execution.values import Trouble as Trouble
 from muster.execution.values import Twist2D as Twist2D
+from muster.execution.values import replace
 from muster.runtime.files.world_file import World
 
 ENTRY_POINT_GROUP = 'muster.skills'
@@ -109,7 +111,7 @@ class BodyView:
     lost_capabilities: frozenset[str] = frozenset()
     """Capabilities that the robot lacks at present: see `BodyLimits`."""
     wait_at: Pose2D | None = None
-    """Set while the path leads into a zone or aisle that the robot may not enter yet. Wait at this
+    """Set while the path leads into a zone that the robot may not enter yet. Wait at this
     pose until it is None, and keep reporting the same `SkillStep.path`."""
     conditions: RouteConditions = field(default_factory=RouteConditions)
     """The closed and blocked lanes, as bids see them: see `Roadmap.set_conditions`."""
@@ -188,6 +190,12 @@ class SkillStep:
     """What the skill has found. It counts only together with an outcome."""
     takes_picture: bool = False
     """Ask for `BodyView.picture`. Making one takes time, so stop asking once it has come."""
+    wait: Wait | None = None
+    """What the robot waits for. Set it with `waiting`."""
+
+    def waiting(self, wait: Wait) -> SkillStep:
+        """This step with a wait, and with the activity that describes it."""
+        return replace(self, wait=wait, activity=wait.activity)
 
 
 def ask_for_help(reason: str) -> SkillStep:

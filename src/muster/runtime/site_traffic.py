@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Builds the aisles and the waiting spots of a world, once per process."""
+"""Builds the floor graph and the waiting spots of a world, once per process."""
 
 from __future__ import annotations
 
@@ -14,33 +14,25 @@ from muster.core.floor.graph import FloorGraph
 from muster.core.site.graph import Floats
 from muster.core.site.regions import Region
 from muster.core.site.rules import Lane, lane
-from muster.core.traffic.aisles import Aisles
-from muster.core.traffic.detection import find_aisles
 from muster.core.traffic.spots import Spots
-from muster.core.types import Pose2D, separation
 from muster.runtime.files.floor import floor_of
 from muster.runtime.files.world_file import DOCK, PARKING, SEAT, World
 from muster.runtime.rulebook import rectangle
 
-STAY_M = 0.8
-"""[m] around a place where robots stay for long that belong to no aisle."""
-ZONE_M = 2.5
-"""[m] around a zone's refuge that belong to no aisle, so that nobody holds one and waits for the
-other."""
 TOUCH_M = 0.1
 """[m] from a door or from stairs within which a lane counts as leading through them."""
 
 _lock = threading.Lock()
-_newest: list[tuple[World, Aisles, Spots]] = []
+_newest: list[tuple[World, Spots]] = []
 _graphs: list[tuple[World, FloorGraph]] = []
 
 
-def traffic_of(world: World) -> tuple[Aisles, Spots]:
-    """Where robots cannot pass each other in a world, and where they can wait."""
+def spots_of(world: World) -> Spots:
+    """Where robots can wait in a world."""
     with _lock:
         if not _newest or _newest[0][0] is not world:
-            _newest[:] = [(world, *_build(world))]
-        return _newest[0][1:]
+            _newest[:] = [(world, _build(world))]
+        return _newest[0][1]
 
 
 def floor_graph_of(world: World, config: FloorConfig) -> FloorGraph:
@@ -71,29 +63,14 @@ def walking_only_of(world: World) -> frozenset[Lane]:
     return frozenset(found)
 
 
-def _build(world: World) -> tuple[Aisles, Spots]:
-    roadmap, zones = world.roadmap(), world.one_at_a_time()
+def _build(world: World) -> Spots:
     kinds = (DOCK, PARKING, SEAT)
     stays = [world.pose_of(name) for name, place in world.places.items() if place.kind in kinds]
-    refuges = [spot for zone in zones.names for spot in zones.refuges(zone)]
-
-    def is_exempt(at: Pose2D) -> bool:
-        is_near_stay = any(separation(at, place) <= STAY_M for place in stays)
-        is_near_zone = any(separation(at, spot) <= ZONE_M for spot in refuges)
-        return is_near_stay or is_near_zone or bool(zones.at(at))
-
-    def is_restricted(at: Pose2D) -> bool:
-        return bool(zones.at(at)) or aisles.at(at) is not None
-
-    def is_at_stay(at: Pose2D) -> bool:
-        return any(separation(at, place) <= 1.5 * STAY_M for place in stays)
-
     clearance = partial(_clearance, world)
     has_solids = world.walls or world.boxes or world.maps or world.stairs
     passing_m = world.passing_m if has_solids else 0.0
     marked = {lane(*x) for one in world.zones.values() if one.kind == 'aisle' for x in one.lanes}
-    aisles = find_aisles(roadmap, clearance, passing_m, is_exempt, marked)
-    return aisles, Spots(roadmap, clearance, is_restricted, is_at_stay)
+    return Spots(world.roadmap(), clearance, world.one_at_a_time(), stays, passing_m, marked)
 
 
 def _clearance(world: World, points: Floats, level: str) -> Floats:

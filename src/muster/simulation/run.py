@@ -34,7 +34,6 @@ from muster.core.raft.timing import LAN, WIFI, Timing
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
 from muster.core.squads.sizes import SizeLimits
-from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.spots import Spots
 from muster.core.types import (
     GroupId,
@@ -46,7 +45,7 @@ from muster.core.types import (
     separation,
 )
 from muster.execution.skills import SkillFactory
-from muster.runtime.site_traffic import floor_graph_of, traffic_of
+from muster.runtime.site_traffic import floor_graph_of, spots_of
 from muster.simulation.agenda import Agenda
 from muster.simulation.bodies.base import SimulatedBody
 from muster.simulation.bodies.battery import Battery
@@ -396,7 +395,7 @@ class TeamRun:
         docks = DOCKS if self.squads == 1 else (*DOCKS, *MORE_DOCKS)
         shelves = among_shelves(docks) if self._has_aisles else None
         roadmap = shelves.roadmap() if shelves else grid(self._has_levels)
-        aisles, spots = traffic_of(shelves) if shelves else (Aisles(), None)
+        spots = spots_of(shelves) if shelves else None
         poses = roadmap.places
         batteries = self._stream('batteries')
         zones = Zones(poses, roadmap.lanes, rules=roadmap.rules)
@@ -424,7 +423,7 @@ class TeamRun:
         founders = tuple(self._founders)
         self._watch_traffic(TOOLED if zones else {}, roadmap)
         if shelves:
-            self._watch_crowd(aisles)
+            self._watch_crowd()
         terrain = Terrain(shelves or world_of(roadmap), self.agenda, is_there=self._is_there)
         self.terrain = terrain
         setting = Setting(self.agenda, terrain, self.referee, energy, self.traffic)
@@ -450,7 +449,6 @@ class TeamRun:
                 tools=(LAMP, TROLLEY) if zones else (),
                 levels=len(groups_above(name, self.groups)),
                 home=home,
-                aisles=aisles,
                 spots=spots,
                 floor=floor_graph_of(shelves, FloorConfig()) if shelves else None,
             )
@@ -482,9 +480,9 @@ class TeamRun:
         if self._has_zones:
             self.referee.on_committed = self.traffic.committed
 
-    def _watch_crowd(self, aisles: Aisles) -> None:
+    def _watch_crowd(self) -> None:
         """Check bodies that take up room for contacts and standstills."""
-        self.traffic.crowd = Crowd(self.agenda, aisles, self._is_there)
+        self.traffic.crowd = Crowd(self.agenda, self._is_there)
         self.referee.on_committed = self.traffic.committed
 
     def _is_there(self, name: RobotId) -> bool:

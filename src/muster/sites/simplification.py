@@ -5,10 +5,9 @@
 
 from __future__ import annotations
 
-import math
-
 import numpy as np
 
+from muster.core.segments import feet
 from muster.runtime.files.floor import Array
 from muster.runtime.files.world_file import Point
 
@@ -16,11 +15,10 @@ from muster.runtime.files.world_file import Point
 def bends_of(points: Array, tolerance_m: float) -> list[Point]:
     """The inner points that the Douglas-Peucker algorithm keeps of a line."""
     kept, spans = [], [(0, len(points) - 1)]
+    line = points @ (1, 1j)
     while spans:
         first, last = spans.pop()
-        chord, offsets = points[last] - points[first], points[first:last] - points[first]
-        shares = np.clip(offsets @ chord / max(math.hypot(*chord) ** 2, 1e-12), 0, 1)
-        apart = np.hypot(*(offsets - shares[:, np.newaxis] * chord).T)
+        apart = np.abs(line[first:last] - feet(line[first:last], line[first], line[last]))
         if apart.max() > tolerance_m:
             kept.append(first + int(apart.argmax()))
             spans += [(first, kept[-1]), (kept[-1], last)]

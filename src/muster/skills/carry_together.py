@@ -18,6 +18,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome, Pose2D, TaskSpec
+from muster.core.waits import Wait, WaitKind
 from muster.execution.skill_parameters import Parameter
 from muster.execution.skills import BodyView, SkillStep, Trouble, Twist2D
 from muster.runtime.files.world_file import Parcel, World, end_of
@@ -129,7 +130,7 @@ class CarryTogether:
         if self._elapsed(body) > MATE_S:
             detail = f'nobody came to the other end of {self._name}'
             return failed(detail, Trouble.NO_PARTNER, self._progress, grip=False)
-        return self._doing(f'waiting for a mate at {self._name}', grip=True)
+        return self._doing('', grip=True).waiting(Wait(WaitKind.PARTNER, self._name))
 
     def _lift(self, body: BodyView) -> SkillStep:
         if self._elapsed(body) < HANDS_S / 3:

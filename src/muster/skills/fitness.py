@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from muster.core.types import Outcome
+from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import BodyView, SkillStep, Trouble
 
 STALE_S = 0.4
@@ -22,7 +23,7 @@ def unfit_step(body: BodyView, progress: float) -> SkillStep | None:
         detail = f'no odometry for {body.sensed_age_s:.1f} s'
         return failed(detail, Trouble.NO_ODOMETRY, progress, Outcome.ROBOT_FAILED)
     if body.sensed_age_s > STALE_S:
-        return SkillStep(progress=progress, activity='waiting for odometry')
+        return SkillStep(progress=progress).waiting(Wait(WaitKind.INPUT, 'odometry'))
     return None
 
 

@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 
 from msgspec import structs
 
+from muster.core import segments
 from muster.core.site.rules import Penalty, RouteConditions, lane
 from muster.core.types import OBSTACLE, Blocker, ConfigurationError, Pose2D, Stop, separation
 from muster.runtime.files.floor import BODY_M, Floor, floor_of
@@ -173,12 +174,9 @@ def span(a: Pose2D, b: Pose2D) -> float:
 
 def distance_to_line(pose: Pose2D, a: Pose2D, b: Pose2D) -> float:
     """[m] from a pose to the line between two others."""
-    return span(pose, _foot(pose, a, b))
+    return segments.to_segment(complex(pose.x, pose.y), complex(a.x, a.y), complex(b.x, b.y))
 
 
 def _foot(pose: Pose2D, a: Pose2D, b: Pose2D) -> Pose2D:
-    dx, dy = b.x - a.x, b.y - a.y
-    squared = dx * dx + dy * dy
-    share = ((pose.x - a.x) * dx + (pose.y - a.y) * dy) / squared if squared else 0.0
-    share = min(1.0, max(0.0, share))
-    return Pose2D(a.x + share * dx, a.y + share * dy, 0.0, a.level)
+    at = segments.foot(complex(pose.x, pose.y), complex(a.x, a.y), complex(b.x, b.y))
+    return Pose2D(at.real, at.imag, 0.0, a.level)

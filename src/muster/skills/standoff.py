@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Ends a standoff between bodies outside aisles and zones, where no reservation decides.
+"""Ends a standoff between bodies outside zones, where no reservation decides.
 
 A body that gets no nearer to its goal looks for a way round those who stand before it. If there is
 none, as in a doorway, the body with more room around it steps off the lanes until the other is
@@ -20,7 +20,7 @@ from muster.core.traffic.spots import is_taken
 from muster.core.types import Pose2D
 from muster.execution.skills import BodyView
 from muster.runtime.files.floor import BODY_M, Floor
-from muster.runtime.site_traffic import traffic_of
+from muster.runtime.site_traffic import spots_of
 from muster.skills.routing import Router, distance_to_line, gap, span
 
 STANDOFF_M = 1.6
@@ -82,7 +82,7 @@ class Standoff:
         self._looks_at_s = now + LOOK_S
         ahead = [at for at in body.neighbours if _is_ahead(at, here, route[0])]
         other = min(ahead, key=lambda at: span(at, here), default=None)
-        if other is None or self._is_reserved(here):
+        if other is None or self._zones.at(here):
             return ()
         if rest := self._go_round(body, route, floor):
             self._until_s = now + ROUND_S
@@ -131,10 +131,6 @@ class Standoff:
         self._round = ()
         return ()
 
-    def _is_reserved(self, at: Pose2D) -> bool:
-        aisles, _ = traffic_of(self._world)
-        return aisles.is_deep(at) or bool(self._zones.at(at))
-
     def _has_tried(self, other: Pose2D, now_s: float) -> bool:
         last = self._yielding
         return (
@@ -143,7 +139,7 @@ class Standoff:
 
     def _spot(self, body: BodyView, other: Pose2D) -> Pose2D | None:
         """Off the lanes, and away from the other body."""
-        here, (_, spots) = body.pose, traffic_of(self._world)
+        here, spots = body.pose, spots_of(self._world)
         for spot in spots.near(Pose2D(round(here.x, 1), round(here.y, 1), 0.0, here.level)):
             is_away = distance_to_line(other, here, spot) > span(here, other) - 0.1
             is_aside = distance_to_line(spot, here, other) > CLEAR_M

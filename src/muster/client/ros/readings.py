@@ -26,6 +26,7 @@ from muster.core.types import Pause, Pose2D, TaskState
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 from muster.ros.base.conversions import amounts_from_msg, spec_from_msg
 from muster.ros.base.spec_extras import Extras, split_extras
+from muster.ros.base.wait_extras import MARK, unpack_waits
 
 
 def team_of(message: ros.TeamStatus) -> TeamView:
@@ -67,6 +68,7 @@ def on_level(view: RobotView, level: str) -> RobotView:
 
 
 def robot_of(message: ros.RobotStatus) -> RobotView:
+    waits = unpack_waits(one.kind for one in message.talk)
     return RobotView(
         robot=message.robot,
         squad=message.squad,
@@ -101,7 +103,10 @@ def robot_of(message: ros.RobotStatus) -> RobotView:
                 received_bytes=one.received_bytes,
             )
             for one in message.talk
+            if not one.kind.startswith(MARK)
         ),
+        wait=waits[0] if waits else None,
+        reports_waits=waits is not None,
         envelopes_sent=message.envelopes_sent,
         envelopes_received=message.envelopes_received,
         envelopes_dropped=message.envelopes_dropped,

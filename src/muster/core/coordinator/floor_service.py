@@ -21,6 +21,7 @@ from muster.core.coordinator.base.effects import Effect, GrantFloor, Warn
 from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
+from muster.core.coordinator.base.standstill import outdated
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.vehicles.service import VehicleService
@@ -34,6 +35,7 @@ from muster.core.ledger.features import Feature
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, Pose2D, ProtocolError, RobotId
 from muster.core.vehicles.relay import LinkReport, SpeakFor
+from muster.core.waits import WaitKind
 
 KINDS = 'floor.'
 """What the kinds of all its messages begin with."""
@@ -48,8 +50,9 @@ ROUND_S = 0.1
 IDLE_ROUND_S = 0.5
 PROPOSAL = 'floor'
 UNPROTECTED = (
-    'robots do not reserve floor, and can collide, because a member was last heard with '
-    'release 0.2 or older; upgrade and start it, or dismiss it'
+    '{} was last heard with release 0.2 or older, which holds no floor, so robots of this release '
+    'stand and take no work; upgrade and start it, or dismiss it with `muster leave`. To keep '
+    'working during an upgrade, first bring all robots to release 0.3.0'
 )
 
 
@@ -145,6 +148,7 @@ class FloorService:
         """
         self.due, self.intent = now + STANDING_S, coordinator.departure.intent
         self._report(coordinator, now)
+        self._warn_of_old_member(coordinator, now)
         for _ in range(2):  # the leader's own report and its answer
             for message in self.outbox.take_own():
                 self._deliver(self._me, (0, 0), message, coordinator, now)
@@ -224,18 +228,21 @@ class FloorService:
         self.due = min(self.due, sent.sent_at + period_s)
 
     def _is_enabled(self, coordinator: Coordinator) -> bool:
-        """Whether the team controls its floor. Bodies wait for that, unless the ledger shows that
-        a member's release cannot."""
-        ledger = coordinator.ledger
-        is_enabled = ledger.all_have(Feature.FLOOR)
-        is_enforced = is_enabled or not (
-            ledger.enabled
-            or any(x in ledger.roster and x not in ledger.features for x in ledger.members)
-        )
-        if is_enforced != self._is_enforced:
-            self._is_enforced = is_enforced
-            self.outbox.grant_floor(GrantFloor(None, -math.inf, is_enforced))
-        return is_enabled
+        """Whether the team controls its floor. Bodies wait for that."""
+        if not self._is_enforced:
+            self._is_enforced = True
+            self.outbox.grant_floor(GrantFloor(None, -math.inf))
+        return coordinator.ledger.all_have(Feature.FLOOR)
+
+    def _warn_of_old_member(self, coordinator: Coordinator, now: float) -> None:
+        """Every robot raises this alert, because the leader may be the old one."""
+        top, wait = self._top(), outdated(coordinator.config, coordinator.ledger)
+        is_missing = bool(top and top.leader and not top.ledger.all_have(Feature.FLOOR))
+        is_missing |= wait is not None and wait.kind is WaitKind.UPGRADE
+        self._missing_since = min(self._missing_since, now) if is_missing else math.inf
+        is_due = now - self._missing_since > BLOCKED_S
+        text = UNPROTECTED.format((wait and wait.blocked_by) or 'a member') if is_due else ''
+        self._warn(Warn('floor_unprotected', is_due, text))
 
     def _find_controller(self, now: float) -> RobotId:
         top = self._top()
@@ -320,15 +327,10 @@ class FloorService:
         self._unanswered.add(sender)
 
     def _belongs(self, robot: RobotId, top: Replica) -> bool:
-        is_vehicle = robot in self._vehicle_names or robot in top.ledger.vehicles
-        return top.ledger.is_of_units or robot in top.ledger.members or is_vehicle
+        return robot in self._vehicle_names or top.ledger.may_hold_floor(robot)
 
     def _control(self, now: float) -> None:
         top, controller = self._follow_term(now), self.controller
-        known = self._top()
-        is_missing = bool(known and known.is_settled and not known.ledger.all_have(Feature.FLOOR))
-        self._missing_since = min(self._missing_since, now) if is_missing else math.inf
-        self._warn(Warn('floor_unprotected', now - self._missing_since > BLOCKED_S, UNPROTECTED))
         if top is None or controller is None:
             return
         if top.is_under_way(PROPOSAL):

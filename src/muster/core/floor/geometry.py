@@ -12,28 +12,16 @@ from typing import TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
-Points: TypeAlias = NDArray[np.complex128]
+from muster.core.segments import Points as Points
+from muster.core.segments import feet as feet
+from muster.core.segments import foot as foot
+from muster.core.segments import to_segment as to_segment
+
 Floats: TypeAlias = NDArray[np.float64]
 Segment: TypeAlias = tuple[complex, complex]
 
 ON_M = 0.5
 """[m] from a segment within which a body would touch one that is on it."""
-
-
-def foot(point: complex, a: complex, b: complex) -> complex:
-    """The point of a segment that is nearest to another point."""
-    if a == b:
-        return a
-    share = ((point - a) / (b - a)).real
-    return a if share <= 0.0 else b if share >= 1.0 else a + share * (b - a)
-
-
-def to_segment(point: complex, a: complex, b: complex) -> float:
-    """The distance from a point to a segment."""
-    if a == b:
-        return abs(point - a)
-    share = ((point - a) / (b - a)).real  # as in `foot`, whose call would take as long again
-    return abs(point - (a if share <= 0.0 else b if share >= 1.0 else a + share * (b - a)))
 
 
 def between(a: complex, b: complex, c: complex, d: complex) -> float:
@@ -95,14 +83,6 @@ def prefix(line: Sequence[complex], metres: float) -> list[complex]:
         metres -= abs(b - a)
         kept.append(b)
     return kept
-
-
-def feet(points: Points | complex, a: Points | complex, b: Points | complex) -> Points:
-    """`foot` for arrays."""
-    along = np.asarray(b - a)
-    squared = np.maximum(along.real**2 + along.imag**2, 1e-12)
-    share = np.clip(((points - a) * along.conjugate()).real / squared, 0.0, 1.0)
-    return np.asarray(a + share * along)
 
 
 def between_all(a: complex, b: complex, c: Points, d: Points) -> Floats:

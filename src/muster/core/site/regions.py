@@ -11,6 +11,8 @@ from typing import TypeAlias
 import numpy as np
 from numpy.typing import NDArray
 
+from muster.core.segments import feet
+
 Points: TypeAlias = NDArray[np.complex128]
 Floats: TypeAlias = NDArray[np.float64]
 
@@ -114,8 +116,8 @@ class Region:
     def _distances(self, points: Points) -> Floats:
         offsets, sides = points[:, None] - self._starts, self._sides
         x, y, dx, dy = offsets.real, offsets.imag, sides.real, sides.imag
-        share = np.clip((x * dx + y * dy) / np.maximum(dx * dx + dy * dy, 1e-12), 0.0, 1.0)
-        squared = ((x - share * dx) ** 2 + (y - share * dy) ** 2).min(axis=1)
+        apart = offsets - feet(offsets, 0j, sides)
+        squared = (apart.real**2 + apart.imag**2).min(axis=1)
         # A point is inside a polygon if a ray from it crosses an odd number of its sides.
         crosses = ((y >= 0) != (points.imag[:, None] >= self._ends.imag)) & (
             (dx * y - dy * x > 0) == (dy > 0)

@@ -1,8 +1,8 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The reservation of aisles, as release 0.2 does it.
+"""Where robots stand aside for each other without the traffic controller, and the aisle slots
+that logs of release 0.2 contain.
 
-A team uses it only until its last robot is upgraded and `muster.core.floor` takes over.
-Imports only `core.site` and `core.types`.
+Imports only `core.site`, `core.segments` and `core.types`.
 """

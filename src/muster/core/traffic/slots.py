@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""What robots reserve in aisles. A slot is a piece of floor and a direction on it: any number of
+"""What robots of release 0.2 reserved in aisles. A slot is named `piece/direction`: any number of
 robots may hold the same slot, but nobody the same piece in another direction."""
 
 from __future__ import annotations
@@ -10,11 +10,6 @@ from collections.abc import Collection
 from typing import TypeAlias
 
 Slot: TypeAlias = str
-
-
-def slot(piece: str, direction: int) -> Slot:
-    """The name under which a piece of floor is reserved for one of its directions."""
-    return f'{piece}/{direction}'
 
 
 def piece_of(one: Slot) -> str:

@@ -11,6 +11,7 @@ from typing import TypeAlias
 import msgspec
 
 from muster.core.types import Pose2D, RobotId, TaskId
+from muster.core.waits import Wait
 
 CANCEL_ORDER, START_PAUSE, STOP_PAUSE = 'cancelOrder', 'startPause', 'stopPause'
 START_CHARGING, STOP_CHARGING = 'startCharging', 'stopCharging'
@@ -157,3 +158,4 @@ class VehicleView(msgspec.Struct, frozen=True, kw_only=True):
     """The nodes ahead that it has been released."""
     horizon: tuple[Pose2D, ...] = ()
     errors: tuple[str, ...] = ()
+    wait: Wait | None = None

@@ -50,11 +50,6 @@ class Player:
         self._began_at = time.monotonic()
 
     @property
-    def position_s(self) -> float:
-        """[s] of the recording that have been played."""
-        return max(self._position_ns(), 0) * 1e-9
-
-    @property
     def listeners(self) -> int:
         """How many subscriptions there are to what was published last."""
         return max((one.get_subscription_count() for one in self._publishers.values()), default=0)

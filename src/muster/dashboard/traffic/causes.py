@@ -9,22 +9,15 @@ from collections.abc import Callable, Iterable, Mapping
 from enum import Enum
 from typing import Any, NamedTuple
 
+import msgspec
+
 from muster.core.coordinator.base.views import ResourceView
 from muster.core.ledger.state import DOCK, TOOL, ZONE
 from muster.core.types import RobotId, TaskId
+from muster.core.waits import Wait, WaitKind
+from muster.dashboard.traffic.old_activities import TOWARDS_ZONE, WALKING, old_wait
 from muster.invariants.record import LedgerTask
 from muster.runtime.files.world_file import World
-
-WALKING = (
-    'walking to ',
-    'on the way to ',
-    'fetching ',
-    'bringing ',
-    'leading with ',
-    'following with ',
-    'leaving ',
-)
-"""How the activities of the built-in skills begin while they try to walk."""
 
 Queues = dict[RobotId, dict[str, str]]
 """For each robot, the name of the resource that it is queued for, by kind of resource."""
@@ -43,8 +36,20 @@ class Cause(Enum):
     OTHER = 'other'
 
 
-class Wait(NamedTuple):
-    """Why a robot waits."""
+_CAUSES = {
+    WaitKind.TURN: Cause.AISLE,
+    WaitKind.FLOOR: Cause.BLOCKED,
+    WaitKind.LEADER: Cause.BLOCKED,
+    WaitKind.OBSTACLE: Cause.BLOCKED,
+    WaitKind.PARTNER: Cause.PARTNERS,
+    **{WaitKind(name): Cause(name) for name in ('zone', 'door', 'lift', 'dock', 'tool')},
+}
+_ORDERED = (WaitKind.PAUSE, WaitKind.EVACUATION, WaitKind.CONFIRMATION)
+"""Operators want these waits, so they do not count."""
+
+
+class Waiting(NamedTuple):
+    """What the time of a robot that waits is counted under."""
 
     cause: Cause
     name: str = ''
@@ -60,6 +65,13 @@ def queues_of(resources: Iterable[ResourceView]) -> Queues:
         for robot in resource.waiting:
             queues.setdefault(robot, {}).setdefault(resource.kind, resource.name)
     return queues
+
+
+def _wait_in(status: Mapping[str, Any]) -> Wait | None:
+    try:
+        return msgspec.convert(status['wait'], Wait) if status.get('wait') else None
+    except msgspec.ValidationError:
+        return Wait(WaitKind.OTHER)
 
 
 class Classifier:
@@ -79,43 +91,36 @@ class Classifier:
             self._kinds |= {door.name: Cause.DOOR for door in world.doors}
             self._kinds |= dict.fromkeys(world.lifts, Cause.LIFT)
 
-    def wait_of(self, status: Mapping[str, Any], at: float) -> Wait | None:
+    def wait_of(self, status: Mapping[str, Any], at: float) -> Waiting | None:
         """What a robot may be waiting for, given the data of its `robot_pose` record at node time
         `at`. None if it works, has nothing to do, or is unfit."""
         if not status.get('is_fit', True):
             return None
-        activity, queued = status.get('activity', ''), status.get('queued_for', {})
-        if activity.startswith('waiting for '):
-            return self._stated(activity.removeprefix('waiting for '), queued)
+        queued = status.get('queued_for', {})
+        activity = '' if 'wait' in status else status.get('activity', '')
+        if wait := _wait_in(status) or old_wait(activity):
+            return None if wait.kind in _ORDERED else self._stated(wait, queued)
         if status.get('task_id'):
-            # A robot that waits beside a zone, not at its edge, still says that it walks.
             if ZONE in queued:
-                return Wait(self._kind_of(queued[ZONE]) or Cause.ZONE, queued[ZONE])
-            if activity.startswith('waiting on the way to '):
-                return Wait(Cause.ZONE)
-            return Wait(Cause.BLOCKED) if activity.startswith(WALKING) else None
+                return Waiting(self._kind_of(queued[ZONE]) or Cause.ZONE, queued[ZONE])
+            if activity.startswith(TOWARDS_ZONE):
+                return Waiting(Cause.ZONE)
+            return Waiting(Cause.BLOCKED) if activity.startswith(WALKING) else None
         for kind, cause in ((DOCK, Cause.DOCK), (TOOL, Cause.TOOL)):
             if kind in queued:
-                return Wait(cause, queued[kind])
+                return Waiting(cause, queued[kind])
         is_joint = self._needs_only_partners(status.get('next_task', ''), at)
-        return Wait(Cause.PARTNERS) if is_joint else None
+        return Waiting(Cause.PARTNERS) if is_joint else None
 
-    def _stated(self, name: str, queued: Mapping[str, str]) -> Wait:
-        cause = self._kind_of(name) or (Cause.ZONE if queued.get(ZONE) == name else None)
-        if cause is not None:
-            return Wait(cause, name, is_stated=True)
-        passage = name.partition(': ')[0]  # why its state is not known may follow
-        if (cause := self._kind_of(passage)) is not None:
-            return Wait(cause, passage, is_stated=True)
-        if name == 'an aisle':
-            return Wait(Cause.AISLE, is_stated=True)
-        if name.startswith('its turn at '):
-            return Wait(Cause.AISLE, name.removeprefix('its turn at '), is_stated=True)
-        if name.startswith('floor from '):
-            return Wait(Cause.BLOCKED, is_stated=True)
-        if name.startswith('a mate at '):
-            return Wait(Cause.PARTNERS, is_stated=True)
-        return Wait(Cause.OTHER, name, is_stated=True)
+    def _stated(self, wait: Wait, queued: Mapping[str, str]) -> Waiting:
+        cause, name = _CAUSES.get(wait.kind, Cause.OTHER), wait.blocked_by
+        if wait.kind in (WaitKind.ZONE, WaitKind.OTHER):
+            cause = self._kind_of(name) or (Cause.ZONE if queued.get(ZONE) == name else cause)
+        elif cause is Cause.OTHER:
+            name = name if wait.kind is WaitKind.INPUT else wait.kind.value
+        name = '' if cause in (Cause.BLOCKED, Cause.PARTNERS) else name
+        # A robot that queues for a zone first walks to its waiting spot.
+        return Waiting(cause, name, is_stated=wait.kind is not WaitKind.ZONE)
 
     def _kind_of(self, name: str) -> Cause | None:
         """Zones that overlap are one zone named `a+b`. It counts as a lift if it contains one."""

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from muster.core.types import RobotId, TaskId
-from muster.dashboard.traffic.causes import Cause, Classifier, TaskLookup, Wait
+from muster.dashboard.traffic.causes import Cause, Classifier, TaskLookup, Waiting
 from muster.dashboard.traffic.summary import LevelTraffic, Traffic, Waited
 from muster.runtime.files.world_file import World
 
@@ -80,7 +80,7 @@ class _Track:
     """Where it last moved to: x, y and yaw."""
     still_s: float = 0.0
     """How long it has been at the anchor with a reason to wait."""
-    pending: defaultdict[Wait, float] = field(default_factory=_sums)
+    pending: defaultdict[Waiting, float] = field(default_factory=_sums)
     """Seconds at the anchor that count once the standstill has lasted `STILL_S`."""
 
     def stays(self, level: str, pose: tuple[float, float, float]) -> bool:
@@ -190,7 +190,7 @@ class TrafficMeter:
     def _level(self, named: str) -> str:
         return named or next(iter(self._levels), '')
 
-    def _add_wait(self, wait: Wait, level: str, at: tuple[float, ...], seconds: float) -> None:
+    def _add_wait(self, wait: Waiting, level: str, at: tuple[float, ...], seconds: float) -> None:
         self.waited_s[wait.cause.value] += seconds
         bucket = self._buckets[-1]
         key = (level, wait.cause, wait.name)

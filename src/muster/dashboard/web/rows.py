@@ -24,8 +24,10 @@ from muster.core.ledger.missions import awaits_confirmation, steps_done
 from muster.core.ledger.task import Task
 from muster.core.types import Pose2D, ScheduleStatus, Severity, Stop
 from muster.core.vehicles.messages import VehicleView
+from muster.core.waits import Wait
 from muster.dashboard.condition import condition
 from muster.dashboard.tables import TOLD_BY_LEADER, said_of, vehicle_trouble, why
+from muster.dashboard.traffic.old_activities import old_wait
 from muster.dashboard.web.merge_patch import Document
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
 from muster.ros.base.diagnostics import judge
@@ -93,6 +95,7 @@ def robot_row(
             **_charge(view.battery),
             'task': view.task_id,
             'activity': view.activity,
+            **_wait(view.wait if view.reports_waits else old_wait(view.activity)),
             'progress': round(view.progress, 2),
             'queue': [one for one in view.schedule if one != view.task_id],
             'is_stopped': view.unfit_reason == STOPPED,
@@ -115,6 +118,7 @@ def vehicle_row(view: VehicleView) -> Document:
         **(_charge(view.battery) if view.battery is not None else {}),
         'task': view.task_id,
         'activity': view.activity,
+        **_wait(view.wait),
         'is_stopped': view.is_stopped,
         'is_watched': not view.is_commanded,
         'radius': view.radius_m,
@@ -123,6 +127,10 @@ def vehicle_row(view: VehicleView) -> Document:
         'speaker': view.speaker,
         'errors': list(view.errors),
     }
+
+
+def _wait(wait: Wait | None) -> Document:
+    return {'wait': {'kind': wait.kind.value, 'words': wait.words}} if wait else {}
 
 
 def _position(pose: Pose2D) -> Document:

@@ -10,17 +10,17 @@ still.
 from __future__ import annotations
 
 import math
-from dataclasses import replace
 
 import numpy as np
 
 from muster.core.floor.config import FloorConfig
+from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import Ranges, SkillStep
 from muster.execution.speed_limit import no_faster_than
 
 LEAST_SPEED = 0.05
 """[m/s] below which the body is stopped instead of slowed."""
-WAITING = 'waiting for an obstacle to move'
+OBSTACLE = Wait(WaitKind.OBSTACLE)
 
 
 def stop_before_obstacles(step: SkillStep, ranges: Ranges, body: FloorConfig) -> SkillStep:
@@ -40,4 +40,4 @@ def stop_before_obstacles(step: SkillStep, ranges: Ranges, body: FloorConfig) ->
     speed = body.deceleration * (math.sqrt(delay_s**2 + 2 * free_m / body.deceleration) - delay_s)
     if speed >= min(LEAST_SPEED, abs(velocity)):
         return no_faster_than(step, speed)
-    return replace(no_faster_than(step, 0.0), activity=WAITING)
+    return no_faster_than(step, 0.0).waiting(OBSTACLE)

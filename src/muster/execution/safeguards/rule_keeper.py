@@ -20,6 +20,7 @@ from muster.core.site.local_rules import InForce, Rule, in_words
 from muster.core.site.regions import TOLERANCE_M, Region
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Outcome, Pose2D, TaskId, separation
+from muster.core.waits import Wait, WaitKind
 from muster.execution.execution import Execution
 from muster.execution.held_floor import SHARES, stopping_point
 from muster.execution.skills import SkillStep, Trouble, Twist2D
@@ -105,7 +106,8 @@ class RuleKeeper:
             if rule is None:
                 return replace(step, command=command)
         assert rule is not None
-        return replace(step, command=Twist2D(wz=wish.wz), activity=f'waiting before {rule.words}')
+        wait = Wait(WaitKind.AREA, rule.words, 'the robot may not')
+        return replace(step, command=Twist2D(wz=wish.wz)).waiting(wait)
 
     def judge(self, step: SkillStep, execution: Execution, here: Pose2D) -> SkillStep:
         """End an attempt that the rules leave no way for. It uses no retry, so its task waits."""

@@ -63,6 +63,7 @@ from muster.ros.base.spec_extras import (
     split_extras,
     with_extras,
 )
+from muster.ros.base.wait_extras import MARK, pack_waits, unpack_waits
 
 _U8, _U32, _U64 = 0xFF, 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
 _TAGGED = 32
@@ -337,6 +338,7 @@ def task_to_msg(task: Task) -> ros.Task:
 
 def robot_view_to_msg(view: RobotView) -> ros.RobotStatus:
     """All but the stamp and the process, which the caller knows."""
+    wait = [ros.TalkStatus(kind=pack_waits([view.wait]))] if view.reports_waits else []
     return ros.RobotStatus(
         robot=view.robot,
         squad=view.squad,
@@ -369,7 +371,7 @@ def robot_view_to_msg(view: RobotView) -> ros.RobotStatus:
         envelopes_dropped=_whole(view.envelopes_dropped, _U64),
         bytes_sent=_whole(view.bytes_sent, _U64),
         bytes_received=_whole(view.bytes_received, _U64),
-        talk=[talk_view_to_msg(talk) for talk in view.talk],
+        talk=[talk_view_to_msg(talk) for talk in view.talk] + wait,
     )
 
 
@@ -505,7 +507,8 @@ def explanation_from_msg(message: ros.Explanation) -> Explanation:
             )
             for one in message.offers
         ),
-        refusals={one.robot: one.reason for one in message.refusals},
+        refusals={x.robot: x.reason for x in message.refusals if not x.robot.startswith(MARK)},
+        waits=unpack_waits(one.robot for one in message.refusals) or (),
         silent=tuple(message.silent),
         waits_for=tuple(message.waits_for),
     )

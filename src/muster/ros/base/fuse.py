@@ -13,7 +13,6 @@ process exits with `os.EX_SOFTWARE`.
 from __future__ import annotations
 
 import functools
-import os
 import traceback
 from collections.abc import Callable
 from pathlib import Path
@@ -23,8 +22,6 @@ from rclpy.impl.rcutils_logger import RcutilsLogger
 
 Arguments = ParamSpec('Arguments')
 Result = TypeVar('Result')
-
-EXIT_STATUS = os.EX_SOFTWARE
 
 
 class Fuse:

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from muster_msgs.msg import Refusal
 from muster_msgs.srv import ExplainTask
 from rclpy.lifecycle import LifecycleNode
 
@@ -21,6 +22,7 @@ from muster.core.types import RobotId
 from muster.ros.base import names
 from muster.ros.base.conversions import explanation_to_msg
 from muster.ros.base.fuse import Fuse
+from muster.ros.base.wait_extras import MARK, pack_waits
 from muster.ros.coordinator.archive_service import ArchiveService
 from muster.runtime.storage.archive import Query
 
@@ -51,7 +53,9 @@ class Explainer:
         ) -> ExplainTask.Response:
             fill(request, response)
             if not response.found:
-                for task in (await archive.find(Query(task_ids=(request.task_id,)))).tasks:
+                for task in (
+                    await archive.find(Query(task_ids=(request.task_id.removeprefix(MARK),)))
+                ).tasks:
                     response.found = True
                     response.explanation = explanation_to_msg(explain_ended(task))
             return response
@@ -70,7 +74,10 @@ class Explainer:
         replica = machine.coordinator.replica
         response.is_leader = replica.is_leader
         response.applied_index = replica.applied_index
-        explanation = machine.explain(request.task_id)
+        explanation = machine.explain(request.task_id.removeprefix(MARK))
         if explanation is not None:
             response.found = True
-            response.explanation = explanation_to_msg(explanation)
+            message = response.explanation = explanation_to_msg(explanation)
+            if request.task_id.startswith(MARK):
+                waits = Refusal(robot=pack_waits(explanation.waits))
+                message.refusals = [*message.refusals, waits]

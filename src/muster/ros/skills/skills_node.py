@@ -265,9 +265,7 @@ class SkillsNode(BaseLifecycleNode):
         if host is None:
             return BodySensed(self.report())
         executor = host.executor
-        return BodySensed(
-            self.report(), executor.whereabouts, executor.cargo, executor.floor_request
-        )
+        return executor.sensed(self.report())
 
     def halt(self, reason: str) -> None:
         """Stop what is under way and hold still, at once."""

@@ -130,7 +130,7 @@ class ZoneEntry(Strict):
     width: float = Field(default=1.5, gt=0)
     """[m] of floor that belongs to it, across its lanes."""
     kind: Literal['exclusive', 'aisle'] = 'exclusive'
-    """`aisle`: robots may follow each other through it, in one direction at a time."""
+    """`aisle`: it admits any number of robots, and counts as narrower than `passing_m`."""
 
 
 class Person(Strict):
@@ -281,8 +281,8 @@ class World(Strict):
     """[m/s] by which routes weigh speed limits and lifts against distance. A team replaces it
     with its own `motion.speed`."""
     passing_m: float = Field(default=1.6, ge=0, le=10)
-    """Free width in which two robots can pass each other. Narrower lanes are aisles; 0: none. It
-    matters only while a robot of release 0.2 is a member."""
+    """Free width in which two robots can pass each other. Narrower lanes are aisles; 0: none.
+    No robot waits in an aisle for a start time, or takes its start there for its home."""
     layout: tuple[LayoutEdge, ...] = ()
     """If there are any, vehicles drive only on these edges, and know them by their ids."""
 

@@ -11,7 +11,6 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, TypeVar
 
-import yaml
 from pydantic import BaseModel, ConfigDict, ValidationError
 
 from muster.core import formats
@@ -29,9 +28,6 @@ from muster.runtime.files.yaml_document import (
     too_many,
 )
 from muster.runtime.files.yaml_values import Notes, typed
-
-NOT_YAML = (yaml.YAMLError, ValueError, LookupError, AttributeError, RecursionError)
-"""What PyYAML's own loaders raise for a bad text."""
 
 
 class Strict(BaseModel):

@@ -106,8 +106,6 @@ class Survey:
     damage: Damage | None = None
     needless: list[Path] = field(default_factory=list)
     """What opening the log deletes: segments that a checkpoint stands for, unfinished ones."""
-    newest_segment: int = 0
-    """Number of the last one there is, readable or not."""
 
     @property
     def readable(self) -> list[bytes]:
@@ -138,7 +136,6 @@ def survey(calls: SystemCalls, folder: Path, owner: str = '') -> Survey:
     older = [segment_path(folder, number) for number in numbers if number < start]
     found.needless = unfinished(calls, folder) + older
     numbers = numbers[len(older) :]
-    found.newest_segment = max(numbers, default=0)
     for expected, number in enumerate(numbers, start):
         path, missing = segment_path(folder, number), segment_path(folder, expected)
         if number == expected or headers[number] is None:

@@ -14,7 +14,9 @@ from typing import NamedTuple
 from muster.core.coordinator.base.effects import StartTask
 from muster.core.ledger.state import DOCK
 from muster.core.types import Pose2D, RobotId, TaskState, separation
+from muster.core.waits import WaitKind
 from muster.runtime.files.world_file import World
+from muster.runtime.site_traffic import spots_of
 from muster.scenarios.campaigns.measuring import (
     AISLE,
     CHARGING,
@@ -40,7 +42,6 @@ TAKEN_M = 2.0
 """[m] from a goal within which another robot keeps the next one from it."""
 LOOKS_M = 8.0
 """[m] of a waiting robot's path on which a narrow aisle is taken for the cause."""
-HELD_UP_BY = 'waiting for floor from '
 
 
 class _State(NamedTuple):
@@ -134,7 +135,8 @@ class ActivitySampler:
                 break
             if (goal := self._taken_goal(body)) is not None:
                 return goal
-            ahead = body.last.activity.removeprefix(HELD_UP_BY)
+            wait = body.last.wait
+            ahead = wait.blocked_by if wait is not None and wait.kind is WaitKind.FLOOR else ''
             if ahead not in states or ahead in queue:
                 break
             queue.append(ahead)
@@ -144,7 +146,7 @@ class ActivitySampler:
 
     def _narrows_ahead(self, name: RobotId) -> Pose2D | None:
         """The middle of the next stretch of a robot's path on which robots cannot pass."""
-        body, aisles = self._bodies[name], self._run.robots[name].config.aisles
+        body, is_in_aisle = self._bodies[name], spots_of(self._world).is_in_aisle
         points = (
             Pose2D(
                 a.x + (b.x - a.x) * n / count, a.y + (b.y - a.y) * n / count, 0.0, body.pose.level
@@ -153,9 +155,9 @@ class ActivitySampler:
             for count in [math.ceil(min(separation(a, b), 1e3))]
             for n in range(count)
         )
-        for metres, at in enumerate(points if aisles else ()):
-            if aisles.at(at) is not None:
-                inside = [at, *itertools.takewhile(lambda x: aisles.at(x) is not None, points)]
+        for metres, at in enumerate(points):
+            if is_in_aisle(at):
+                inside = [at, *itertools.takewhile(is_in_aisle, points)]
                 return inside[len(inside) // 2]
             if metres >= LOOKS_M:
                 break

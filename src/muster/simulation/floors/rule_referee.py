@@ -16,6 +16,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
 
+from muster.core.segments import to_segment
 from muster.core.types import Pose2D, RobotId
 from muster.runtime.files.site_entries import Area, Restriction
 from muster.runtime.files.team_file import Team
@@ -171,6 +172,4 @@ def _distance(point: complex, polygon: Sequence[tuple[float, float]]) -> float:
     sides = list(itertools.pairwise((*corners, corners[0])))
     if abs(sum(cmath.phase(b * a.conjugate()) for a, b in sides)) > 1.5 * math.pi:
         return 0.0
-    return min(
-        abs(a + min(1.0, max(0.0, (a / (a - b)).real)) * (b - a)) for a, b in sides if a != b
-    )
+    return min(to_segment(0j, a, b) for a, b in sides)

@@ -105,7 +105,7 @@ def _restart(robot: SimulatedRobot, fields: dict[str, Any]) -> None:
 def _edits(config: CoordinatorConfig, change: str) -> dict[str, Any]:
     """The fields that an edit changes. One that does not fit the site removes a skill instead."""
     skills, roadmap = config.skills, config.roadmap
-    if change == 'place' and not (config.zones or config.aisles):
+    if change == 'place' and not (config.zones or config.floor):
         places = {name: at for name, at in roadmap.places.items() if name != REMOVED_PLACE}
         lanes = [ends for ends in sorted(roadmap.lanes) if REMOVED_PLACE not in ends]
         return {'roadmap': Roadmap(places, lanes, roadmap.access_m)}

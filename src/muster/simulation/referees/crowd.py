@@ -3,22 +3,17 @@
 
 """Checks the invariants of traffic on bodies that take up room.
 
-I9: no two bodies touch, and no two robots hold slots that lead them into each other.
+I9: no two bodies touch.
 I10: no robot stands or paces for others beyond a bound, unless one of them works on its path
 meanwhile.
 """
 
 from __future__ import annotations
 
-import itertools
 import math
 from collections.abc import Callable, Sequence
 
 from muster.core.floor.geometry import length, to_line
-from muster.core.ledger.ledger import Ledger
-from muster.core.ledger.state import AISLE
-from muster.core.traffic.aisles import Aisles
-from muster.core.traffic.slots import conflict
 from muster.core.types import Pose2D, RobotId, separation
 from muster.invariants.separation import TOUCH_M as TOUCH_M
 from muster.simulation.agenda import Agenda
@@ -73,12 +68,8 @@ class Crowd:
     def __init__(
         self,
         agenda: Agenda,
-        aisles: Aisles,
         is_there: Callable[[RobotId], bool] = lambda robot: True,
     ) -> None:
-        self.aisles = aisles
-        self.most_in_aisles = 0
-        """Bodies at one moment."""
         self.longest_standstill_s = 0.0
         self.contacts = 0
         self.least_gap_m = math.inf
@@ -91,7 +82,6 @@ class Crowd:
         self._wider_m: dict[RobotId, float] = {}
         """By how much the radius of a vehicle exceeds that of a robot."""
         self._touching: set[frozenset[RobotId]] = set()
-        self._inside: set[RobotId] = set()
         self._working: set[RobotId] = set()
         self._walks: dict[RobotId, _Walk] = {}
         """Of the bodies that want to walk."""
@@ -100,14 +90,14 @@ class Crowd:
         """A body is put on the floor. It may overlap others until they have parted."""
         if radius_m is not None:
             self._wider_m[robot] = radius_m - TOUCH_M / 2
-        self._place(robot, at)
+        self._poses[robot] = at
         for other in self._poses:
             if other != robot and self._between(robot, other) < TOUCH_M:
                 self._touching.add(frozenset((robot, other)))
 
     def moved(self, robot: RobotId, at: Pose2D) -> None:
         """A body has walked, or was carried, to a pose."""
-        self._place(robot, at)
+        self._poses[robot] = at
         reach_m = math.inf if self._touching or self._wider_m else max(APART_M, self.least_gap_m)
         for other, pose in self._poses.items():
             if abs(pose.x - at.x) > reach_m:
@@ -152,14 +142,6 @@ class Crowd:
             where = f'({at.x:.1f}, {at.y:.1f})'
             self._found('I10', f'{robot} has stood or paced at {where} for {stood_s:.0f} s')
 
-    def committed(self, ledger: Ledger) -> None:
-        """The ledger that grants aisles has changed."""
-        held = [one for one in ledger.reservations.values() if one.kind == AISLE]
-        for a, b in itertools.combinations((one for one in held if one.is_granted), 2):
-            if a.robot != b.robot and conflict(a.names, b.names):
-                text = f'{a.robot} and {b.robot} may walk into each other'
-                raise InvariantViolationError('I9', self._agenda.now, text)
-
     def _between(self, one: RobotId, other: RobotId) -> float:
         """[m] between the centres of two robots that would leave the same gap as these bodies."""
         wider_m = self._wider_m.get(one, 0.0) + self._wider_m.get(other, 0.0)
@@ -170,12 +152,6 @@ class Crowd:
         workers = (self._poses[robot] for robot in self._working)
         near = (complex(one.x, one.y) for one in workers if one.level == at.level)
         return any(to_line(point, line) < WORK_M for point in near)
-
-    def _place(self, robot: RobotId, at: Pose2D) -> None:
-        self._poses[robot] = at
-        is_inside = self.aisles.at(at) is not None
-        (self._inside.add if is_inside else self._inside.discard)(robot)
-        self.most_in_aisles = max(self.most_in_aisles, len(self._inside))
 
     def _found(self, invariant: str, text: str) -> None:
         if not self.only_counts:

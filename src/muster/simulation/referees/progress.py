@@ -14,7 +14,7 @@ from collections.abc import Hashable, Iterable
 from muster.core.allocation.capabilities import shortfall, slots, unfilled
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
-from muster.core.coordinator.base.sites import is_behind
+from muster.core.coordinator.base.standstill import outdated
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
@@ -248,7 +248,7 @@ def _lacks_site(robot: SimulatedRobot) -> bool:
     """A robot may not move until it has the team's version of the site."""
     machine = robot.coordinator
     return machine is not None and (
-        is_behind(machine.config, machine.ledger) or bool(machine.file_check.unfit_reason)
+        bool(outdated(machine.config, machine.ledger) or machine.file_check.unfit_reason)
     )
 
 

@@ -123,8 +123,6 @@ class TrafficReferee:
             if former is not None and self._inside[former.robot] in former.names:
                 self._fail(f'{former.robot} gives {former.names[0]} back, and is in it')
         self._reservations[group] = dict(ledger.reservations)
-        if self.crowd is not None and group == self._top:
-            self.crowd.committed(ledger)
         self.check()
 
     def check(self) -> None:

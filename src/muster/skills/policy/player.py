@@ -15,6 +15,7 @@ from collections import deque
 from dataclasses import replace
 
 from muster.core.types import ConfigurationError, Outcome
+from muster.core.waits import Wait, WaitKind
 from muster.execution.policy_link import JointCommand, PolicyLink, Readings, Request
 from muster.execution.skills import BodyView, SkillStep, Trouble
 from muster.skills.policy.chunk import read_chunk
@@ -97,7 +98,9 @@ class PolicyPlayer:
         if not self._steps and now - self._waiting_since > PATIENCE_S + entry.timeout_s:
             return _failed(Outcome.ROBOT_FAILED, Trouble.NO_POLICY, self._problem)
         if problem:
-            return SkillStep(activity=f'waiting: {problem}', wake_s=MAX_WAKE_S)
+            return SkillStep(wake_s=MAX_WAKE_S).waiting(
+                Wait(WaitKind.INPUT, 'its inputs', problem)
+            )
         wake_s = POLL_S if self._request is not None else self._due_at - now
         return SkillStep(activity=f'playing {entry.ladder}', wake_s=_bounded(wake_s))
 

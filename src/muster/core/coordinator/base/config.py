@@ -22,7 +22,6 @@ from muster.core.raft.config import RaftConfig
 from muster.core.site.roadmap import Roadmap
 from muster.core.site.zones import Zones
 from muster.core.site_versions import SiteHistory
-from muster.core.traffic.aisles import Aisles
 from muster.core.traffic.spots import Spots
 from muster.core.types import (
     ConfigurationError,
@@ -40,7 +39,7 @@ ROOM_M = 1.0
 """[m] that whoever waits leaves around a dock."""
 SITE_FIELDS = (
     *('roadmap', 'docks', 'zones', 'home', 'obstacle_at'),
-    *('aisles', 'spots', 'floor', 'evacuation_places', 'walking_only', 'bends'),
+    *('spots', 'floor', 'evacuation_places', 'walking_only', 'bends'),
 )
 """The fields of a configuration that follow from the world file."""
 DRIVE = 'muster.drive'
@@ -111,8 +110,6 @@ class CoordinatorConfig:
     """[s] for which a request id is recognised. Longer: 20 bytes more per request in snapshots."""
     archive_s: float = 0.0
     """[s] for which the driver archives ended tasks and operators' actions; 0: not at all."""
-    aisles: Aisles = field(default_factory=Aisles)
-    """Where robots follow each other in one direction at a time."""
     spots: Spots | None = None
     """Where robots stand without blocking anybody."""
     next_cron: Callable[[str, str, float], float] = _no_cron
@@ -204,7 +201,7 @@ class CoordinatorConfig:
         return (
             WALK in self.skills
             and not self.zones.at(pose)
-            and self.aisles.at(pose) is None
+            and not (self.spots is not None and self.spots.is_in_aisle(pose))
             and all(separation(dock, pose) > ROOM_M for dock in docks)
         )
 

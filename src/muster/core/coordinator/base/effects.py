@@ -22,9 +22,9 @@ from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import Archive
 from muster.core.site.rules import RouteConditions
-from muster.core.traffic.guide import Permit
 from muster.core.types import GroupId, Response, RobotId, Severity, TaskId, TaskSpec
 from muster.core.vehicles.messages import VehicleCommand
+from muster.core.waits import Wait
 
 
 class Persist(msgspec.Struct, frozen=True):
@@ -75,11 +75,8 @@ class ClearZone(msgspec.Struct, frozen=True):
     """Empty: in none."""
     order: int
     """Grows with every such word; the body tells the newest that it goes by."""
-    aisles: Permit | None = None
-    """None while the team does not reserve aisles, as with robots of release 0.1."""
-    is_paused: bool = False
-    """An operator has paused the robot, or it lacks the team's site: it may not walk anywhere."""
-    lacks_site: bool = False
+    standstill: Wait | None = None
+    """Why the body may not walk anywhere."""
 
 
 class GrantFloor(msgspec.Struct, frozen=True):
@@ -89,8 +86,6 @@ class GrantFloor(msgspec.Struct, frozen=True):
     """The traffic controller's newest answer."""
     until: float
     """Steady time at which the body returns the floor ahead, unless another answer has come."""
-    is_enforced: bool = True
-    """False while the team has a member that cannot hold floor."""
 
 
 class TellVehicle(msgspec.Struct, frozen=True):

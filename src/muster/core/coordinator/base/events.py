@@ -15,7 +15,6 @@ from muster.core.floor.messages import FloorRequest
 from muster.core.learning.learner import Memory
 from muster.core.learning.own_models import StepResult, Training
 from muster.core.rollout.agent import LadderStatus
-from muster.core.traffic.guide import Demand
 from muster.core.types import (
     Cargo,
     GroupId,
@@ -27,6 +26,7 @@ from muster.core.types import (
     TaskResult,
 )
 from muster.core.vehicles.messages import VehicleNews
+from muster.core.waits import Wait
 
 
 class EnvelopeReceived(msgspec.Struct, frozen=True):
@@ -70,7 +70,6 @@ class Whereabouts(msgspec.Struct, frozen=True):
     is_inside: bool = False
     heard: int = 0
     """`ClearZone.order` of the newest that it goes by."""
-    aisles: Demand = Demand()
     is_riding: bool = False
     """It is in a lift between two levels, so its pose is about to change."""
 
@@ -84,6 +83,8 @@ class BodySensed(msgspec.Struct, frozen=True):
     """The newest parcel that it took up, and for which task; the coordinator names the robot."""
     floor: FloorRequest | None = None
     """None for a body that takes up no room, or does not know yet where it is."""
+    wait: Wait | None = None
+    """What the attempt under way waits for."""
 
 
 class FloorRequested(msgspec.Struct, frozen=True):

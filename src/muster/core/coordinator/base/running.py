@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from muster.core.coordinator.base.config import WALK
 from muster.core.types import Pose2D, RobotId, Stop, TaskId, TaskSpec
+from muster.core.waits import Wait
 
 
 class Errand(enum.Enum):
@@ -33,6 +34,8 @@ class Running:
     spec: TaskSpec
     progress: float = 0.0
     activity: str = 'starting'
+    wait: Wait | None = None
+    """For a person or a partner, while the body has no step to do."""
     has_begun: bool = False
     stopping_because: str = ''
     is_alone: bool = False

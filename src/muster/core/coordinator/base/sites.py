@@ -21,7 +21,6 @@ ANNOUNCED_S = 120.0
 MOST_ANNOUNCED = 3
 CHANGED = 'the site has changed on its route'
 """Why a body has stopped an attempt by itself."""
-LACKS_SITE = "waiting for the team's version of the site"
 
 
 class SitePrepared(msgspec.Struct, frozen=True):

@@ -25,6 +25,7 @@ from muster.core.types import (
     TaskId,
 )
 from muster.core.vehicles.messages import VehicleView
+from muster.core.waits import Wait
 
 
 class Role(enum.IntEnum):
@@ -137,6 +138,10 @@ class RobotView(msgspec.Struct, frozen=True, kw_only=True):
     envelopes_dropped: int = 0
     bytes_sent: int = 0
     bytes_received: int = 0
+    wait: Wait | None = None
+    """What it waits for."""
+    reports_waits: bool = False
+    """False for a robot of release 0.3.0 or older, whose `wait` is always None."""
 
     @property
     def is_witness(self) -> bool:

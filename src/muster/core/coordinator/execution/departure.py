@@ -20,8 +20,7 @@ from muster.core.floor.messages import MOST_POINTS, Intent, Strip, Turn
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import TaskSpec
-
-WAITING = 'waiting for its turn at '
+from muster.core.waits import Wait, WaitKind
 
 
 class Departure:
@@ -49,9 +48,8 @@ class Departure:
         return spec.stops[self._last_deep_stop(spec)].place or 'a dead end'
 
     @property
-    def activity(self) -> str:
-        """What the robot shows while it has no work under way."""
-        return self.waits_for and WAITING + self.waits_for
+    def wait(self) -> Wait | None:
+        return Wait(WaitKind.TURN, place) if (place := self.waits_for) else None
 
     def choose(self, first: Task | None, able: Sequence[Task]) -> Task | None:
         """Ask for the turn of the next task, and return the task that the robot turns to now.

@@ -34,8 +34,8 @@ from muster.core.types import (
     TaskSpec,
     separation,
 )
+from muster.core.waits import Wait, WaitKind
 
-WAITING = 'waiting for help'
 REASON_LENGTH = 300
 NOTED_M = 0.5
 """[m] that a robot is driven between two records in the ledger."""
@@ -114,6 +114,7 @@ class Help:
         helper, answer = (
             (known.helper, known.answer) if known and known.id == request.id else ('', '')
         )
+        running.wait = Wait(WaitKind.HELP, helper, f'{self._me}: {request.reason}')
         is_open = not (answer or running.stopping_because)
         if helper:
             self._unhelped_since = now
@@ -123,7 +124,7 @@ class Help:
             return None
         if running.stopping_because:
             return self._close(replace(failure, outcome=Outcome.STOPPED, is_impossible=False))
-        running.activity = f'{WAITING}: {request.reason}'
+        running.activity = running.wait.activity
         if 0 < self._rules.timeout_s < now - self._unhelped_since:
             detail = f'{failure.detail}; nobody helped within {self._rules.timeout_s:g} s'
             return self._close(replace(failure, detail=detail))
@@ -139,7 +140,7 @@ class Help:
         elif has_parcel and request.cause == FALLEN:
             return self._close(failure)  # the next attempt begins by picking the parcel up again
         elif may_move:
-            self.request, running.activity = None, 'starting'
+            self.request, running.wait, running.activity = None, None, 'starting'
             self.repeat += 1
             return self.repeat
         return None

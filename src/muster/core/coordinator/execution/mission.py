@@ -43,8 +43,9 @@ from muster.core.types import (
     TaskResult,
     TaskSpec,
 )
+from muster.core.waits import Wait, WaitKind
 
-_AT_FIRST = {CONFIRM: 'waiting for a confirmation', MEET: 'waiting for the vehicle'}
+_AT_FIRST = {CONFIRM: Wait(WaitKind.CONFIRMATION), MEET: Wait(WaitKind.PARTNER)}
 
 
 class MissionRun:
@@ -101,7 +102,7 @@ class MissionRun:
         running, task = self.running, self._ledger.tasks[self.running.task_id]
         step = spec_for_attempt(self._ledger, task).steps[self._index]
         step = step_for_body(self._config, self._ledger, task, self._index, step)
-        self._is_body_busy = True
+        self._is_body_busy, running.wait = True, None
         spec = step_spec(running.spec, step, self._index)
         self._outbox.start(StartTask(running.task_id, running.attempt, spec, repeat))
 
@@ -141,7 +142,8 @@ class MissionRun:
     def _note(self, result: TaskResult | None = None) -> None:
         running, progress = self.running, msgspec.structs.replace(self._progress(), result=result)
         self._claims.make(NoteStep(running.task_id, running.attempt, self._me, progress))
-        self._show(0.0, _AT_FIRST.get(self._steps[self._index].kind, 'starting'))
+        running.wait = _AT_FIRST.get(self._steps[self._index].kind)
+        self._show(0.0, running.wait.activity if running.wait else 'starting')
 
     def _show(self, share: float, activity: str) -> None:
         first = self.running.spec.first_step

@@ -35,6 +35,7 @@ from muster.core.coordinator.execution.make_room import MakeRoom
 from muster.core.coordinator.execution.mission import MissionRun, let_go
 from muster.core.coordinator.execution.right_of_way import RightOfWay
 from muster.core.coordinator.execution.tools import Tools
+from muster.core.coordinator.execution.waiting import Waiting
 from muster.core.coordinator.execution.way_ahead import WayAhead
 from muster.core.coordinator.execution.work_state import LEAVES, WorkState
 from muster.core.coordinator.leaderless.alone import Alone
@@ -102,6 +103,7 @@ class Performer:
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
         self.room = MakeRoom(config, replica.incarnation)
         self.departure = Departure(config, self.state, self._tools)
+        self.waiting = Waiting(config, replica, self.state)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._claimed: tuple[object, DescribeRobot] = None, self._description
         self._described_at = -1
@@ -310,13 +312,8 @@ class Performer:
             self._see_to_help(self.state.running, now.steady)
         if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
             self._end_mission(self._mission, end, now.steady)
-        self._way.tick(
-            self.state.running,
-            self.state.is_present(),
-            self.state.has_lease,
-            now.steady,
-            self.state.report.is_fit,
-        )
+        self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
+        self.waiting.tick(self.departure.wait, now.node)
         self.bidding.tick(now)
         if self._described_at != self._replica.applied_index:
             self._described_at = self._replica.applied_index

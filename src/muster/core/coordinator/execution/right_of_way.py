@@ -27,21 +27,17 @@ from muster.core.coordinator.base.effects import ClearZone
 from muster.core.coordinator.base.events import Whereabouts
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.running import Errand, Running, walk
-from muster.core.coordinator.base.sites import is_behind
-from muster.core.coordinator.execution.aisle_claims import AisleClaims
+from muster.core.coordinator.base.standstill import standstill
 from muster.core.coordinator.execution.rest import Rest
 from muster.core.ledger.commands import FreeResources, ReserveResources
-from muster.core.ledger.features import Feature
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.state import ZONE, Reservation
 from muster.core.ledger.task import Task
-from muster.core.traffic.guide import Demand, Permit
-from muster.core.traffic.slots import Slot
 from muster.core.types import Outcome, Pose2D, Standing, TaskId
+from muster.core.waits import Wait
 
 FIRST = 255
 """Priority of a robot on its way to a dock, say: as that of the most urgent task."""
-HANDOVER_S = 1.0
 
 
 class RightOfWay:
@@ -59,9 +55,9 @@ class RightOfWay:
         self._cleared = ''
         self._order = 0
         """Of the newest word to the body."""
-        self._is_paused: bool | None = None if ledger.duty.number else False
-        """As the body was told; None if it may have been told otherwise in another squad."""
-        self._lacks_site = False
+        self._standstill: Wait | None = None
+        self._must_tell = bool(ledger.duty.number)
+        """The body may have been told otherwise in another squad."""
         self._asked_for = ''
         self._passed: tuple[TaskId, int] | None = None
         """The newest attempt during which the body was in a zone."""
@@ -71,12 +67,6 @@ class RightOfWay:
         """Counts on with the numbers of reservations, for the body may know some from a life in
         another squad."""
         self._rest = Rest()
-        self._has_aisles = bool(config.aisles)
-        self._aisles = AisleClaims(config.me, ledger, claims)
-        self._permit: Permit | None = None
-        self._work: tuple[TaskId, int] = ('', 0)
-        self._needs: frozenset[Slot] = frozenset()
-        self._handed_over = (self._needs, 0.0)
 
     def sensed(self, whereabouts: Whereabouts) -> bool:
         """The body has told where it is among the zones; returns whether that is news."""
@@ -95,39 +85,16 @@ class RightOfWay:
         """The body stands in a zone in which it may not walk."""
         return self._seen.is_inside and self._cleared != self._seen.zone
 
-    def tick(
-        self,
-        running: Running | None,
-        is_present: bool,
-        has_authority: bool,
-        now: float = 0.0,
-        is_fit: bool = True,
-    ) -> None:
+    def tick(self, running: Running | None, is_present: bool, has_authority: bool) -> None:
         """Bring reservation and body in line with what the body needs.
 
         Parameters
         ----------
         is_present : the ledger knows this life of this robot.
-        is_fit : the body could walk. One that cannot keeps no exit from an aisle.
         """
-        lacks_site = is_behind(self._config, self._ledger)
-        is_paused = lacks_site or self._me in self._ledger.duty.paused
-        if (is_paused, lacks_site) != (self._is_paused, self._lacks_site):
-            self._is_paused, self._lacks_site = is_paused, lacks_site
-            self._tell()
-        if (
-            self._has_aisles
-            and not self._ledger.all_have(Feature.FLOOR)
-            and self._ledger.all_have(Feature.AISLES)
-        ):
-            demand = self._with_handover(self._seen.aisles, running, now)
-            demand = demand if is_fit or running is not None else Demand()
-            self._tick_aisles(demand, running, is_present and has_authority, now)
-        elif self._permit is not None:
-            # Held floor has taken over. The body would go by its last permit for ever.
-            self._aisles.tick(Demand(), _purpose(running), has_authority, now)
-            self._aisles.release()
-            self._permit = None
+        wait = standstill(self._config, self._ledger)
+        if wait != self._standstill or self._must_tell:
+            self._standstill, self._must_tell = wait, False
             self._tell()
         if not (self._config.zones or self._config.site_version):
             return
@@ -147,27 +114,6 @@ class RightOfWay:
         elif not is_wanted and seen.heard == self._order:
             self._over.add(mine.number)
             self._claims.make(FreeResources(self._me, mine.number))
-
-    def _tick_aisles(
-        self, demand: Demand, running: Running | None, has_authority: bool, now: float
-    ) -> None:
-        permit = self._aisles.tick(demand, _purpose(running), has_authority, now)
-        if permit != self._permit:
-            self._permit = permit
-            self._tell()
-        if self._seen.heard == self._order:
-            self._aisles.release()
-
-    def _with_handover(self, demand: Demand, running: Running | None, now: float) -> Demand:
-        """The slots of one task are kept until the body has planned the path of the next."""
-        work = _purpose(running)[:2]
-        if work != self._work:
-            self._work, self._handed_over = work, (self._needs, now + HANDOVER_S)
-        needs, until = self._handed_over
-        if now < until:
-            demand = demand._replace(needs=demand.needs | needs)
-        self._needs = demand.needs
-        return demand
 
     def _wants(self, mine: Reservation) -> bool:
         """The body still needs what is reserved, and nobody needs it more."""
@@ -202,8 +148,7 @@ class RightOfWay:
 
     def _tell(self) -> None:
         self._order += 1
-        stands = bool(self._is_paused), self._lacks_site
-        self._outbox.clear(ClearZone(self._cleared, self._order, self._permit, *stands))
+        self._outbox.clear(ClearZone(self._cleared, self._order, self._standstill))
 
     # Making way
 

@@ -13,7 +13,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Errand, Running
-from muster.core.coordinator.base.sites import LACKS_SITE, is_behind
+from muster.core.coordinator.base.standstill import outdated, standstill
 from muster.core.coordinator.execution.charging import Charging
 from muster.core.coordinator.execution.evacuation import Evacuation
 from muster.core.coordinator.execution.help import Help
@@ -80,10 +80,8 @@ class WorkState:
         return self._replica.ledger.duty.pause is Pause.HOLDING
 
     def is_paused(self) -> bool:
-        """An operator has paused this robot, or it lacks the team's site: its body stands, and it
-        keeps its tasks."""
-        ledger = self._replica.ledger
-        return self._config.me in ledger.duty.paused or is_behind(self._config, ledger)
+        """Its body stands, and it keeps its tasks."""
+        return standstill(self._config, self._replica.ledger) is not None
 
     def reason_to_retire(self) -> str:
         """Why others are to do all that this robot has not begun; empty when it works."""
@@ -158,8 +156,8 @@ class WorkState:
         """Why this robot takes nothing new; empty when it does."""
         if reason := self.reason_to_retire():
             return reason
-        if is_behind(self._config, self._replica.ledger):
-            return LACKS_SITE
+        if wait := outdated(self._config, self._replica.ledger):
+            return wait.activity
         if self.is_paused():
             return 'an operator has paused it'
         if not self.report.is_fit:

@@ -25,6 +25,7 @@ from muster.core.ledger.missions import awaits_confirmation, awaits_partner
 from muster.core.ledger.state import LedgerState
 from muster.core.ledger.task import RESTORED, Task
 from muster.core.types import RobotId, TaskId, TaskState
+from muster.core.waits import Wait, WaitKind
 
 _CHANGING_HANDS = Term.STABILITY.name.lower()
 """The price of a trade as such: it says nothing about the robots."""
@@ -67,6 +68,8 @@ class Explanation(msgspec.Struct, frozen=True, kw_only=True):
     refusals: dict[RobotId, str] = {}
     silent: tuple[RobotId, ...] = ()
     waits_for: tuple[str, ...] = ()
+    """The waits in words, apart from the plain wait for a robot."""
+    waits: tuple[Wait, ...] = ()
 
 
 def explain(
@@ -94,9 +97,13 @@ def explain(
     auction = None if is_waiting else on_record(task.auction_account)
     full = account if auction is None else with_auction(account, auction)
     crew = () if is_waiting else task.crew or ((task.robot,) if task.robot else ())
-    waits_for = tuple(_awaited(ledger, task, now, account))
+    waits = list(_awaited(ledger, task, now, account))
     if is_waiting:
-        waits_for += (*_barring_rules(account, barred), *_missing_in_files(account, missing))
+        waits += (*_barring_rules(account, barred), *_missing_in_files(account, missing))
+    waits_for = tuple(one.words for one in waits)
+    since = max(task.submitted_at, task.awarded_at, task.started_at)
+    if is_waiting:
+        waits = waits or [Wait(WaitKind.ROBOT)]
         words = _of_waiting(task, account, waits_for)
     else:
         words = _of_held(task, crew, account, auction if full != account else None, waits_for)
@@ -116,6 +123,7 @@ def explain(
         refusals=dict(sorted(full.refusals.items())),
         silent=full.silent,
         waits_for=waits_for,
+        waits=tuple(one.after(None, one.since or since) for one in waits),
     )
 
 
@@ -140,74 +148,77 @@ def _priced(offer: Offer, crew: Sequence[RobotId]) -> PricedOffer:
 # What a task waits for
 
 
-def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> Iterator[str]:
+def _awaited(ledger: LedgerState, task: Task, now: float, account: Account) -> Iterator[Wait]:
     if awaits_confirmation(task):
-        yield 'an operator to confirm it'
+        yield Wait(WaitKind.CONFIRMATION)
     if awaits_partner(task):
-        yield 'its partner at the meeting place'
+        yield Wait(WaitKind.PARTNER)
     before_it = withheld(ledger, ledger.waiting_tasks()).get(task.id) if task.hand_over else None
     if before_it and before_it not in task.spec.predecessors:
-        yield f'its meeting places, which {before_it} has first'
+        yield Wait(WaitKind.MEETING_PLACE, before_it)
     for asked in ledger.duty.inbox:
         if asked.task_id == task.id:
-            yield f'{asked.helper or "a person"} to help {asked.robot}: {asked.reason}'
+            yield Wait(
+                WaitKind.HELP, asked.helper, f'{asked.robot}: {asked.reason}', asked.asked_at
+            )
     if task.state not in (TaskState.PENDING, TaskState.AWARDED):
         return
     if task.trouble:
-        yield f'{_all_of(_without(task.crew, task.ended))} to stop: {task.trouble}'
+        yield from (Wait(WaitKind.STOP, x, task.trouble) for x in _without(task.crew, task.ended))
         return
     if task.may_have_been_done:
-        yield f'an operator to resume or cancel it: {RESTORED}'
+        yield Wait(WaitKind.RESUMPTION, detail=f'or cancel it: {RESTORED}')
     elif task.is_interrupted:
-        yield 'an operator to resume it: it is interrupted'
+        yield Wait(WaitKind.RESUMPTION, detail='it: it is interrupted')
     if ledger.duty.is_evacuating:
-        yield 'an operator to end the evacuation'
-    yield from (f'{one} to go on: it is paused' for one in task.crew if one in ledger.duty.paused)
+        yield Wait(WaitKind.EVACUATION)
+    yield from (Wait(WaitKind.PAUSE, one) for one in task.crew if one in ledger.duty.paused)
     if ledger.duty.pause:
-        yield 'the team to go on: it is paused'
+        yield Wait(WaitKind.PAUSE)
     for one in dict.fromkeys(task.spec.predecessors):
         before = ledger.tasks.get(one)
         if before is not None and before.state is not TaskState.DONE:
-            yield f'{one} to be done first; it is {before.state.name}'
+            yield Wait(WaitKind.PREDECESSOR, one, before.state.name)
     if task.spec.earliest_start_s > now:
-        yield f'its earliest start, {task.spec.earliest_start_s - now:.0f} s from now'
+        left_s = task.spec.earliest_start_s - now
+        yield Wait(WaitKind.START_TIME, detail=f'{left_s:.0f} s from now')
     if task.state is TaskState.AWARDED and not ledger.is_of_units:  # a squad works in parallel
         yield from _queues(ledger, task)
     for mate in ledger.setting_out_with(task):
         if mate.id != task.id and mate.state is TaskState.PENDING:
-            yield f'{mate.id}, with which it sets out, to be awarded as well'
+            yield Wait(WaitKind.JOINT_AWARD, mate.id)
         elif mate.state is TaskState.AWARDED and mate.sets_out_together:
             for robot in _without(mate.crew, mate.ready):
-                yield f'{robot} to stand ready for {mate.id}'
+                yield Wait(WaitKind.READINESS, robot, mate.id)
     if REFUSALS[Reason.UNREACHABLE] in account.refusals.values():
         for a, b in sorted(ledger.closed_lanes):
-            yield f'a way to it: the lane between {a} and {b} is closed'
+            yield Wait(WaitKind.ROUTE, f'{a}~{b}', f'the lane between {a} and {b} is closed')
 
 
-def _queues(ledger: LedgerState, task: Task) -> Iterator[str]:
+def _queues(ledger: LedgerState, task: Task) -> Iterator[Wait]:
     for robot in task.crew:
         held = ledger.held_by(robot)
         planned = takewhile(lambda one: one.id != task.id, held)
         running = (one for one in held if one.state is TaskState.EXECUTING)
         if ahead := [*dict.fromkeys(one.id for one in (*running, *planned))]:
-            yield f'its turn: {robot} has {_all_of(ahead)} before it'
+            yield Wait(WaitKind.QUEUE, robot, _all_of(ahead))
 
 
-def _barring_rules(account: Account, barred: str) -> Iterator[str]:
+def _barring_rules(account: Account, barred: str) -> Iterator[Wait]:
     robots: dict[str, list[RobotId]] = {}
     for robot, why in sorted(account.refusals.items()):
         if why.startswith(BARRED):
             robots.setdefault(why.removeprefix(BARRED), []).append(robot)
     for rules, names in robots.items():
-        yield f'a way to it: {_all_of(names)} may not pass {rules}'
+        yield Wait(WaitKind.AREA, rules, f'{_all_of(names)} may not')
     if barred and not (robots or account.offers):
-        yield f'a way to it: no robot may pass {barred}'
+        yield Wait(WaitKind.AREA, barred, 'no robot may')
 
 
-def _missing_in_files(account: Account, missing: str) -> tuple[str, ...]:
+def _missing_in_files(account: Account, missing: str) -> tuple[Wait, ...]:
     told = (why for why in account.refusals.values() if why.startswith(DECLINED))
     things = {missing, *(why.removeprefix(DECLINED) for why in told)} - {''}
-    return tuple(f'a robot whose files have {thing}' for thing in sorted(things))
+    return tuple(Wait(WaitKind.FILES, thing) for thing in sorted(things))
 
 
 def _without(robots: Iterable[RobotId], others: Sequence[RobotId]) -> list[RobotId]:

@@ -44,6 +44,7 @@ def draw_robot(
 ) -> RobotView:
     """One robot's own word about itself."""
     raft, running, report = replica.raft, performer.state.running, performer.state.report
+    turn = performer.departure.wait
     return RobotView(
         robot=config.me,
         squad=config.profile.squad,
@@ -59,7 +60,9 @@ def draw_robot(
         speed_factor=report.speed_factor,
         task_id=running.task_id if running else '',
         attempt=running.attempt if running else 0,
-        activity=running.activity if running else performer.departure.activity,
+        activity=running.activity if running else turn.activity if turn else '',
+        wait=performer.waiting.wait,
+        reports_waits=True,
         progress=running.progress if running else 0.0,
         schedule=tuple(task.id for task in performer.state.schedule),
         raft_role=_role(replica),

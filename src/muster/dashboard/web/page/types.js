@@ -23,6 +23,7 @@
  * @property {number} [yaw]
  * @property {string} [level]
  * @property {string} [activity]
+ * @property {{kind: string, words: string}} [wait]
  * @property {number} [progress] 0 to 1
  * @property {string[]} [queue]
  * @property {number} [speed] 0 to 1

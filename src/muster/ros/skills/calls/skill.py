@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import Any
 
 from muster.core.types import Outcome, TaskSpec
+from muster.core.waits import Wait, WaitKind
 from muster.execution.skills import BackgroundSkill, BodyView, SkillFactory, SkillStep, Twist2D
 from muster.ros.base.steady import steady_now
 from muster.ros.skills.calls.mapping import CallMapping
@@ -86,7 +87,7 @@ class CallSkill(BackgroundSkill):
             return None
         if steady_now() - self._waiting_since > ANSWER_S:
             return SkillStep(progress=self._progress, outcome=Outcome.ROBOT_FAILED, detail=reason)
-        return SkillStep(progress=self._progress, activity='waiting for its server')
+        return SkillStep(progress=self._progress).waiting(Wait(WaitKind.INPUT, 'its server'))
 
     def _follow(self, call: Call) -> SkillStep:
         walked = WALK_SHARE if self._walks else 0.0

@@ -30,7 +30,7 @@ export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_o
   const request = controls.help?.find((one) => one.task_id === id);
   if (request) return `help from ${request.helper || 'a person'}: ${request.reason}`;
   if (controls.paused?.includes(name)) return `${name}, which is paused`;
-  if (robot?.task === id) return /waiting for (.+)/.exec(robot.activity ?? '')?.[1] ?? '';
+  if (robot?.task === id) return robot.wait?.words ?? '';
   if (task.state === 'EXECUTING') return '';
   if (task.earliest && task.earliest > now) return `its start time, ${moment(task.earliest, now)}`;
   if (cut_off[id]) {
@@ -45,8 +45,7 @@ export function waitsFor(id, { now, tasks, robots, vehicles, team, closed, cut_o
   const ahead = Math.max((robot.queue ?? []).indexOf(id), 0) + Number(isAtTask);
   if (ahead) return `its turn: ${ahead} ahead of it on ${name}`;
   if (robot.task?.startsWith('charge@')) return `${name} to charge`;
-  const turn = /^waiting for (its turn at .+)/.exec(robot.activity ?? '');
-  if (turn) return turn[1];
+  if (robot.wait && robot.wait.kind !== 'partner') return robot.wait.words;
   return (task.crew ?? []).length > 1 ? 'its robots to gather' : `${name} to start`;
 }
 

@@ -1,0 +1,30 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""Converts the statuses of releases up to 0.3.0, which state a wait only in words.
+
+The phrases are those releases' stored format. They never change, and apply to no newer status.
+"""
+
+from __future__ import annotations
+
+from muster.core.waits import Wait, WaitKind
+
+WALKING = (
+    *('walking to ', 'on the way to ', 'fetching ', 'bringing '),
+    *('leading with ', 'following with ', 'leaving '),
+)
+TOWARDS_ZONE = 'waiting on the way to '
+_PHRASES = {
+    'waiting for an aisle': WaitKind.TURN,
+    'waiting for its turn at ': WaitKind.TURN,
+    'waiting for floor from ': WaitKind.FLOOR,
+    'waiting for a mate at ': WaitKind.PARTNER,
+    'waiting for ': WaitKind.OTHER,
+}
+
+
+def old_wait(activity: str) -> Wait | None:
+    """The wait that an activity states. A zone, door or lift has only its name."""
+    phrase = next(filter(activity.startswith, _PHRASES), None)
+    return None if phrase is None else Wait(_PHRASES[phrase], activity.removeprefix(phrase))
