@@ -44,6 +44,7 @@ from muster.runtime.access.key_file import KeyFile
 from muster.runtime.access.signers import Verifier
 from muster.runtime.brake import Brake
 from muster.runtime.configure import coordinator_config, upper_groups
+from muster.runtime.cron import Calendar
 from muster.runtime.files.health_file import misspelt, read_health
 from muster.runtime.files.share import find_config, share_folder
 from muster.runtime.files.team_file import read_team
@@ -86,7 +87,13 @@ class Robot:
         world_file = find_config(team_model.world, 'worlds', beside=team_file.parent)
         own_site = world_file.name, decode(read_bytes(world_file), world_file.name).encode()
         config = coordinator_config(team_model, world, robot, contacts)
-        config = dataclasses.replace(config, world_file=describe_bytes(*own_site)[0])
+        dates = Calendar(self._simulated_now)
+        config = dataclasses.replace(
+            config,
+            world_file=describe_bytes(*own_site)[0],
+            next_cron=dates.next_cron,
+            date_at=dates.date_at,
+        )
         is_witness = config.profile.is_witness
         if is_witness and has_nav2:
             raise ConfigurationError(f'{robot} {WITNESS}: leave out --nav2')
@@ -205,6 +212,11 @@ class Robot:
             )
             self._skills.use_policies(policy_host)
             self._skills.teach(policy_host.skills)
+
+    def _simulated_now(self) -> float | None:
+        node = self._coordinator
+        is_simulated = node.get_parameter('use_sim_time').value
+        return node.get_clock().now().nanoseconds * 1e-9 if is_simulated else None
 
     def run(self) -> int:
         """Spin until a signal or a fault; returns the exit status."""

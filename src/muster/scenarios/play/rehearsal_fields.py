@@ -25,7 +25,7 @@ HONOURED: Mapping[str, str] = {
     'VehicleEntry': 'name control capabilities quantities speed radius_m actions home charger '
     'charge_below charge_to silent_s',
     'Help': 'when timeout_s',
-    'MemberEntry': 'name',
+    'MemberEntry': 'name squad',
     'BodyBounds': 'radius_m pose_error_m pose_limit_m reaction_s deceleration',
     'Retention': 'request_days',
     'RobotEntry': 'name squad start level home capabilities quantities motion battery max_speed',

@@ -145,6 +145,8 @@ class CoordinatorConfig:
     """The places along curves, which vehicles do not know as nodes."""
     site_digests: Mapping[str, int] = field(default_factory=dict)
     """Of the sections of `world_file` that restrict motion and are not in `Terms`."""
+    date_at: Callable[[float], float] = float
+    """Gives the date at the present team time. They differ under a simulator's clock."""
 
     def __post_init__(self) -> None:
         if self.features | Feature.LEARNING == SUPPORTED | Feature.LEARNING:

@@ -48,13 +48,13 @@ class Rerouting:
         self._basis: tuple[object, ...] = ()
         self._areas = self._refusing = frozenset[str]()
         self._areas_hold = (math.inf, -math.inf)
-        """[s] the span of team time in which exactly those areas are in force."""
+        """[s] the span of dates in which exactly those areas are in force."""
 
     def follow_rules(self, ledger: Ledger, report: RobotReport, now: float) -> None:
         """Call before anything is planned, and then regularly, with the team time [s]."""
         if not self._book:
             return
-        config = self._config
+        config, now = self._config, self._config.date_at(now)
         if not self._areas_hold[0] <= now < self._areas_hold[1]:
             self._areas, until = self._book.areas_at(now, config.next_cron)
             self._areas_hold = (now, until)

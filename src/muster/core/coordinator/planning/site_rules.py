@@ -74,7 +74,7 @@ def areas_in_the_way(spec: TaskSpec, config: CoordinatorConfig, now: float) -> s
     stops = [at for at in map(config.roadmap.pose_of, spec.stops) if at is not None]
     if not (book.areas and stops):
         return ''
-    names, _ = book.areas_at(now, config.next_cron)
+    names, _ = book.areas_at(config.date_at(now), config.next_cron)
     roadmap = config.roadmap.with_rules(InForce(names, body_of(config).apart_m / 2))
     ways = ((at, *stops) for at in config.starts.values() or stops[:1])
     fewest: list[Rule] = min(map(roadmap.rules_against, ways), key=len)
