@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 
+from muster.core.coordinator.base.log_identity import TERMS_SKIPPED
 from muster.core.ledger.features import SUPPORTED, Feature
 from muster.core.types import Leave, TaskState
 from muster.runtime.configure import coordinator_config, upper_groups
@@ -123,6 +124,9 @@ def test_all_but_one_leave_at_once_and_one_joins_whose_squad_is_no_more(most_squ
     assert run.ledger.tasks[task].state is TaskState.DONE
     rejoin(run, 'b1')
     assert run.robots['b1'].squad == 'a'
+    top = run.robots['b1'].host.top_replica().raft
+    assert set(top.membership.voters) == {last, 'b1'}
+    assert top.term < TERMS_SKIPPED, 'its new log was taken for a wiped one'
 
 
 def test_an_older_release_prevents_leaving_only_while_it_runs():

@@ -65,7 +65,7 @@ def test_two_hand_overs_take_turns_with_three_levels(homes: tuple[str, ...]) -> 
         squads=3,
         team_fields={'between_squads': {'most_squads': 2}},
     )
-    yard.submit(5.0, 'second', 'hand_over', 'se', 'n', 's', 'sw')
+    yard.submit(6.0, 'second', 'hand_over', 'se', 'n', 's', 'sw')
     yard.play()
     yard.assert_delivered()
     yard.assert_delivered('second', 'crate', 'sw')

@@ -526,7 +526,8 @@ class Host:
     def _take_seat(self, floor: _Floor, admission: Admission, now: Instant) -> None:
         """Begin to keep the ledger of a group above, in the place of a robot that is lost."""
         beginning = begin_as_admitted(admission)
-        floor.outbox.persist(Persist(0, beginning, group=floor.group.name))
+        # A robot that has joined again may still have the log of its former seat.
+        floor.outbox.persist(Persist(0, beginning, is_checkpoint=True, group=floor.group.name))
         self._sit_down(floor, beginning, now).replica.boot()
 
     def _seats_of(self, floor: _Floor) -> set[RobotId]:

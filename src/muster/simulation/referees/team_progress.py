@@ -90,13 +90,14 @@ class TeamProgress(ProgressReferee):
         mates = ledger.setting_out_with(task)
         if any(
             mate.spec.deadline_s
+            or (mate.is_interrupted and not mate.is_held)
             or not all(ledger.tasks[one].state.is_final for one in mate.spec.predecessors)
             for mate in mates
         ):
             return False
         able = self._able_now
         if task.is_held:
-            return len(self._upper) == 1 and task.robot not in able
+            return len(self._upper) == 1 and task.robot not in (*able, *self._vehicles)
         return any(
             self._could_be_taken(mates, self._newest_of(squad, talking), talking, well)
             for squad, (talking, well) in able.items()

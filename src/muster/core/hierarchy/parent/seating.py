@@ -15,6 +15,9 @@ import math
 from collections import Counter
 from collections.abc import Collection, Mapping
 
+import msgspec
+
+from muster.core.coordinator.base.log_identity import LIVES_SKIPPED
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.leader.leadership import HANDOVER_RETRY_S
@@ -96,7 +99,11 @@ class Seating:
         )
         for robot in members.learners:
             if robot in well and math.isinf(self._raft.answered_at(robot)):
-                self._outbox.send(robot, SeatGiven(admission))
+                lives = self._replica.identities.of(robot)[0]  # in a former seat of that name
+                own = msgspec.structs.replace(
+                    admission, incarnation=lives and lives + LIVES_SKIPPED
+                )
+                self._outbox.send(robot, SeatGiven(own))
 
     def _is_lost(self, robot: RobotId, now: Instant) -> bool:
         if robot == self._raft.config.me:
