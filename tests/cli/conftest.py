@@ -15,7 +15,7 @@ from tests.forking import MUSTER
 
 from muster.client.ros.live_runs import LiveRuns
 
-FAKE = Path(__file__).with_name('fake_team.py')
+FAKE = Path(__file__).with_name('scripted_peer.py')
 
 
 class Shell:

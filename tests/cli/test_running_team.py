@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""The commands that talk to a team, against a process that talks like one."""
+"""What commands do on ROS: discovery, lost messages, signals and diagnostics."""
 
 import asyncio
 import contextlib
@@ -41,51 +41,15 @@ def test_submit_gets_its_answer(start):
     assert result.stdout == 'task_0001 accepted (request mine)\n'
 
 
-def test_the_same_request_id_is_the_same_task(start):
-    muster = start()
-    answers = [
-        json.loads(muster('submit', 'go_to', '1,2', '--request-id', 'one', '--json').stdout)
-        for _ in range(2)
-    ]
-    assert answers[0] == answers[1]
-    assert answers[0]['task_id'] == 'task_0001'
-
-
 def test_a_request_that_goes_unheard_is_sent_again(start):
     result = start('--deaf', '2')('submit', 'inspect', 'shelf_a_north')
     assert result.returncode == 0, result.stderr
-
-
-def test_no_answer_means_unknown_and_says_how_to_ask_again(start):
-    result = start('--deaf', '1000')(
-        'submit', 'go_to', '-1,2', '--timeout', '1.5', '--priority', '7'
-    )
-    assert result.returncode == 4
-    assert 'the outcome of request' in result.stderr
-    again = result.stderr.strip().splitlines()[-1].strip()
-    assert again.startswith('muster submit go_to -1,2 --timeout 1.5 --priority 7 --request-id ')
-
-
-def test_a_refusal_is_status_1_with_its_reason(start):
-    muster = start()
-    result = muster('submit', 'dance', 'anywhere')
-    assert result.returncode == 1
-    assert result.stderr == "muster: refused: no robot has a skill 'dance'\n"
-    result = muster('cancel', 'task_0009')
-    assert result.returncode == 1
-    assert 'nothing can be cancelled here' in result.stderr
 
 
 def test_waiting_for_the_end(start):
     result = start()('submit', 'inspect', 'shelf_a_north', '--wait', '--json')
     assert result.returncode == 0, result.stderr
     assert json.loads(result.stdout)['state'] == 'DONE'
-
-
-def test_waiting_for_a_bad_end_is_status_1(start):
-    result = start('--ends-as', 'FAILED')('submit', 'inspect', 'shelf_a_north', '--wait')
-    assert result.returncode == 1
-    assert result.stderr.endswith('muster: task_0001 is FAILED: so it goes\n')
 
 
 def test_whoever_waits_no_more_is_told_that_the_task_goes_on(start):
@@ -107,159 +71,6 @@ def test_whoever_waits_no_more_for_an_answer_is_told_how_to_ask_again(start):
     assert process.returncode == ExitCode.INTERRUPTED, told
     assert 'interrupted: the outcome of request mine is unknown' in told
     assert told.endswith('  muster submit go_to a --request-id mine\n')
-
-
-def test_all_that_a_task_may_ask_for_arrives(start):
-    muster = start()
-    muster(
-        *('submit', 'lift', 'pick_north', '--needs', 'payload_kg=8', '--needs', 'hands=2'),
-        *('--role', 'lifter:arms,payload_kg=10', '--role', 'guide', '--critical'),
-        *('--duration', '20', '--spread', '5', '--soft-deadline', '90', '--late-cost', '3'),
-        *('--after', 'task_0007', '--starts-with', 'task_0008', '--capability', 'walk'),
-        *('--not-before', '30', '--not-exclusive'),
-    )
-    muster('submit', 'inspect', 'shelf_a_north')
-    demanding, plain = (task['spec'] for task in json.loads(muster('tasks', '--json').stdout))
-    due, start = demanding.pop('deadline_s'), demanding.pop('earliest_start_s')
-    assert due - start == pytest.approx(60.0)
-    assert plain.pop('deadline_s') == plain.pop('earliest_start_s') == 0.0
-    assert demanding == {
-        **plain,
-        'kind': 'lift',
-        'stops': [{'place': 'pick_north', 'pose': {'x': 0.0, 'y': 0.0, 'yaw': 0.0, 'level': ''}}],
-        'capabilities': ['walk'],
-        'robots_needed': 2,
-        'duration_s': 20.0,
-        'duration_spread_s': 5.0,
-        'deadline_is_soft': True,
-        'late_cost': 3.0,
-        'predecessors': ['task_0007'],
-        'starts_with': ['task_0008'],
-        'quantities': {'payload_kg': 8.0, 'hands': 2.0},
-        'roles': [
-            {'name': 'lifter', 'capabilities': ['arms'], 'quantities': {'payload_kg': 10.0}},
-            {'name': 'guide', 'capabilities': [], 'quantities': {}},
-        ],
-        'is_critical': True,
-        'exclusive': False,
-    }
-
-
-@pytest.mark.slow
-def test_a_change_replaces_what_is_given_and_leaves_the_rest(start):
-    muster = start()
-    muster(
-        *('submit', 'lift', 'pick_north', '--needs', 'payload_kg=8', '--role', 'lifter:arms'),
-        *('--role', 'guide', '--deadline', '90', '--priority', '7', '--critical'),
-        '--not-exclusive',
-    )
-    result = muster(
-        *(
-            'amend',
-            'task_0001',
-            '1,2',
-            '--priority',
-            '0',
-            '--retries',
-            '0',
-            '--request-id',
-            'mine',
-        ),
-        *('--without', 'deadline', '--after', 'task_0000', '--parameters', '{"a": 1}'),
-        *('--without', 'not-exclusive'),
-    )
-    assert (result.returncode, result.stdout) == (0, 'task_0001 amended\n'), result.stderr
-    (task,) = json.loads(muster('tasks', '--json').stdout)
-    assert task['amended'] == task['spec'] | {
-        'stops': [{'place': '', 'pose': {'x': 1.0, 'y': 2.0, 'yaw': 0.0, 'level': ''}}],
-        'priority': 0,
-        'retries': 0,
-        'deadline_s': 0.0,
-        'predecessors': ['task_0000'],
-        'parameters': '{"a": 1}',
-        'exclusive': True,
-    }
-    assert task['spec']['deadline_s'] > 0
-    assert (task['crew'], task['trouble']) == (['g1_2'], 'changed')
-
-
-@pytest.mark.slow
-def test_a_second_change_builds_on_the_first(start):
-    muster = start()
-    muster('submit', 'go_to', 'a')
-    muster('amend', 'task_0001', '--soft-deadline', '60')
-    answer = json.loads(muster('amend', 'task_0001', '--late-cost', '4', '--json').stdout)
-    assert (answer['accepted'], answer['task_id']) == (True, 'task_0001')
-    (task,) = json.loads(muster('tasks', '--json').stdout)
-    amended = task['amended']
-    assert (amended['deadline_is_soft'], amended['late_cost']) == (True, 4.0)
-
-
-@pytest.mark.slow
-def test_what_cannot_be_changed_is_said_before_anything_is_asked(start):
-    muster = start()
-    result = muster('amend', 'task_0009', '--priority', '9')
-    assert result.returncode == 1
-    assert "there is no task 'task_0009'" in result.stderr
-    muster('submit', 'go_to', 'a')
-    result = muster('amend', 'task_0001', '--late-cost', '4')
-    assert result.returncode == 2
-    assert 'missing a --soft-deadline' in result.stderr
-
-
-def test_having_a_robot_leave(start):
-    assert start()('leave', 'g1_2').stdout.startswith('g1_2 leaves the team')
-
-
-@pytest.mark.slow
-def test_the_team_pauses_until_it_may_go_on(start):
-    muster = start()
-    assert 'robots finish their current tasks' in muster('pause').stdout
-    assert 'PAUSED, finishing' in muster('status').stdout
-    assert 'stand still' in muster('pause', '--hold').stdout
-    assert json.loads(muster('status', '--json').stdout)['pause'] == 2
-    assert muster('resume').stdout == 'the team has resumed work\n'
-    assert 'PAUSED' not in muster('status').stdout
-
-
-@pytest.mark.slow
-def test_a_robot_is_sent_home_and_called_back(start):
-    muster = start()
-    assert 'goes home, and stays there' in muster('home', 'g1_2').stdout
-    assert 'sent home' in muster('status').stdout
-    assert muster('home', 'g1_2', '--release').stdout == 'g1_2 works again\n'
-    assert 'sent home' not in muster('status').stdout
-
-
-@pytest.mark.slow
-def test_robots_are_pinned_to_squads(start):
-    muster = start()
-    assert muster('squads', 'pin', 'g1_2').stdout == 'g1_2 is pinned\n'
-    assert muster('squads', 'pin', 'g1_2', '--to', 'beta').stdout == 'g1_2 is pinned to beta\n'
-    assert muster('squads', 'unpin', 'g1_2').stdout == 'g1_2 is unpinned\n'
-    refused = muster('squads', 'pin', 'nobody')
-    assert refused.returncode == ExitCode.FAILED and 'no such robot' in refused.stderr
-
-
-@pytest.mark.slow
-def test_clearing_the_floor_of_a_robot(start):
-    muster = start()
-    assert muster('floor', 'clear', 'g1_2').stdout == 'floor of g1_2 cleared\n'
-    assert 'it holds no floor' in muster('floor', 'clear', 'g1_99').stderr
-
-
-def test_taking_back_and_closing_lanes(start):
-    muster = start()
-    muster('submit', 'go_to', 'a')
-    assert muster('take-back', 'task_0001').stdout == 'task_0001 taken back\n'
-    assert muster('lane', 'close', 'door', 'hall').stdout == 'lane between door and hall closed\n'
-    answer = muster('lane', 'open', 'door', 'hall', '--json', '--request-id', 'x').stdout
-    assert json.loads(answer) == {
-        'request_id': 'x',
-        'accepted': True,
-        'task_id': '',
-        'reason': '',
-    }
 
 
 def test_no_answer_to_a_lane_says_how_to_ask_again(start):

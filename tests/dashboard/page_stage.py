@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 import io
 import threading
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable
 from pathlib import Path
 from types import TracebackType
 
@@ -16,9 +16,11 @@ from aiohttp import web
 from msgspec.structs import replace
 from PIL import Image
 
-from muster.client.errors import NotFoundError, RefusedError
+from muster.api.server import add_api
+from muster.api.tokens import Tokens
+from muster.client.errors import NoTeamError, NotFoundError, RefusedError
 from muster.client.sites import SiteFile, compare
-from muster.client.transport import CameraPicture, DriveState, EventPage, Status
+from muster.client.transport import CameraPicture, DriveState, EventPage, Status, StopReport
 from muster.core.coordinator.status.explanation import Explanation, PricedOffer
 from muster.core.ledger.history import Event
 from muster.core.ledger.task import Task
@@ -115,11 +117,11 @@ class MadeUpRobots:
         return replace(change, version=change.version + 1, is_applied=True)
 
     async def drive(self, robot, command, by):
-        is_obeyed = command.ticket == f'ticket {len(self.driven)}'
+        is_obeyed = command.ticket == f'{len(self.driven):x}'
         self.driven.append((command, is_obeyed, by))
         if not self.is_reachable:
-            raise MusterError(f'{robot} cannot be reached')
-        return DriveState(f'ticket {len(self.driven)}', is_obeyed, f'driven by {by}')
+            raise NoTeamError(f'{robot} cannot be reached')
+        return DriveState(f'{len(self.driven):x}', is_obeyed, f'driven by {by}')
 
     async def help_picture(self, robot):
         if not self.has_camera:
@@ -145,10 +147,21 @@ class MadeUpContact:
         self.archive = MadeUpArchive()
         self.robots = MadeUpRobots()
 
-    async def spec_of(self, task_id: TaskId) -> TaskSpec:
+    @property
+    def transport(self):
+        return self
+
+    def __getattr__(self, name):
+        return getattr(self.robots, name)
+
+    async def task(self, task_id, wait_s):
         if task_id == 'task_9999':
             raise MusterError(f'there is no task {task_id!r}')
-        return TaskSpec(kind='inspect', stops=(Stop(place='shelf_a_north'),), deadline_s=90.0)
+        spec = TaskSpec(kind='inspect', stops=(Stop(place='shelf_a_north'),), deadline_s=90.0)
+        return Task(id=task_id, request_id='', spec=spec)
+
+    async def request_all(self, requests, on_answer, timeout):
+        return [await self.ask(request) for request in requests]
 
     def metrics(self) -> bytes:
         return TeamMetrics().text()
@@ -173,15 +186,18 @@ class MadeUpContact:
             return Response(request.request_id, False, reason="no robot has a skill 'dance'")
         return Response(request.request_id, True, task_id='task_0001')
 
-    async def stop(
-        self, robots: Collection[RobotId], *, is_stopped: bool, by: str
-    ) -> Sequence[str]:
+    async def estop(self, robots, is_stopped, by):
         self.stopped.append(({*robots}, is_stopped))
         self.stopped_by.append(by)
-        return ['g1_2 has not answered: it may still move'] if self.is_deaf else []
+        troubles = ('g1_2 has not answered: it may still move',) if self.is_deaf else ()
+        return StopReport(done=(), refused={}, silent=(), troubles=troubles)
 
-    async def operate(self, robot, operation, stop, *, by):
-        self.asked.append((robot, operation, stop))
+    async def locate(self, robot, stop, yaw, by):
+        self.asked.append((robot, 'locate' if stop else 'confirm', stop))
+        return f'{robot} has done it'
+
+    async def get_up(self, robot, by):
+        self.asked.append((robot, 'get_up', None))
         return f'{robot} has done it'
 
     async def inject(self, failure: Failure) -> str:
@@ -239,6 +255,7 @@ class PageStage:
     async def _open(self) -> None:
         self._audience = Audience()
         app = application(self._audience, self.contact, self._access, Deeds(None, None))
+        add_api(app, self.contact, Tokens(OperatorsFile(NOBODY), KEY, 'owner'))
         add_history(app, self.contact.archive, fresh_s=0.0)
         add_site(app, self.contact.robots, Deeds(None, None))
         add_help(app, self.contact.robots)

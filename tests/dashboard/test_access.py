@@ -18,6 +18,8 @@ import pytest
 from aiohttp import CookieJar, web
 from aiohttp.test_utils import TestClient, TestServer
 
+from muster.api.server import add_api
+from muster.api.tokens import Tokens
 from muster.dashboard.server.certificate import Certificate
 from muster.dashboard.web.access import COOKIE, SIGNED_IN_S, Access
 from muster.dashboard.web.audience import Audience
@@ -57,6 +59,7 @@ class House:
             access = Access(self.operators, KEY, 'owner', host, clock=lambda: self.now)
             deeds = Deeds(*self._deeds, clock=partial(next, self._moments))
             app = application(Audience(), self.contact, access, deeds)
+            add_api(app, self.contact, Tokens(self.operators, KEY, 'owner'))
             if remote:
                 app.middlewares.insert(0, _from(remote))
             server = TestServer(app)
@@ -311,3 +314,42 @@ def test_connections_that_never_ask_are_ended() -> None:
             watching.cancel()
 
     asyncio.run(run())
+
+
+@pytest.mark.parametrize(
+    ('who', 'remote', 'headers', 'statuses'),
+    [
+        ('alice', '10.0.0.7', {'Muster-Dashboard': '1'}, [200, 200, 200]),
+        ('olaf', '10.0.0.7', {'Muster-Dashboard': '1'}, [200, 200, 403]),
+        ('', '', {'Muster-Dashboard': '1'}, [200, 200, 403]),
+        ('', '10.0.0.7', {'Muster-Dashboard': '1'}, [403, 403, 403]),
+        ('alice', '', {}, [401, 401, 401]),
+        ('alice', '', {'Muster-Dashboard': '1', 'Origin': 'http://other.test'}, [403, 403, 403]),
+        ('', '', {'Muster-Dashboard': '1', 'Host': 'other.test'}, [403, 403, 403]),
+    ],
+)
+def test_the_dashboard_calls_the_api_with_its_visitors_rights(
+    tmp_path, who, remote, headers, statuses
+):
+    house = House(tmp_path)
+    start = {'type': 'set_evacuation', 'request_id': 'x', 'is_evacuating': True}
+    end = {**start, 'request_id': 'y', 'is_evacuating': False}
+    calls = (
+        ('estop', {}),
+        ('requests', {'requests': [start]}),
+        ('requests', {'requests': [start, end]}),
+    )
+
+    async def visit(client):
+        if who:
+            await client.post('/sign-in', json={'token': getattr(house, who)})
+        for (path, body), status in zip(calls, statuses, strict=True):
+            assert (
+                await client.post(f'/api/v1/{path}', json=body, headers=headers)
+            ).status == status
+        assert (await client.get('/api/v1/webhooks', headers=headers)).status == 401
+
+    house.visit(visit, remote)
+    assert len(house.contact.asked) == (statuses[1] == 200) + 2 * (statuses[2] == 200)
+    done = [one for one in house.deeds if one['kind'] != 'sign-in' and 'refusal' not in one]
+    assert [one['who'] for one in done] == [who] * statuses.count(200)

@@ -142,7 +142,7 @@ def test_the_robot_is_driven_only_while_a_control_is_held(page, stage, complaint
             expect(page.locator('.pad .primary')).to_have_count(0)
         release()
         page.mouse.up()
-    complaints[:] = [one for one in complaints if '409' not in one]
+    complaints[:] = [one for one in complaints if '503' not in one]
 
 
 def test_requests_for_help_are_counted_for_a_day_and_a_week(page, stage):

@@ -242,12 +242,12 @@ def test_a_robot_is_located_and_told_to_get_up(page, stage, complaints):
     show.team.change('g1_3', is_fit=False, unfit_reason='fallen')
     show.go_on()
     page.get_by_text('Have it get up …').click()
-    with page.expect_response('**/body'):
+    with page.expect_response('**/api/v1/robots/g1_3/get-up'):
         page.locator('#confirm .primary').click()
     located, got_up = stage.contact.asked
     assert (*located[:2], located[2].pose.y) == ('g1_3', 'locate', -2.0)
     assert got_up == ('g1_3', 'get_up', None)
-    assert '409' in complaints.pop()  # the browser logs the refusal of the mistyped pose
+    assert '400' in complaints.pop()  # the browser logs the refusal of the mistyped pose
 
 
 def test_a_squad_stops_as_one(page: Any, stage: PageStage) -> None:

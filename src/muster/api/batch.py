@@ -20,6 +20,7 @@ from muster.api.inputs import Batch
 from muster.api.problems import ProblemError, flawed
 from muster.client import models
 from muster.client.errors import InvalidRequestError
+from muster.core.operations.table import operation_of
 from muster.core.patches import NO_FIELDS
 from muster.core.types import Request, TaskSpec
 from muster.runtime.files.moments import as_stated
@@ -55,6 +56,11 @@ class BatchBody:
 
     def __len__(self) -> int:
         return len(self._requests)
+
+    @property
+    def is_open_to_all(self) -> bool:
+        """It has only requests that need no role."""
+        return {operation_of(one).role for one in self._requests} == {None}
 
     @property
     def needs_time(self) -> bool:

@@ -9,13 +9,21 @@ import re
 from typing import Annotated, Any, Literal
 
 import msgspec
-from pydantic import BeforeValidator, ConfigDict, Field, field_validator
+from pydantic import (
+    BeforeValidator,
+    ConfigDict,
+    Field,
+    PlainSerializer,
+    create_model,
+    field_validator,
+)
 
 from muster.client import wire
 from muster.client.models import Model, Moment, Name, PeriodModel, Text
 from muster.client.sites import DEFAULT_NAME
 from muster.client.transport import ANSWER_S
-from muster.core.types import HelpAction, Request
+from muster.core.operations.row import Operation
+from muster.core.types import HelpAction, Pause, Request
 from muster.runtime.storage.archive import MOST_ROWS
 
 MOST_ACTIONS = 10_000
@@ -105,7 +113,9 @@ class EventsQuery(StreamQuery):
 class PauseModel(Model):
     """FINISHING: robots begin nothing new. HOLDING: they also stop. NONE: they go on."""
 
-    pause: Literal['NONE', 'FINISHING', 'HOLDING']
+    pause: Annotated[
+        Literal['NONE', 'FINISHING', 'HOLDING'], PlainSerializer(lambda name: Pause[name], Pause)
+    ]
 
 
 class LaneModel(Model):
@@ -130,7 +140,7 @@ class HelpModel(Model):
     """What a person does about a robot's request for help."""
 
     action: HelpAction
-    id: Text = ''
+    id: Annotated[Text, Field(serialization_alias='help_id')] = ''
     """Of the request. The answer is refused if the robot has made another since."""
 
 
@@ -153,7 +163,7 @@ class DriveModel(Model):
 class TimeModel(Model):
     """What the time really is."""
 
-    now: Moment
+    now: Annotated[Moment, Field(serialization_alias='to')]
     """RFC 3339, or seconds since 1970."""
 
 
@@ -190,6 +200,8 @@ class RollbackModel(Model):
 
     version: Version = 0
     """By default the one before the present."""
+    base: Version = 0
+    """The change is refused unless the team has this version; 0: any."""
     dry_run: bool = False
 
 
@@ -205,3 +217,14 @@ class Batch(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     ledger's own form, or that of the single operations."""
 
     requests: Annotated[tuple[Request, ...], msgspec.Meta(max_length=wire.MOST_REQUESTS)]
+
+
+def body_of(row: Operation, path: str) -> type[Model] | None:
+    """Make the model of an operation's arguments that are not in its path, if it has any."""
+    fields: dict[str, Any] = {
+        one.name: (Text if one.type is str else one.type, ... if one.required else one.default)
+        for one in row.fields
+        if f'{{{one.name}}}' not in path
+    }
+    name = f'{row.name.title().replace("_", "")}Model'
+    return create_model(name, __base__=Model, **fields) if fields else None

@@ -25,6 +25,7 @@ from muster.core.coordinator.base.views import Role
 from muster.core.ledger.history import Event
 from muster.core.model_versions import Phase, Stage
 from muster.core.types import Pause, TaskState
+from muster.core.waits import WaitKind
 
 Schema = dict[str, Any]
 _SCHEMAS = '#/components/schemas/'
@@ -179,7 +180,7 @@ def _schemas() -> Schema:
     for name, schema in given.items():
         if 'properties' in schema and name != wire.Problem.__name__:
             schema['required'] = list(schema['properties'])
-    for kind in (TaskState, Pause, Role, Stage, Phase):
+    for kind in (TaskState, Pause, Role, Stage, Phase, WaitKind):
         given[kind.__name__] = {'type': 'string', 'enum': list(kind.__members__)}
     models = taken['$defs']
     fields = models['MissionModel']['properties'] | models['TaskModel']['properties']

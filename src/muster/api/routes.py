@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import re
 import uuid
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -25,11 +26,14 @@ from muster.client.transport import (
     EventPage,
     Status,
     StopReport,
+    Survey,
     Transport,
 )
 from muster.core import types
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.receipts import REUSED, task_number
+from muster.core.operations.row import Http, Operation
+from muster.core.operations.table import OPERATIONS
 from muster.core.patches import STALE
 from muster.core.rollout.status import Models
 from muster.core.types import Request, Response
@@ -238,36 +242,6 @@ async def list_expected_ends(call: Call) -> wire.ExpectedEnds:
     return wire.ExpectedEnds(await call.team.expected_ends())
 
 
-@_request('POST', '/tasks/{task_id}/cancel')
-async def cancel_task(call: Call, key: str) -> Request:
-    """End a task, wherever it is in its life."""
-    return types.Cancel(key, call.path['task_id'])
-
-
-@_request('POST', '/tasks/{task_id}/take-back')
-async def take_back_task(call: Call, key: str) -> Request:
-    """Take a task from its robots, so that others do it."""
-    return types.TakeBack(key, call.path['task_id'])
-
-
-@_request('POST', '/tasks/{task_id}/confirm')
-async def confirm_task(call: Call, key: str) -> Request:
-    """Let a mission go on that waits at a `confirm` step."""
-    return types.Confirm(key, call.path['task_id'])
-
-
-@_request('POST', '/tasks/{task_id}/interrupt')
-async def interrupt_task(call: Call, key: str) -> Request:
-    """Stop a task, and keep it waiting until it is resumed."""
-    return types.Interrupt(key, call.path['task_id'])
-
-
-@_request('POST', '/tasks/{task_id}/resume')
-async def resume_task(call: Call, key: str) -> Request:
-    """Let an interrupted task go on."""
-    return types.Interrupt(key, call.path['task_id'], False)
-
-
 @_route('POST', '/requests', wire.Answers, inputs.AnswerQuery, inputs.Batch, Right.OPERATOR)
 async def send_batch(call: Call) -> wire.Answers:
     """Send several requests of any kind, in order. Each is answered by itself."""
@@ -289,12 +263,6 @@ async def set_schedule(call: Call, key: str) -> Request:
     return types.SetSchedule(key, call.body.named(call.path['name']))
 
 
-@_request('DELETE', '/schedules/{name}')
-async def remove_schedule(call: Call, key: str) -> Request:
-    """End a schedule; the tasks that it has made stay."""
-    return types.RemoveSchedule(key, call.path['name'])
-
-
 # Models
 
 
@@ -304,48 +272,6 @@ async def get_models(call: Call) -> Models:
     return await call.team.models()
 
 
-@_request('POST', '/rollouts/{ladder}/pause')
-async def pause_rollout(call: Call, key: str) -> Request:
-    """Keep a roll-out in its stage. A failed gate still rolls it back."""
-    return types.SteerRollout(key, call.path['ladder'], 'pause')
-
-
-@_request('POST', '/rollouts/{ladder}/resume')
-async def resume_rollout(call: Call, key: str) -> Request:
-    """Let a paused roll-out go on."""
-    return types.SteerRollout(key, call.path['ladder'], 'resume')
-
-
-@_request('POST', '/rollouts/{ladder}/promote')
-async def promote_rollout(call: Call, key: str) -> Request:
-    """Go on to the next stage without waiting for the gates."""
-    return types.SteerRollout(key, call.path['ladder'], 'promote')
-
-
-@_request('POST', '/rollouts/{ladder}/rollback')
-async def roll_back(call: Call, key: str) -> Request:
-    """Go back to the previous version."""
-    return types.SteerRollout(key, call.path['ladder'], 'rollback')
-
-
-@_request('POST', '/learning/freeze')
-async def freeze_learning(call: Call, key: str) -> Request:
-    """Keep planning with what is learned, and learn no more."""
-    return types.SteerLearning(key, 'freeze')
-
-
-@_request('POST', '/learning/thaw')
-async def thaw_learning(call: Call, key: str) -> Request:
-    """Let a frozen team learn again."""
-    return types.SteerLearning(key, 'thaw')
-
-
-@_request('POST', '/learning/reset')
-async def reset_learning(call: Call, key: str) -> Request:
-    """Forget what is learned, the robots' records, and the versions of users' own models."""
-    return types.SteerLearning(key, 'reset')
-
-
 # The team
 
 
@@ -353,6 +279,12 @@ async def reset_learning(call: Call, key: str) -> Request:
 async def get_team(call: Call) -> Status:
     """Read the state of the team, its robots and their alerts."""
     return await call.team.status()
+
+
+@_route('GET', '/survey', Survey)
+async def get_survey(call: Call) -> Survey:
+    """Read each robot's squad, health and keys, and who holds the docks, zones and tools."""
+    return await call.team.survey()
 
 
 @_route('GET', '/vehicles', wire.Vehicles)
@@ -367,76 +299,10 @@ async def get_time(call: Call) -> wire.Time:
     return wire.Time(await call.team.now())
 
 
-@_request('PUT', '/pause', inputs.PauseModel)
-async def set_pause(call: Call, key: str) -> Request:
-    """Pause the team, or let it go on."""
-    return types.SetPause(key, types.Pause[call.body.pause])
-
-
-@_request('PUT', '/lanes/{a}/{b}', inputs.LaneModel)
-async def set_lane(call: Call, key: str) -> Request:
-    """Close or open the lane between two neighbouring places."""
-    return types.SetLane(key, call.path['a'], call.path['b'], call.body.is_closed)
-
-
-@_request('PUT', '/robots/{robot}/home', inputs.HomeModel)
-async def set_home(call: Call, key: str) -> Request:
-    """Send a robot home, or call it back."""
-    return types.SetHome(key, call.path['robot'], call.body.is_home)
-
-
-@_request('PUT', '/robots/{robot}/pause', inputs.RobotPauseModel)
-async def pause_robot(call: Call, key: str) -> Request:
-    """Pause one robot without taking its tasks, or let it go on."""
-    return types.PauseRobot(key, call.path['robot'], call.body.is_paused)
-
-
-@_request('POST', '/evacuation', right=Right.OBSERVER)
-async def evacuate(call: Call, key: str) -> Request:
-    """Have all robots leave their work and walk to the marked places."""
-    return types.SetEvacuation(key, True)
-
-
-@_request('DELETE', '/evacuation')
-async def end_evacuation(call: Call, key: str) -> Request:
-    """Let work resume."""
-    return types.SetEvacuation(key, False)
-
-
 @_route('GET', '/alerts', wire.Alerts)
 async def list_alerts(call: Call) -> wire.Alerts:
     """List the active alerts."""
     return wire.Alerts((await call.team.status()).alerts)
-
-
-@_request('POST', '/robots/{robot}/alerts/{code}/acknowledge')
-async def acknowledge_alert(call: Call, key: str) -> Request:
-    """Tell the other operators that an alert has been seen."""
-    return types.AcknowledgeAlert(key, call.path['robot'], call.path['code'])
-
-
-@_request('POST', '/robots/{robot}/leave')
-async def dismiss_robot(call: Call, key: str) -> Request:
-    """Have a robot leave the team."""
-    return types.Leave(key, call.path['robot'])
-
-
-@_request('POST', '/robots/{robot}/clear-floor')
-async def clear_floor(call: Call, key: str) -> Request:
-    """Free the floor of a robot that was switched off and carried away."""
-    return types.ClearFloor(key, call.path['robot'])
-
-
-@_request('PUT', '/time', inputs.TimeModel)
-async def set_time(call: Call, key: str) -> Request:
-    """Correct team time."""
-    return types.SetTime(key, call.body.now)
-
-
-@_request('PUT', '/pins/{name}', inputs.PinModel)
-async def set_pin(call: Call, key: str) -> Request:
-    """Pin a robot or a squad, or unpin it."""
-    return types.Pin(key, call.path['name'], call.body.squad, call.body.is_pinned)
 
 
 @_route('POST', '/estop', StopReport, body=inputs.EstopModel, is_urgent=True)
@@ -451,6 +317,28 @@ async def release_robots(call: Call) -> StopReport:
     return await call.team.estop(call.body.robots, False, call.operator)
 
 
+_of_body = functools.partial(_route, 'POST', result=wire.BodyAnswer, right=Right.OPERATOR)
+
+
+@_of_body('/robots/{robot}/locate', body=models.LocationModel)
+async def locate_robot(call: Call) -> wire.BodyAnswer:
+    """Tell a robot where it stands. It needs no leader."""
+    where = call.body.stop, call.body.yaw
+    return wire.BodyAnswer(await call.team.locate(call.path['robot'], *where, call.operator))
+
+
+@_of_body('/robots/{robot}/confirm-pose')
+async def confirm_pose(call: Call) -> wire.BodyAnswer:
+    """Accept the pose that a robot reports. It needs no leader."""
+    return wire.BodyAnswer(await call.team.locate(call.path['robot'], None, None, call.operator))
+
+
+@_of_body('/robots/{robot}/get-up')
+async def get_up(call: Call) -> wire.BodyAnswer:
+    """Have a fallen robot get up at once, by its maker's routine. It needs no leader."""
+    return wire.BodyAnswer(await call.team.get_up(call.path['robot'], call.operator))
+
+
 # Help
 
 
@@ -458,12 +346,6 @@ async def release_robots(call: Call) -> StopReport:
 async def list_help_requests(call: Call) -> wire.HelpRequests:
     """List the robots' open requests for help, oldest first."""
     return wire.HelpRequests((await call.team.status()).help)
-
-
-@_request('POST', '/robots/{robot}/help', inputs.HelpModel)
-async def answer_help(call: Call, key: str) -> Request:
-    """Take or release a robot's request for help, or say how its task goes on."""
-    return types.AnswerHelp(key, call.path['robot'], call.body.action, call.body.id)
 
 
 @_route('GET', '/robots/{robot}/help/picture', CameraPicture)
@@ -524,7 +406,9 @@ async def apply_site(call: Call) -> SiteChange:
 async def roll_back_site(call: Call) -> SiteChange:
     """Apply the file of an earlier version again."""
     edit = await rollback_edit(call.team, call.body.version, call.body.dry_run)
-    return await _change_site(call, edit)
+    return await _change_site(
+        call, msgspec.structs.replace(edit, base=call.body.base or edit.base)
+    )
 
 
 async def _change_site(call: Call, edit: SiteEdit) -> SiteChange:
@@ -558,3 +442,25 @@ async def list_events(call: Call) -> EventPage:
     """Read the next events after a cursor. Without one, get the present cursor."""
     page = await call.team.events(call.query.cursor, call.query.wait_s)
     return page.of_kinds(call.query.kind)
+
+
+# The table of operations
+
+
+def _add_operation(row: Operation, form: Http) -> None:
+    async def make(call: Call, key: str) -> Request:
+        given = call.body.model_dump(by_alias=True) if call.body is not None else {}
+        return row.request(**{'request_id': key, **row.fixed, **call.path, **given})
+
+    body = getattr(inputs, form.body) if form.body else inputs.body_of(row, form.path)
+    make.__name__, make.__doc__ = form.name or row.name, form.summary
+    _request(form.method, form.path, body, right=Right.OPERATOR if row.role else Right.OBSERVER)(
+        make
+    )
+
+
+for _row in OPERATIONS.values():
+    if (_form := _row.http) and not any(
+        (x.method, x.path) == (_form.method, _form.path) for x in ROUTES
+    ):
+        _add_operation(_row, _form)

@@ -26,7 +26,7 @@ from muster.api.openapi import document
 from muster.api.pace import Pace
 from muster.api.problems import ProblemError, invalid, problem_of, too_many
 from muster.api.routes import KEY_HEADER, MATCH_HEADER, ROUTES, Call, Route
-from muster.api.tokens import Caller, Tokens
+from muster.api.tokens import BODY, Caller, Tokens
 from muster.client import wire
 from muster.client.models import REMOTE
 from muster.client.transport import Transport
@@ -97,13 +97,12 @@ class _Server:
 
     async def call(self, route: Route, request: web.Request) -> web.StreamResponse:
         caller = await self._tokens.caller(request)
-        if route.right is Right.OPERATOR and caller.right is not Right.OPERATOR:
-            raise ProblemError(
-                'forbidden', f'{caller.name} is an observer, who may read, and stop robots'
-            )
+        is_allowed = route.right is not Right.OPERATOR or caller.right is Right.OPERATOR
         with contextlib.nullcontext() if route.is_urgent else self._admitted(caller):
+            body = None if is_allowed else await _open_batch(request, route, caller)
             query = _query(request, route.query)
-            body = await _body(request, route.body) if route.body is not None else None
+            if is_allowed and route.body is not None:
+                body = await _body(request, route.body)
             if isinstance(body, BatchBody):
                 self._count(caller, len(body))
             key = request.headers.get(KEY_HEADER)
@@ -172,6 +171,17 @@ class _Server:
             raise too_many('requests', wait_s)
 
 
+async def _open_batch(request: web.Request, route: Route, caller: Caller) -> BatchBody:
+    """Refuse an observer, unless the call is a batch of requests that anybody may make."""
+    if route.body is inputs.Batch:
+        with contextlib.suppress(ProblemError):
+            body: BatchBody = await _body(request, route.body)
+            if body.is_open_to_all:
+                return body
+    who = f'{caller.name} is an observer, who' if caller.name else 'sign in first: a visitor'
+    raise ProblemError('forbidden', f'{who} may read, and stop robots')
+
+
 def _if_match(request: web.Request, route: Route) -> tuple[str, ...]:
     """The revisions that the caller expects, with or without quotes; empty for any."""
     given = request.headers.getall(MATCH_HEADER, ())
@@ -204,6 +214,7 @@ async def _body(request: web.Request, kind: Any) -> Any:
         data = await _read(request, wire.MOST_SITE_BYTES if is_site else wire.MOST_BODY_BYTES)
     try:
         value = msgspec.json.decode(data)
+        request[BODY] = value
         if kind is inputs.Batch:
             return BatchBody(value)
         return kind.model_validate(value, context=REMOTE)

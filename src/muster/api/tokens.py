@@ -10,6 +10,7 @@ import hashlib
 import hmac
 import time
 from dataclasses import dataclass
+from typing import Any
 
 from aiohttp import web
 
@@ -32,6 +33,17 @@ class Caller:
     right: Right
 
 
+def request_key(name: str, kind: type) -> Any:
+    """Make a key for a request's values. Older aiohttp has only strings; newer warns of them."""
+    return web.RequestKey(name, kind) if hasattr(web, 'RequestKey') else name
+
+
+CALLER = request_key('caller', Caller)
+"""Set by the dashboard's server for a person whom it has recognised, in place of a token."""
+BODY = request_key('body', object)
+"""The decoded JSON of a call, for the dashboard's audit log."""
+
+
 class Tokens:
     """Checks a token once, and remembers it until its operator is removed or replaced.
 
@@ -50,6 +62,8 @@ class Tokens:
 
     async def caller(self, request: web.Request) -> Caller:
         """Who sent a request; ProblemError if its token is nobody's."""
+        if isinstance(known := request.get(CALLER), Caller):
+            return known
         scheme, _, token = request.headers.get('Authorization', '').partition(' ')
         token = token.strip()
         if scheme.lower() != 'bearer' or not token:

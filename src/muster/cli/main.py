@@ -3,7 +3,7 @@
 
 """`muster`: the operator's command line.
 
-Each command is a module of `commands` that holds a click command of the same name. It is
+A command is declared in the table of operations, or is a module of `commands`. That module is
 imported when it is called for, and itself imports ROS, pydantic and matplotlib only inside the
 command, so that `--help` and completion answer at once. No error reaches a user as a traceback.
 """
@@ -11,6 +11,7 @@ command, so that `--help` and completion answer at once. No error reaches a user
 from __future__ import annotations
 
 import ast
+import functools
 import importlib
 import keyword
 import os
@@ -20,6 +21,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from difflib import get_close_matches
 from importlib.metadata import EntryPoint, entry_points
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -37,11 +39,11 @@ GROUPS = {
     'Prepare a site': ('import', 'check'),
     'Give work': (
         *('submit', 'mission', 'submit-all', 'schedule', 'confirm', 'amend', 'interrupt'),
-        *('take-back', 'cancel', 'open-rmf'),
+        *('take-back', 'cancel', 'task', 'open-rmf'),
     ),
     'Control the team': (
         *('pause', 'resume', 'estop', 'evacuate', 'locate', 'get-up', 'home', 'lane', 'floor'),
-        *('assist', 'site', 'squads', 'leave'),
+        *('assist', 'site', 'squads', 'leave', 'robot'),
     ),
     'Watch the team': (
         'status',
@@ -110,22 +112,27 @@ class Commands(click.Group):
     """A group whose commands are imported on demand."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
-        return [*COMMANDS, *sorted(entry.name for entry in _of_other_packages())]
+        return [
+            *dict.fromkeys((*COMMANDS, *_declared())),
+            *sorted(entry.name for entry in _of_other_packages()),
+        ]
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
-        if cmd_name not in COMMANDS:
-            return _load(cmd_name)
         name = _identifier(cmd_name)
+        if cmd_name not in COMMANDS or not find_spec(f'muster.cli.commands.{name}'):
+            return _declared().get(cmd_name) or _load(cmd_name)
         command: click.Command = getattr(
             importlib.import_module(f'muster.cli.commands.{name}'), name
         )
+        if isinstance(command, click.Group):
+            command.commands = {**_declared(cmd_name), **command.commands}
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """By purpose, each with the whole first sentence of its help."""
         others = tuple(name for name in self.list_commands(ctx) if name not in COMMANDS)
         width = max(map(len, (*COMMANDS, *others)))
-        for title, names in {**GROUPS, 'From other packages': others}.items():
+        for title, names in {**GROUPS, 'Other commands': others}.items():
             commands = ((name, _outline(name) or self.get_command(ctx, name)) for name in names)
             rows = [
                 (name.ljust(width), command.get_short_help_str(limit=sys.maxsize))
@@ -139,9 +146,13 @@ class Commands(click.Group):
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        known = self.list_commands(ctx)
+        known = COMMANDS if args[0] in COMMANDS else self.list_commands(ctx)
         is_run = args[0] in known and not ctx.resilient_parsing
-        if is_run and args[0] not in WITHOUT_ROS and not {'-h', '--help'} & set(args):
+        if (
+            is_run
+            and args[0] not in WITHOUT_ROS
+            and not {'-h', '--help', '--url'} & {one.partition('=')[0] for one in args}
+        ):
             prepare_at_first_use(simulates=args[0] in SIMULATING)
         if args[0] in known or args[0].startswith('-') or ctx.resilient_parsing:
             return super().resolve_command(ctx, args)
@@ -191,6 +202,14 @@ def _plain_warnings() -> Iterator[None]:
 
         warnings.showwarning = show
         yield
+
+
+@functools.cache
+def _declared(group: str = '') -> dict[str, click.Command]:
+    """The table is imported only now, so that `muster estop` does not wait for it."""
+    from muster.cli.client.table_commands import declared
+
+    return {str(command.name): command for command in declared(group)}
 
 
 def _identifier(command: str) -> str:

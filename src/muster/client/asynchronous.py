@@ -45,6 +45,7 @@ from muster.client.transport import (
     OnAnswer,
     Status,
     StopReport,
+    Survey,
     Transport,
 )
 from muster.core import types
@@ -52,6 +53,7 @@ from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
 from muster.core.model_versions import RolloutAction
+from muster.core.operations.table import OPERATIONS
 from muster.core.rollout.status import Models
 from muster.core.types import Pause, Request, Response, RobotId, Stop, TaskId, TaskState
 from muster.core.vehicles.messages import VehicleView
@@ -200,6 +202,18 @@ class AsyncClient:
         if not response.accepted:
             raise RefusedError(f'refused: {response.reason}')
         return response
+
+    async def perform(
+        self, operation: str, /, *, request_id: str | None = None, **arguments: Any
+    ) -> Response:
+        """Ask for any operation by its name, as in `perform('pause_robot', robot='g1_1')`."""
+        if operation not in OPERATIONS:
+            raise InvalidRequestError(f'{operation!r} is none of {", ".join(OPERATIONS)}')
+        try:
+            request = OPERATIONS[operation].build(_id(request_id), **arguments)
+        except ValueError as error:
+            raise InvalidRequestError(str(error)) from None
+        return await self.request(request)
 
     async def request_all(
         self,
@@ -434,6 +448,24 @@ class AsyncClient:
         """Release stopped robots, or all if none is named."""
         return _checked(await self._transport.estop(robots, False, account()))
 
+    async def locate(self, robot: RobotId, where: StopLike, yaw: float | None = None) -> str:
+        """Tell a robot where it stands, and return its answer. It needs no leader.
+
+        `yaw` [rad] replaces the heading of `where`.
+        """
+        from muster.client.models import LocationModel, parse
+
+        given = parse(LocationModel, {'where': _as_json(where), 'yaw': yaw})
+        return await self._transport.locate(robot, given.stop, given.yaw, account())
+
+    async def confirm_pose(self, robot: RobotId) -> str:
+        """Accept the pose that a robot reports, after it has jumped. It needs no leader."""
+        return await self._transport.locate(robot, None, None, account())
+
+    async def get_up(self, robot: RobotId) -> str:
+        """Have a fallen robot get up at once, by its maker's routine. It needs no leader."""
+        return await self._transport.get_up(robot, account())
+
     # Reading
 
     async def tasks(
@@ -507,6 +539,10 @@ class AsyncClient:
     async def status(self) -> Status:
         """The team, its robots and their alerts."""
         return await self._transport.status()
+
+    async def survey(self) -> Survey:
+        """Each robot's squad, health and keys, and who holds the docks, zones and tools."""
+        return await self._transport.survey()
 
     async def expected_ends(self) -> dict[TaskId, float]:
         """[s] team time at which tasks should end, for those whose robots can estimate it."""

@@ -32,6 +32,7 @@ from muster.client.transport import (
     OnAnswer,
     Status,
     StopReport,
+    Survey,
 )
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action
@@ -47,6 +48,7 @@ from muster.core.types import (
     Response,
     RobotId,
     ScheduleStatus,
+    Stop,
     TaskId,
     TaskResult,
 )
@@ -249,6 +251,9 @@ class HttpTransport:
     async def status(self) -> Status:
         return await self._read('/team', Status)
 
+    async def survey(self) -> Survey:
+        return await self._read('/survey', Survey)
+
     async def explain(self, task_id: TaskId) -> Explanation:
         return await self._read(f'{_path_of(task_id)}/explanation', Explanation)
 
@@ -288,6 +293,27 @@ class HttpTransport:
             raise errors.OutcomeUnknownError(f'{results[-1]}; robots may move')
         refusals = (one for one in results if isinstance(one, MusterError))
         raise next(refusals, errors.NoTeamError(f'{results[-1]}; nothing was sent'))
+
+    async def locate(self, robot: RobotId, stop: Stop | None, yaw: float | None, by: str) -> str:
+        if stop is None:
+            return await self._operate(robot, 'confirm-pose', {})
+        where = {'place': stop.place} if stop.place else msgspec.structs.asdict(stop.pose)
+        return await self._operate(robot, 'locate', {'where': where, 'yaw': yaw})
+
+    async def get_up(self, robot: RobotId, by: str) -> str:
+        return await self._operate(robot, 'get-up', {})
+
+    async def _operate(self, robot: RobotId, action: str, fields: dict[str, Any]) -> str:
+        """It is not repeated once a server may have acted: the robot may have moved since."""
+        path, body = f'{_path_of_robot(robot)}/{action}', msgspec.json.encode(fields)
+        for url in list(self._urls):
+            try:
+                return (await self._call(url, path, wire.BodyAnswer, (), FETCH_S, body)).detail
+            except _UnavailableError as error:
+                failure = error
+                if error.may_have_acted:
+                    raise errors.OutcomeUnknownError(f'{error}; see `muster status`') from None
+        raise errors.NoTeamError(f'{failure}; nothing was sent')
 
     async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
         """After a failure, the next command goes to the next server."""

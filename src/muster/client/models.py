@@ -175,6 +175,18 @@ def _parameters(value: dict[str, Any]) -> str:
     return json.dumps(value, sort_keys=True) if value else ''
 
 
+class LocationModel(Model):
+    """Where a robot stands."""
+
+    where: StopModel
+    yaw: float | None = None
+    """[rad] the robot's heading; by default that of `where`."""
+
+    @property
+    def stop(self) -> Stop:
+        return _stops([self.where])[0]
+
+
 class RoleModel(Model):
     """One robot of a coalition, and what it needs beyond the rest of the task."""
 

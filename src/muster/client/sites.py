@@ -10,7 +10,7 @@ import tempfile
 import warnings
 from collections.abc import Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 
 import msgspec
 
@@ -21,7 +21,6 @@ from muster.runtime.files.text_file import InputWarning, decode, read_bytes
 from muster.runtime.site_listing import Difference
 
 if TYPE_CHECKING:
-    from muster.client.transport import Transport
     from muster.runtime.files.world_file import World
 
 DEFAULT_NAME = 'world.yaml'
@@ -71,7 +70,16 @@ class SiteChange(msgspec.Struct, frozen=True, kw_only=True):
     warnings: tuple[str, ...] = ()
 
 
-async def rollback_edit(team: Transport, version: int, dry_run: bool) -> SiteEdit:
+class SiteSource(Protocol):
+    """The part of a transport that reads the versions of the site."""
+
+    async def site_file(self, version: int) -> SiteFile:
+        """One version of the site; 0 is the present one."""
+
+    async def site_versions(self) -> list[SiteRecord]: ...
+
+
+async def rollback_edit(team: SiteSource, version: int, dry_run: bool) -> SiteEdit:
     """Return the edit that restores a version; 0 is the one before the present."""
     known = await team.site_versions()
     if not version and len(known) < 2:

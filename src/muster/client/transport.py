@@ -10,8 +10,8 @@ from typing import Protocol
 
 import msgspec
 
-from muster.client.sites import SiteChange, SiteEdit, SiteFile, SiteRecord
-from muster.core.coordinator.base.views import RobotView, TeamView
+from muster.client.sites import SiteChange, SiteEdit, SiteSource
+from muster.core.coordinator.base.views import ResourceView, RobotView, SquadView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
@@ -23,6 +23,7 @@ from muster.core.types import (
     Response,
     RobotId,
     ScheduleStatus,
+    Stop,
     TaskId,
     TaskResult,
 )
@@ -45,6 +46,8 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True):
     """[s] team time."""
     is_acknowledged: bool = False
     acknowledged_by: str = ''
+    level: int = 1
+    """0: information; 1: a warning; 2: critical."""
 
 
 class Closure(msgspec.Struct, frozen=True):
@@ -69,6 +72,24 @@ class Status(msgspec.Struct, frozen=True, kw_only=True):
     help: tuple[HelpRequest, ...] = ()
     """The open requests for help, oldest first."""
     vehicles: tuple[VehicleView, ...] = ()
+
+
+class Condition(msgspec.Struct, frozen=True):
+    """A robot's health mode in words, and the faults and measurements behind it."""
+
+    summary: str
+    faults: dict[str, str]
+
+
+class Survey(msgspec.Struct, frozen=True, kw_only=True):
+    """What the robots that are heard report in their diagnostics."""
+
+    squads: dict[RobotId, SquadView] = {}
+    resources: tuple[ResourceView, ...] = ()
+    """Docks, zones and tools, with their holders and queues."""
+    health: dict[RobotId, Condition] = {}
+    keys: dict[RobotId, tuple[str, ...]] = {}
+    """The names of the team's keys that each robot has."""
 
 
 class DriveCommand(msgspec.Struct, frozen=True):
@@ -126,7 +147,7 @@ class EventPage(msgspec.Struct, frozen=True):
         return EventPage(tuple(wanted), self.cursor) if kinds else self
 
 
-class Transport(Protocol):
+class Transport(SiteSource, Protocol):
     """A connection to a team. Every method raises NoTeamError if it reaches none."""
 
     async def open(self) -> None: ...
@@ -168,11 +189,6 @@ class Transport(Protocol):
 
     async def site_map(self) -> SiteMap: ...
 
-    async def site_file(self, version: int) -> SiteFile:
-        """One version of the site; 0 is the present one."""
-
-    async def site_versions(self) -> list[SiteRecord]: ...
-
     async def change_site(self, edit: SiteEdit, request_id: str, timeout: float) -> SiteChange:
         """Check a world file, and apply it unless this is a dry run."""
 
@@ -182,10 +198,17 @@ class Transport(Protocol):
 
     async def status(self) -> Status: ...
 
+    async def survey(self) -> Survey: ...
+
     async def explain(self, task_id: TaskId) -> Explanation: ...
 
     async def estop(self, robots: Sequence[RobotId], is_stopped: bool, by: str) -> StopReport:
         """Stop or release robots; all, if none is named."""
+
+    async def locate(self, robot: RobotId, stop: Stop | None, yaw: float | None, by: str) -> str:
+        """Tell a robot where it stands, or without a stop confirm its pose; return its answer."""
+
+    async def get_up(self, robot: RobotId, by: str) -> str: ...
 
     async def drive(self, robot: RobotId, command: DriveCommand, by: str) -> DriveState:
         """Send one command, once. RefusedError unless this person may drive the robot now."""

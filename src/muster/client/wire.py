@@ -205,6 +205,12 @@ class Answers(msgspec.Struct, frozen=True):
     responses: tuple[Response | None, ...]
 
 
+class BodyAnswer(msgspec.Struct, frozen=True):
+    """What a robot says after it was located, or told to get up."""
+
+    detail: str
+
+
 class Time(msgspec.Struct, frozen=True):
     """Team time in seconds."""
 

@@ -7,10 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from muster_msgs.msg import Alert
 from rich.text import Text
 
 from muster.invariants.record import Record
+
+CRITICAL = 2
+"""As in muster_msgs/Alert, which a client over HTTP does not have."""
 
 
 def alert_lines(alerts: Iterable[Record]) -> list[Text]:
@@ -20,7 +22,7 @@ def alert_lines(alerts: Iterable[Record]) -> list[Text]:
 
 
 def _line(alert: Record) -> Text:
-    is_critical = alert.data['level'] >= Alert.CRITICAL
+    is_critical = alert.data['level'] >= CRITICAL
     style = 'bold red' if is_critical else 'yellow'
     name = f'{alert.robot} {alert.data["code"]}'.lstrip()
     return Text.assemble((name, style), f'  {alert.detail}')

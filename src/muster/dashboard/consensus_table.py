@@ -14,7 +14,7 @@ from rich.table import Table
 from rich.text import Text
 
 from muster.core.coordinator.base.views import GroupView, RobotView
-from muster.ros.base.diagnostics import Level, judge
+from muster.core.coordinator.status.consensus_health import Level, judge
 
 LEVEL_STYLES = {
     Level.OK: 'green',

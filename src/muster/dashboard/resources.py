@@ -5,13 +5,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 
 from diagnostic_msgs.msg import DiagnosticArray
 from rclpy.node import Node
-from rich import box
-from rich.table import Table
-from rich.text import Text
 
 from muster.core.coordinator.base.views import ResourceView
 from muster.core.types import Blocker
@@ -25,8 +22,6 @@ class ResourceObserver:
 
     def __init__(self, node: Node, also: Callable[[DiagnosticArray], None] | None = None) -> None:
         self._also = also
-        self.tellers: set[str] = set()
-        """Robots that have told of resources, or that there are none."""
         self.closed_lanes: frozenset[tuple[str, str]] | None = None
         """On which nobody can walk; None until somebody has told."""
         self.blockers: tuple[Blocker, ...] = ()
@@ -52,25 +47,8 @@ class ResourceObserver:
             self._also(message)
         told = resources_in(message)
         if told is not None:
-            teller, views = told
-            self.tellers.add(teller)
+            views = told[1]
             self._known.update({(one.kind, one.name): one for one in views})
             self.queues = queues_of(views)
             self.closed_lanes = closed_lanes_in(message)
             self.blockers = blockers_in(message)
-
-
-def resources_table(resources: Iterable[ResourceView]) -> Table:
-    """Each resource with whoever has it and those that wait."""
-    table = Table(box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
-    for heading in ('kind', 'name', 'holder', 'task', 'waiting'):
-        table.add_column(heading)
-    for one in resources:
-        table.add_row(
-            Text(one.kind, style='dim'),
-            Text(one.name, style='bold'),
-            Text(one.user or 'free', style='green' if one.user else 'dim'),
-            Text(one.task_id),
-            Text(', '.join(one.waiting), style='yellow'),
-        )
-    return table

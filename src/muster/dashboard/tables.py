@@ -12,7 +12,7 @@ from rich import box
 from rich.table import Table
 from rich.text import Text
 
-from muster.core.coordinator.base.views import RobotSummary, RobotView, TeamView
+from muster.core.coordinator.base.views import ResourceView, RobotSummary, RobotView, TeamView
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
 from muster.core.missions import step_in_words
@@ -310,3 +310,19 @@ def _start(task: Task) -> float:
 
 def _seconds(duration: float) -> str:
     return f'{max(duration, 0.0):.1f} s'
+
+
+def resources_table(resources: Iterable[ResourceView]) -> Table:
+    """Each resource with whoever has it and those that wait."""
+    table = Table(box=box.SIMPLE_HEAD, pad_edge=False, expand=False)
+    for heading in ('kind', 'name', 'holder', 'task', 'waiting'):
+        table.add_column(heading)
+    for one in resources:
+        table.add_row(
+            Text(one.kind, style='dim'),
+            Text(one.name, style='bold'),
+            Text(one.user or 'free', style='green' if one.user else 'dim'),
+            Text(one.task_id),
+            Text(', '.join(one.waiting), style='yellow'),
+        )
+    return table

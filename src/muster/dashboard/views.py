@@ -9,10 +9,10 @@ from __future__ import annotations
 import sys
 import time
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from types import TracebackType
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from rich.console import Console, Group, RenderableType
 from rich.live import Live
@@ -21,8 +21,9 @@ from rich.rule import Rule
 from rich.table import Table
 from rich.text import Text
 
+from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.ledger.task import Task
-from muster.core.types import Severity
+from muster.core.types import RobotId, Severity
 from muster.dashboard.console import PlainConsole
 from muster.dashboard.recorder import ROBOT_POSE
 from muster.dashboard.tables import event_line, robots_table, tasks_table, team_line
@@ -34,9 +35,6 @@ from muster.invariants.record import (
     Record,
 )
 from muster.invariants.retelling import Retelling
-
-if TYPE_CHECKING:
-    from muster.client.ros.observer import TeamObserver
 
 QUIET_KINDS = {
     ROBOT_POSE,
@@ -55,12 +53,25 @@ FRAME_LINES = 13
 """Title, team, progress, headings, rules, spaces and footer."""
 
 
+class Shown(Protocol):
+    """What a view needs to know of the team."""
+
+    @property
+    def team(self) -> TeamView | None: ...
+
+    @property
+    def robots(self) -> Mapping[RobotId, RobotView]: ...
+
+    @property
+    def tasks(self) -> Sequence[Task]: ...
+
+
 @dataclass
 class Board:
     """All that a view shows."""
 
     title: str
-    observer: TeamObserver
+    observer: Shown
     started_at: float = 0.0
     """[s] node clock from which times are counted."""
     now: float = 0.0

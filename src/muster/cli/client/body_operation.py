@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from muster.cli.arguments.options import account
+from muster.cli.client.connection import connect, uses_ros
 from muster.cli.terminal.output import echo, print_json
 from muster.core.types import Stop
 
@@ -20,6 +21,22 @@ def operate_body(
     stop: Stop | None = None,
     yaw: float | None = None,
 ) -> None:
+    if uses_ros():
+        detail = _over_ros(robot, operation, timeout, stop, yaw)
+    else:
+        with connect(timeout) as team:
+            plain = team.get_up if operation == 'get_up' else team.confirm_pose
+            detail = plain(robot) if stop is None else team.locate(robot, stop, yaw)
+    if as_json:
+        print_json({'robot': robot, 'operation': operation, 'detail': detail})
+    else:
+        echo(detail)
+
+
+def _over_ros(
+    robot: str, operation: str, timeout: float, stop: Stop | None, yaw: float | None
+) -> str:
+    """It looks only for the robot, for as long as `--timeout` says."""
     from muster.client.ros.body_operations import operate
     from muster.client.ros.live_runs import team_environment
     from muster.client.ros.ros_session import RosSession
@@ -31,8 +48,4 @@ def operate_body(
                 next(job)
                 session.spin(SPIN_S)
         except StopIteration as end:
-            detail = end.value
-    if as_json:
-        print_json({'robot': robot, 'operation': operation, 'detail': detail})
-    else:
-        echo(detail)
+            return str(end.value)

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from muster.cli.arguments.options import (
@@ -14,8 +14,10 @@ from muster.cli.arguments.options import (
     request_id_option,
     timeout_option,
 )
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
-from muster.client.errors import LeftAloneError, OutcomeUnknownError
+from muster.client.errors import LeftAloneError, NoTeamError, OutcomeUnknownError
+from muster.core.operations.table import OPERATIONS
 
 if TYPE_CHECKING:
     from muster.client import Client
@@ -25,7 +27,23 @@ if TYPE_CHECKING:
 def order_options(command: Callable[..., Any]) -> Callable[..., Any]:
     """The options that `order` takes."""
     in_time = timeout_option('How long to wait for the answer.')
-    return request_id_option(in_time(json_option(command)))
+    return request_id_option(in_time(url_option(json_option(command))))
+
+
+def perform(operation: str, arguments: Mapping[str, Any], said: str = '', **how: Any) -> None:
+    """Ask for an operation of the table, and print what its row says, unless `said` is given."""
+    row = OPERATIONS[operation]
+    assert row.cli is not None
+    try:
+        order(
+            lambda key: row.build(key, **arguments),
+            said or row.cli.said,
+            arguments=arguments,
+            **how,
+        )
+    except NoTeamError as error:
+        remedy = '\nNothing was stopped. `muster estop --all` stops the robots.' * row.is_stop
+        raise NoTeamError(f'{error}{remedy}') from None
 
 
 def order(
@@ -37,12 +55,14 @@ def order(
     as_json: bool,
     sequel: Callable[[Client, str], str] | None = None,
     connects_first: bool = False,
+    arguments: Mapping[str, Any] | None = None,
 ) -> None:
     """Put a request to the team.
 
     Parameters
     ----------
     said : what to say when it was accepted; `{task}` is the task that it was about.
+    arguments : what else `said` may name.
     sequel : finds out more to say about that task.
     connects_first : call `make` only when the team is heard, which can take seconds.
 
@@ -51,10 +71,9 @@ def order(
     RefusedError
         the team has refused it, and nothing was changed.
     """
-    from muster.client import Client
 
     request_id = request_id or new_request_id()
-    with Client() as team:
+    with connect() as team:
         if connects_first:
             team.now()
         response = ask(team, make(request_id), timeout)
@@ -62,7 +81,7 @@ def order(
     if as_json:
         print_json(response)
     else:
-        echo(said.format(task=response.task_id) + more)
+        echo(said.format(task=response.task_id, **arguments or {}) + more)
 
 
 def ask(team: Client, request: Request, timeout: float) -> Response:

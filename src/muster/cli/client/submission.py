@@ -12,6 +12,7 @@ import click
 
 from muster.cli.arguments.options import new_request_id, timeout_option
 from muster.cli.arguments.task_options import check_together, given_times
+from muster.cli.client.connection import connect, url_option
 from muster.cli.client.order import ask
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import FailedError, LeftAloneError
@@ -37,7 +38,7 @@ def submission_options(command: Callable[..., Any]) -> Callable[..., Any]:
         help='Wait until the task ends. The exit status is 1 unless it is done.',
     )
     timeout = timeout_option('How long to wait for the answer, not for the work.')
-    return request_id(wait(timeout(json_option(command))))
+    return request_id(wait(timeout(url_option(json_option(command)))))
 
 
 def with_options(spec: TaskSpec, fields: dict[str, Any], requester: str) -> TaskSpec:
@@ -60,7 +61,6 @@ def submit_task(
     ----------
     times : those of a file, which the options override.
     """
-    from muster.client import Client
     from muster.core.types import Submit
 
     check_together(options)
@@ -68,7 +68,7 @@ def submit_task(
         raise click.UsageError('--late-cost is the price of missing a --soft-deadline: give one')
     request_id = options['request_id'] or new_request_id()
     stated = as_stated((times or {}) | given_times(options))
-    with Client() as team:
+    with connect() as team:
         spec = make(team.now())
         response = ask(team, Submit(request_id, spec, stated), options['timeout'])
         if not options['wait']:

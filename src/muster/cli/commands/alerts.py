@@ -9,7 +9,8 @@ from typing import Any
 
 import click
 
-from muster.cli.client.order import order, order_options
+from muster.cli.client.connection import connect, url_option
+from muster.cli.client.order import order_options, perform
 from muster.cli.terminal.output import echo, json_option, print_json
 
 
@@ -19,12 +20,12 @@ def alerts() -> None:
 
 
 @alerts.command('list')
+@url_option
 @json_option
 def list_(as_json: bool) -> None:
     """List the active alerts, and who has acknowledged each."""
-    from muster.client import Client
 
-    with Client() as team:
+    with connect() as team:
         found = team.alerts()
     if as_json:
         print_json(found)
@@ -46,11 +47,9 @@ def acknowledge(robot: str, code: str, **how: Any) -> None:
     The alert stays until its cause is gone. If it is raised again, or its text changes, it needs a
     new acknowledgement.
     """
-    from muster.client import Client
     from muster.client.errors import NotFoundError
-    from muster.core.types import AcknowledgeAlert
 
-    with Client() as team:
+    with connect() as team:
         if (robot, code) not in {(one.robot, one.code) for one in team.alerts()}:
             raise NotFoundError(f'{robot} has no alert {code!r}; `muster alerts list` shows them')
-    order(lambda request_id: AcknowledgeAlert(request_id, robot, code), 'acknowledged', **how)
+    perform('acknowledge', {'robot': robot, 'code': code}, **how)

@@ -21,6 +21,7 @@ from muster.cli.arguments.task_options import (
     given_times,
     task_options,
 )
+from muster.cli.client.connection import connect, url_option
 from muster.cli.client.order import ask
 from muster.cli.terminal.output import echo, json_option, print_json
 
@@ -64,6 +65,7 @@ _PLAIN: dict[str, dict[str, Any]] = {
 )
 @request_id_option
 @timeout_option('How long to wait for the answer.')
+@url_option
 @json_option
 def amend(
     task: str,
@@ -87,7 +89,6 @@ def amend(
       muster amend task_0007 shelf_b_south --without deadline
       muster amend task_0007 --needs payload_kg=12 --soft-deadline 90 --late-cost 3
     """
-    from muster.client import Client
     from muster.core.patches import patch_of
     from muster.runtime.files.moments import as_stated
 
@@ -97,7 +98,7 @@ def amend(
             'nothing to change: give STOPs, options, or --without what is asked for no more'
         )
     request_id = request_id or new_request_id()
-    with Client() as team:
+    with connect() as team:
         fields = {field: value for name in dropped for field, value in _PLAIN[name].items()}
         fields |= given_fields(options, team.now()) | ({'stops': stops} if stops else {})
         if options['late_cost'] is not None and not _has_soft_deadline(team, task, fields):

@@ -8,23 +8,16 @@ from __future__ import annotations
 import contextlib
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
 
 import click
 
 from muster.cli.arguments.quantities import Duration
-from muster.cli.client.order import order, order_options
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.errors import FailedError, NoTeamError, RefusedError
 
-if TYPE_CHECKING:
-    from muster.core.types import HelpAction
-
 PERIOD_S = 0.05
 """[s] from a robot's answer to the next command."""
-id_option = click.option(
-    '--id', 'help_id', default='', metavar='ID', help='Refuse if the open request has another id.'
-)
 
 
 @click.group()
@@ -33,12 +26,12 @@ def assist() -> None:
 
 
 @assist.command('list')
+@url_option
 @json_option
 def list_(as_json: bool) -> None:
     """List the open requests for help, oldest first."""
-    from muster.client import Client
 
-    with Client() as team:
+    with connect() as team:
         status = team.status()
     if as_json:
         print_json(status.help)
@@ -55,12 +48,12 @@ def list_(as_json: bool) -> None:
 @assist.command()
 @click.argument('robot')
 @click.argument('file', type=click.Path(dir_okay=False, path_type=Path))
+@url_option
 @json_option
 def picture(robot: str, file: Path, as_json: bool) -> None:
     """Save what the camera of ROBOT shows now in FILE, as a JPEG."""
-    from muster.client import Client
 
-    with Client() as team:
+    with connect() as team:
         found = team.help_picture(robot)
     try:
         file.write_bytes(found.data)
@@ -70,16 +63,6 @@ def picture(robot: str, file: Path, as_json: bool) -> None:
         print_json({'file': str(file), 'age_s': found.age_s})
     else:
         echo(f'{file} shows what {robot} saw {found.age_s:.1f} s ago')
-
-
-@assist.command()
-@click.argument('robot')
-@click.option('--over', is_flag=True, help='Take it even if another person has it.')
-@id_option
-@order_options
-def take(robot: str, over: bool, **how: Any) -> None:
-    """Take the request of ROBOT, so that only you can answer it or drive the robot."""
-    _answer(robot, 'take_over' if over else 'take', 'you are helping with {task}', **how)
 
 
 @assist.command()
@@ -94,6 +77,7 @@ def take(robot: str, over: bool, **how: Any) -> None:
     default=1.0,
     help='At most 10 s; 1 s by default.',
 )
+@url_option
 @json_option
 def drive(
     robot: str, ahead: float, left: float, turn: float, seconds: float, as_json: bool
@@ -104,9 +88,8 @@ def drive(
     second if this command is interrupted or loses its connection. Watch the robot: without range
     sensors it does not stop before people, or anything else that the map lacks.
     """
-    from muster.client import Client
 
-    with Client() as team:
+    with connect() as team:
         state = team.drive(robot)
         until = time.monotonic() + seconds
         try:
@@ -120,25 +103,3 @@ def drive(
         print_json({'robot': robot, 'activity': state.activity})
     else:
         echo(f'{robot} was last {state.activity}, and stands again')
-
-
-def _answer(robot: str, action: HelpAction, said: str, help_id: str, **how: Any) -> None:
-    from muster.core.types import AnswerHelp
-
-    order(lambda request_id: AnswerHelp(request_id, robot, action, help_id), said, **how)
-
-
-def _add_answer(action: HelpAction, summary: str, said: str) -> None:
-    @assist.command(action.replace('_', '-'), help=summary)
-    @click.argument('robot')
-    @id_option
-    @order_options
-    def command(robot: str, **how: Any) -> None:
-        _answer(robot, action, said, **how)
-
-
-_add_answer('release', 'Leave the request of ROBOT to other people.', 'anybody may help again')
-_add_answer('retry', 'Have ROBOT try its task or step again.', 'the robot tries {task} again')
-_add_answer('skip', 'Have ROBOT go on with the next step of its mission.', '{task} goes on')
-_add_answer('done', 'Mark the whole task of ROBOT as done.', '{task} is done')
-_add_answer('give_up', 'End the task of ROBOT as failed.', '{task} has failed')

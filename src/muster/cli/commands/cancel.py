@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from muster.cli.client.order import order, order_options
+from muster.cli.client.order import order_options, perform
 
 if TYPE_CHECKING:
     from muster.client import Client
@@ -29,9 +29,7 @@ def cancel(task: str, **how: Any) -> None:
     carries a parcel, it sets the parcel down, and the answer says where. The request is refused if
     the task has already ended.
     """
-    from muster.core.types import Cancel
-
-    order(lambda request_id: Cancel(request_id, task), '{task} cancelled', sequel=_parcel, **how)
+    perform('cancel', {'task_id': task}, sequel=_parcel, **how)
 
 
 def _parcel(team: Client, task_id: str) -> str:

@@ -12,6 +12,7 @@ from typing import Any
 import click
 
 from muster.cli.arguments.quantities import Moment, TimeLeft
+from muster.cli.client.connection import connect, url_option
 from muster.cli.client.order import order, order_options
 from muster.cli.terminal.output import echo, json_option, print_json
 
@@ -22,13 +23,13 @@ def clock() -> None:
 
 
 @clock.command()
+@url_option
 @json_option
 def show(as_json: bool) -> None:
     """Show team time, and how far it is from this computer's clock."""
-    from muster.client import Client
     from muster.core.time_steps import duration_text
 
-    with Client() as team:
+    with connect() as team:
         now = team.now()
     ahead_s = now - time.time()
     if as_json:

@@ -12,12 +12,14 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.options import account, timeout_option
+from muster.cli.client.connection import given_transport, url_option, uses_ros
 from muster.cli.terminal.output import echo, json_option, print_json
 from muster.client.exits import NoTeamError, OutcomeUnknownError, RefusedError
 
 if TYPE_CHECKING:
     from muster.client.ros.brakes import Brakes, Pull
     from muster.client.ros.ros_session import RosSession
+    from muster.client.transport import StopReport
 
 QUIET_S = 1.5
 """[s] without a new robot after which all are taken to be found, unless the roster is known."""
@@ -40,6 +42,7 @@ TELLINGS = 2
 )
 @click.option('--release', is_flag=True, help='Release the robots, so that they work again.')
 @timeout_option('How long to look for robots, and to wait for their answers.')
+@url_option
 @json_option
 def estop(
     robots: tuple[str, ...], is_for_all: bool, release: bool, timeout: float, as_json: bool
@@ -61,6 +64,9 @@ def estop(
     """
     if bool(robots) == is_for_all:
         raise click.UsageError('name the robots, or give --all')
+    if not uses_ros():
+        _through_transport(robots, release, timeout, as_json)
+        return
     # ROS messages import numpy, whose idle worker threads would compete with the stop.
     os.environ.setdefault('OPENBLAS_NUM_THREADS', '1')
     from muster.client.ros.brakes import Brakes, Pull
@@ -94,9 +100,29 @@ def estop(
         _tell_outcome(pull, release, as_json)
         if pull.unrecorded:
             _record(session, brakes, pull)
-        if pull.troubles:
-            failure = OutcomeUnknownError if pull.silent or not pull.refused else RefusedError
-            raise failure('\n'.join(pull.troubles))
+        _raise_troubles(pull)
+
+
+def _through_transport(
+    robots: tuple[str, ...], release: bool, timeout: float, as_json: bool
+) -> None:
+    import asyncio
+
+    from muster.client import AsyncClient
+
+    async def ask() -> StopReport:
+        async with AsyncClient(transport=(transport := given_transport(timeout))):
+            return await transport.estop(robots, not release, account())
+
+    report = asyncio.run(ask())
+    _tell_outcome(report, release, as_json)
+    _raise_troubles(report)
+
+
+def _raise_troubles(outcome: Pull | StopReport) -> None:
+    if outcome.troubles:
+        failure = OutcomeUnknownError if outcome.silent or not outcome.refused else RefusedError
+        raise failure('\n'.join(outcome.troubles))
 
 
 def _record(session: RosSession, brakes: Brakes, pull: Pull) -> None:
@@ -121,7 +147,7 @@ def _tell_delay(pull: Pull, left_s: float) -> None:
         echo(f'No answer yet from {", ".join(sorted(pull.silent))}: still asking', err=True)
 
 
-def _tell_outcome(pull: Pull, release: bool, as_json: bool) -> None:
+def _tell_outcome(pull: Pull | StopReport, release: bool, as_json: bool) -> None:
     if as_json:
         print_json(
             {

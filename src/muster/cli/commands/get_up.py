@@ -9,12 +9,14 @@ import click
 
 from muster.cli.arguments.options import timeout_option
 from muster.cli.client.body_operation import operate_body
+from muster.cli.client.connection import url_option
 from muster.cli.terminal.output import json_option
 
 
 @click.command('get-up')
 @click.argument('robot')
 @timeout_option('How long to look for the robot.')
+@url_option
 @json_option
 def get_up(robot: str, timeout: float, as_json: bool) -> None:
     """Have the fallen ROBOT get up by its maker's routine.

@@ -13,17 +13,13 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import ExitCode, FailedError, RefusedError
 
 if TYPE_CHECKING:
-    from diagnostic_msgs.msg import DiagnosticArray
-
     from muster.core.trust.keys import TeamKeys
-    from muster.core.types import RobotId
 
-LISTEN_S = 2.5
-"""Robots tell of their keys once a second; those that are gone never do."""
 
 _file = click.argument(
     'file', metavar='FILE', type=click.Path(dir_okay=False, path_type=Path), required=True
@@ -99,36 +95,21 @@ def rotate(file: Path, as_json: bool) -> None:
 
 @keys.command()
 @_file
+@url_option
 @json_option
 def check(file: Path, as_json: bool) -> None:
     """Show which robots of the running team have the newest key of FILE.
 
     The exit status is 1 if any robot lacks it. The old keys are then still needed.
     """
-    from diagnostic_msgs.msg import DiagnosticArray
 
     from muster.cli.terminal.key_census import census, census_table
-    from muster.client.ros.team_link import TeamLink, team_environment
-    from muster.ros.base import names, qos
-    from muster.ros.base.diagnostics import keys_in
     from muster.runtime.access.key_file import read_keys
 
     wanted = read_keys(file)
-    told: dict[RobotId, tuple[str, ...]] = {}
-
-    def hear(message: DiagnosticArray) -> None:
-        told.update(found for found in map(keys_in, message.status) if found is not None)
-
-    with TeamLink(team_environment()) as link:
-        node = link.session.node
-        node.create_subscription(
-            DiagnosticArray, names.of_team(node, names.DIAGNOSTICS), hear, qos.DIAGNOSTICS
-        )
-        team = link.find_team()
-        link.session.spin_until(
-            lambda: all(one.is_ready for one in census(wanted, team, told)), LISTEN_S
-        )
-    holders = census(wanted, team, told)
+    with connect() as team:
+        told = team.survey().keys
+        holders = census(wanted, team.status().team, told)
     if as_json:
         print_json(holders)
     else:

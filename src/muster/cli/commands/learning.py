@@ -6,38 +6,32 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import click
 
-from muster.cli.client.order import order, order_options
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
-from muster.runtime.preparation import prepare_at_first_use
 
 if TYPE_CHECKING:
     from muster.core.learning.status import Learning
-    from muster.core.types import LearningAction
 
 SHOWN_ERRORS = 10
 
 
 @click.group()
-@click.pass_context
-def learning(context: click.Context) -> None:
+def learning() -> None:
     """Show, freeze or reset the durations and energy that the team has learned."""
-    if context.invoked_subcommand != export.name:  # the others need ROS
-        prepare_at_first_use()
 
 
 @learning.command()
+@url_option
 @json_option
 def status(as_json: bool) -> None:
     """Compare the team file's values with the learned ones, and show their errors."""
     import msgspec
 
-    from muster.client import Client
-
-    with Client() as team:
+    with connect() as team:
         learned = team.models().learning
     if as_json:
         print_json({'learning': msgspec.to_builtins(learned)})
@@ -91,25 +85,3 @@ def export(weights: Path, model: Path, out: Path, tensor: tuple[str, ...], as_js
         print_json({'out': str(out), 'tensors': replaced})
     else:
         echo(f'{out} has new {", ".join(replaced)}')
-
-
-def _add_steering(action: LearningAction, said: str, text: str) -> None:
-    @learning.command(action, help=text)
-    @order_options
-    def command(**how: Any) -> None:
-        from muster.core.types import SteerLearning
-
-        order(lambda request_id: SteerLearning(request_id, action), said, **how)
-
-
-_add_steering(
-    'freeze',
-    'learning is frozen',
-    'Stop learning, and keep planning with the values learned so far.',
-)
-_add_steering('thaw', 'the team learns', 'Resume learning after `muster learning freeze`.')
-_add_steering(
-    'reset',
-    "learning is reset to the team file's values",
-    "Discard the learned values and the robots' task records.",
-)

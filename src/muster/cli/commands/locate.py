@@ -11,6 +11,7 @@ from muster.cli.arguments.options import timeout_option
 from muster.cli.arguments.quantities import read_angle
 from muster.cli.arguments.stops import StopType
 from muster.cli.client.body_operation import operate_body
+from muster.cli.client.connection import url_option
 from muster.cli.terminal.output import json_option
 from muster.core.types import Stop
 
@@ -21,6 +22,7 @@ from muster.core.types import Stop
 @click.option('--yaw', metavar='ANGLE', help="The robot's heading, such as 1.57 or 90deg.")
 @click.option('--confirm', is_flag=True, help='Accept the pose that the robot reports.')
 @timeout_option('How long to look for the robot.')
+@url_option
 @json_option
 def locate(
     robot: str, where: Stop | None, yaw: str | None, confirm: bool, timeout: float, as_json: bool

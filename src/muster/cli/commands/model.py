@@ -7,18 +7,16 @@ from __future__ import annotations
 
 import click
 
+from muster.cli.commands.split import split
+from muster.cli.commands.statistics import statistics
 from muster.cli.models.ladder_command import ladder
-from muster.cli.models.rollout_commands import COMMANDS
-from muster.runtime.preparation import prepare_at_first_use
+from muster.cli.models.rollout_commands import rollout, status
 
 
 @click.group()
-@click.pass_context
-def model(context: click.Context) -> None:
+def model() -> None:
     """Build ladders from your own models, and roll them out."""
-    if context.invoked_subcommand != ladder.name:  # the others need ROS
-        prepare_at_first_use()
 
 
-for command in (ladder, *COMMANDS):
+for command in (ladder, rollout, status, split, statistics):
     model.add_command(command)

@@ -9,7 +9,7 @@ from typing import Any
 
 import click
 
-from muster.cli.client.order import order, order_options
+from muster.cli.client.order import order_options, perform
 
 
 @click.command()
@@ -31,15 +31,9 @@ def pause(hold: bool, robot: str, **how: Any) -> None:
     Pausing needs a leader, and the pause survives leader changes and restarts. To stop robots at
     once, with or without a leader, use `muster estop`.
     """
-    from muster.core.types import Pause, PauseRobot, SetPause
-
     if robot and hold:
         raise click.UsageError('--hold is for the whole team; a paused robot stops walking anyway')
     if robot:
-        said = 'the robot is paused; `muster resume --robot` ends that'
-        order(lambda request_id: PauseRobot(request_id, robot, True), said, **how)
-        return
-    kind = Pause.HOLDING if hold else Pause.FINISHING
-    does = 'robots stop, and stand still' if hold else 'robots finish their current tasks'
-    said = f'the team is paused: {does}; `muster resume` ends it'
-    order(lambda request_id: SetPause(request_id, kind), said, **how)
+        perform('pause_robot', {'robot': robot}, **how)
+    else:
+        perform('hold' if hold else 'pause', {}, **how)

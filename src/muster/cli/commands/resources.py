@@ -7,13 +7,12 @@ from __future__ import annotations
 
 import click
 
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
-
-LISTENS_S = 2.5
-"""[s] in which whoever leads the team tells of its resources."""
 
 
 @click.command()
+@url_option
 @json_option
 def resources(as_json: bool) -> None:
     """Show the holder of each dock, zone and tool, and the robots that wait for it.
@@ -22,14 +21,10 @@ def resources(as_json: bool) -> None:
     """
     import msgspec
 
-    from muster.client.ros.team_link import TeamLink, team_environment
-    from muster.dashboard.resources import ResourceObserver, resources_table
+    from muster.dashboard.tables import resources_table
 
-    with TeamLink(team_environment()) as link:
-        observer = ResourceObserver(link.session.node)
-        link.find_team()
-        link.session.spin_until(lambda: bool(observer.tellers), LISTENS_S)
-        shown = observer.resources
+    with connect() as team:
+        shown = team.survey().resources
     if as_json:
         print_json([msgspec.to_builtins(one) for one in shown])
     elif not shown:

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import click
 
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
 
 
@@ -20,15 +21,15 @@ from muster.cli.terminal.output import echo, json_option, print_json
     type=click.Path(file_okay=False, path_type=Path),
     help="Write the result's files into this folder, each as TASK.NAME.",
 )
+@url_option
 @json_option
 def result(task_id: str, folder: Path | None, as_json: bool) -> None:
     """Show the result of a TASK that has ended: its values, and its files with their sizes."""
     import json
 
-    from muster.client import Client
     from muster.sites.writing import write_files
 
-    with Client() as team:
+    with connect() as team:
         found = team.result(task_id)
         for file in found.files if folder is not None else ():
             path = Path(folder or '', f'{task_id}.{Path(file.name).name}')

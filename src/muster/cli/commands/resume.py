@@ -9,7 +9,7 @@ from typing import Any
 
 import click
 
-from muster.cli.client.order import order, order_options
+from muster.cli.client.order import order_options, perform
 
 
 @click.command()
@@ -17,9 +17,7 @@ from muster.cli.client.order import order, order_options
 @order_options
 def resume(robot: str, **how: Any) -> None:
     """Resume work after `muster pause`. Robots may move at once."""
-    from muster.core.types import Pause, PauseRobot, SetPause
-
     if robot:
-        order(lambda request_id: PauseRobot(request_id, robot, False), 'the robot goes on', **how)
-        return
-    order(lambda request_id: SetPause(request_id, Pause.NONE), 'the team has resumed work', **how)
+        perform('resume_robot', {'robot': robot}, **how)
+    else:
+        perform('resume', {}, **how)

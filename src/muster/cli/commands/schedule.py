@@ -19,6 +19,7 @@ from muster.cli.arguments.task_options import (
     given_times,
     task_options,
 )
+from muster.cli.client.connection import connect, url_option
 from muster.cli.client.order import order, order_options
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 
@@ -113,17 +114,8 @@ def add(name: str, kind: str | None, stops: tuple[Stop, ...], **options: Any) ->
     order(lambda request_id: SetSchedule(request_id, recurring), 'the schedule is set', **how)
 
 
-@schedule.command()
-@click.argument('name')
-@order_options
-def remove(name: str, **how: Any) -> None:
-    """Remove a schedule. Tasks that it has already created are kept."""
-    from muster.core.types import RemoveSchedule
-
-    order(lambda request_id: RemoveSchedule(request_id, name), 'the schedule is removed', **how)
-
-
 @schedule.command('list')
+@url_option
 @json_option
 def list_(as_json: bool) -> None:
     """List the schedules, and when each is next due."""
@@ -131,10 +123,9 @@ def list_(as_json: bool) -> None:
     from rich.text import Text
 
     from muster.cli.terminal.listing import all_fields
-    from muster.client import Client
     from muster.dashboard.tables import what
 
-    with Client() as team:
+    with connect() as team:
         found, now = team.schedules(), team.now()
     if as_json:
         print_json(all_fields(found))

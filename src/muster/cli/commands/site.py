@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from muster.cli.arguments.options import timeout_option
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
@@ -25,7 +26,9 @@ def _change_options(command: Callable[..., Any]) -> Callable[..., Any]:
     dry_run = click.option(
         '--dry-run', is_flag=True, help='Check and compare, but change nothing.'
     )
-    return dry_run(timeout_option('How long to wait for each answer.')(json_option(command)))
+    return dry_run(
+        timeout_option('How long to wait for each answer.')(url_option(json_option(command)))
+    )
 
 
 def _renames(_: click.Context, __: click.Parameter, given: tuple[str, ...]) -> dict[str, str]:
@@ -69,15 +72,15 @@ def rollback(version: int | None, dry_run: bool, **how: Any) -> None:
 
 
 @site.command()
+@url_option
 @json_option
 def versions(as_json: bool) -> None:
     """List the versions of the site that the team keeps. The last one is in use."""
     from datetime import datetime
 
-    from muster.client import Client
     from muster.runtime.files.moments import YEAR_2001_S
 
-    with Client() as team:
+    with connect() as team:
         found = team.site_versions()
     if as_json:
         print_json(found)
@@ -92,12 +95,12 @@ def versions(as_json: bool) -> None:
 
 @site.command()
 @click.argument('version', type=click.IntRange(min=1), required=False)
+@url_option
 @json_option
 def get(version: int | None, as_json: bool) -> None:
     """Print the world file that the team works with, or that of an earlier VERSION."""
-    from muster.client import Client
 
-    with Client() as team:
+    with connect() as team:
         found = team.site(version)
     if as_json:
         print_json(found)
@@ -106,10 +109,9 @@ def get(version: int | None, as_json: bool) -> None:
 
 
 def _change(make: Callable[[Client], SiteChange], timeout: float, as_json: bool) -> None:
-    from muster.client import Client
     from muster.client.errors import RefusedError
 
-    with Client(timeout=timeout) as team:
+    with connect(timeout) as team:
         change = make(team)
     if as_json:
         print_json(change)

@@ -9,11 +9,13 @@ from typing import Any
 
 import click
 
-from muster.cli.client.order import order, order_options
+from muster.cli.client.connection import connect, url_option
+from muster.cli.client.order import order_options, perform
 from muster.cli.terminal.output import json_option, print_json, print_rich
 
 
 @click.group(invoke_without_command=True)
+@url_option
 @json_option
 @click.pass_context
 def squads(context: click.Context, as_json: bool) -> None:
@@ -51,42 +53,22 @@ def pin(name: str, squad: str, **how: Any) -> None:
       muster squads pin g1_3
       muster squads pin g1_3 --to beta
     """
-    from muster.core.types import Pin
-
-    said = f'{name} is pinned to {squad}' if squad else f'{name} is pinned'
-    order(lambda request_id: Pin(request_id, name, squad, True), said, **how)
-
-
-@squads.command()
-@click.argument('name')
-@order_options
-def unpin(name: str, **how: Any) -> None:
-    """Unpin a robot or squad, so that the team may reorganise it again."""
-    from muster.core.types import Pin
-
-    order(lambda request_id: Pin(request_id, name, '', False), f'{name} is unpinned', **how)
+    perform(
+        'pin',
+        {'name': name, 'squad': squad},
+        '{name} is pinned' + ' to {squad}' * bool(squad),
+        **how,
+    )
 
 
 def _show(as_json: bool) -> None:
     import msgspec
 
-    from muster.cli.client.squad_census import LISTEN_S, SquadCensus
-    from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.squads_table import squad_rows, squads_table
 
-    with TeamLink(team_environment()) as link:
-        census = SquadCensus(link.session.node)
-        link.find_team()
-
-        def have_all_told() -> bool:
-            team = link.observer.team
-            return team is not None and all(
-                one.robot in census.views for one in team.robots if one.is_alive
-            )
-
-        link.session.spin_until(have_all_told, LISTEN_S)
-        assert link.observer.team is not None
-        rows = squad_rows(link.observer.team.robots, census.views)
+    with connect() as team:
+        views = team.survey().squads
+        rows = squad_rows(team.status().team.robots, views)
     if as_json:
         print_json(msgspec.to_builtins(rows))
     else:

@@ -6,17 +6,21 @@
 from __future__ import annotations
 
 import dataclasses
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 import click
 
+from muster.cli.client.connection import connect, url_option, uses_ros
 from muster.cli.terminal.output import json_option, print_json, print_rich
 from muster.client.exits import NoTeamError
 
 if TYPE_CHECKING:
     from rich.text import Text
 
-    from muster.client.ros.team_link import TeamLink
+    from muster.cli.client.polled_team import PolledTeam
+    from muster.client.ros.observer import TeamObserver
+    from muster.client.transport import Status
     from muster.core.coordinator.base.views import Controls
     from muster.core.types import RobotId
     from muster.dashboard.talk_table import Rates
@@ -37,6 +41,7 @@ TWO_LEADERS_S = 30.0
     is_flag=True,
     help=f'Measure for {MEASURED_S:.0f} s and show the network traffic between the robots.',
 )
+@url_option
 @json_option
 def status(is_about_talk: bool, as_json: bool) -> None:
     """Show the state of the team.
@@ -45,28 +50,21 @@ def status(is_about_talk: bool, as_json: bool) -> None:
     current task and role in consensus. Vehicles have a table of their own.
     """
     from muster.cli.terminal.listing import team_fields
-    from muster.client.ros.team_link import TeamLink, team_environment
     from muster.dashboard.alert_lines import alert_lines
     from muster.dashboard.consensus_table import consensus_table
     from muster.dashboard.tables import robots_table, team_line, vehicles_tables
     from muster.dashboard.talk_table import talk_tables
 
-    with TeamLink(team_environment()) as link:
-        observer = link.observer
-        try:
-            link.find_team()
-        except NoTeamError:
-            if not as_json:
-                print_rich(*alert_lines(observer.alerts.values()))
-            raise
-        # Their own words come at 2 Hz; those of a robot that is gone never come.
-        link.session.spin_until(lambda: link.has_heard_all, link.statuses_due_s)
-        link.session.spin(LATCHED_S)
-        observer.check_alerts()
-        link.session.spin_until(lambda: not observer.two_teams.is_undecided, TWO_LEADERS_S)
-        team = observer.team
-        robots, controls = dict(observer.robots), observer.controls
-        rates = _rates(link) if is_about_talk else {}
+    observer: TeamObserver | PolledTeam
+    if uses_ros():
+        observer, rates = _listen(is_about_talk, as_json)
+    else:
+        from muster.cli.client.polled_team import PolledTeam
+
+        with connect() as client:
+            observer = PolledTeam(client)
+            rates = _rates(observer, observer.follow) if is_about_talk else {}
+    team, robots, controls = observer.team, dict(observer.robots), observer.controls
     assert team is not None
     if is_about_talk:
         if as_json:
@@ -86,7 +84,28 @@ def status(is_about_talk: bool, as_json: bool) -> None:
         )
 
 
-def _control_lines(controls: Controls) -> list[Text]:
+def _listen(is_about_talk: bool, as_json: bool) -> tuple[TeamObserver, dict[RobotId, Rates]]:
+    """Over ROS, alerts are shown even without a leader, and a second team is noticed."""
+    from muster.client.ros.team_link import TeamLink, team_environment
+    from muster.dashboard.alert_lines import alert_lines
+
+    with TeamLink(team_environment()) as link:
+        observer = link.observer
+        try:
+            link.find_team()
+        except NoTeamError:
+            if not as_json:
+                print_rich(*alert_lines(observer.alerts.values()))
+            raise
+        # Their own words come at 2 Hz; those of a robot that is gone never come.
+        link.session.spin_until(lambda: link.has_heard_all, link.statuses_due_s)
+        link.session.spin(LATCHED_S)
+        observer.check_alerts()
+        link.session.spin_until(lambda: not observer.two_teams.is_undecided, TWO_LEADERS_S)
+        return observer, _rates(observer, link.session.spin) if is_about_talk else {}
+
+
+def _control_lines(controls: Controls | Status) -> list[Text]:
     """What operators have set beyond a pause, and who waits for one of them."""
     from rich.text import Text
 
@@ -98,20 +117,21 @@ def _control_lines(controls: Controls) -> list[Text]:
     return [Text(line, style='bold yellow') for line in lines]
 
 
-def _rates(link: TeamLink) -> dict[RobotId, Rates]:
+def _rates(
+    observer: TeamObserver | PolledTeam, wait: Callable[[float], object]
+) -> dict[RobotId, Rates]:
     """What each robot that says something sends per second."""
     from muster.dashboard.talk_table import Sample, rates_between
 
     def samples() -> dict[RobotId, Sample]:
-        observer = link.observer
         return {
             name: Sample(observer.heard_at[name], robot)
             for name, robot in sorted(observer.robots.items())
         }
 
-    link.session.spin(FRESH_S)
+    wait(FRESH_S)
     before = samples()
-    link.session.spin(MEASURED_S)
+    wait(MEASURED_S)
     after = samples()
     rates = {name: rates_between(sample, after[name]) for name, sample in before.items()}
     return {name: one for name, one in rates.items() if one is not None}

@@ -13,6 +13,7 @@ import click
 
 from muster.cli.arguments.options import asked_again, new_request_id
 from muster.cli.arguments.quantities import Duration
+from muster.cli.client.connection import url_option, uses_ros
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import FailedError, LeftAloneError
 
@@ -31,14 +32,7 @@ if TYPE_CHECKING:
     metavar='HEADING',
     help='Skip this column of a CSV or Excel file; repeatable.',
 )
-@click.option(
-    '--url',
-    'urls',
-    multiple=True,
-    metavar='URL',
-    help='Send the order list over HTTP, with the token in MUSTER_TOKEN. Repeat the option '
-    'for each robot.',
-)
+@url_option
 @click.option(
     '--faults', is_flag=True, help="Also inject the scenario's faults into the team's simulator."
 )
@@ -63,7 +57,6 @@ def submit_all(
     as_json: bool,
     dry_run: bool = False,
     ignored: tuple[str, ...] = (),
-    urls: tuple[str, ...] = (),
 ) -> None:
     """Submit an order list, or the tasks of a scenario, to a running team.
 
@@ -91,9 +84,9 @@ def submit_all(
 
         if faults or wait_for_robots:
             raise click.UsageError('--faults and --wait-for-robots are for scenarios')
-        options: dict[str, Any] = {'urls': urls, 'ignored': ignored, 'as_json': as_json}
+        options: dict[str, Any] = {'ignored': ignored, 'as_json': as_json}
         submit_orders(Path(scenario), batch=request_id, is_dry_run=dry_run, **options)
-    elif dry_run or ignored or urls:
+    elif dry_run or ignored or not uses_ros():
         raise click.UsageError(
             '--dry-run, --ignore-column and --url are for .csv, .xlsx and .jsonl files'
         )
@@ -111,6 +104,7 @@ def _play(
     from muster.scenarios.play.guest import Guest
 
     stage = read_scenario(find_config(scenario, 'scenarios'))
+    stage.for_processes()
     with TeamLink(team_environment()) as link:
         if wait_for_robots:
             link.find_robots({robot.name for robot in stage.team.robots}, wait_for_robots)
@@ -136,7 +130,12 @@ def _play(
                 'interrupted; the team goes on with what it has accepted: see `muster tasks`'
             ) from None
         now = link.now
-    _tell(tasks, list(link.desk.answers.values()), now, as_json)
+    _tell(
+        [one for one in tasks if one.id not in guest.cancelled],
+        list(link.desk.answers.values()),
+        now,
+        as_json,
+    )
     if guest.harmless:
         raise FailedError(f'had no effect: {", ".join(guest.harmless)}')
 

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 import click
 
 from muster.cli.arguments.task_options import label_option
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
 from muster.client.exits import RefusedError
 
@@ -44,6 +45,7 @@ STATES = ('pending', 'awarded', 'executing', 'done', 'failed', 'cancelled')
     metavar='NUMBER',
     help="Read at most this many of the archives' newest records.",
 )
+@url_option
 @json_option
 def tasks(
     task_ids: tuple[str, ...],
@@ -67,11 +69,10 @@ def tasks(
     if as_csv and as_json:
         raise click.UsageError('--csv and --json: give one of the two')
     from muster.cli.terminal.listing import task_fields
-    from muster.client import Client
     from muster.core.coordinator.leader.oblivion import KEPT
     from muster.dashboard.tables import tasks_table
 
-    with Client() as client:
+    with connect() as client:
         if actions:
             _show_actions(client.actions(task_ids, limit), as_json)
             return

@@ -5,55 +5,79 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 import click
 
-from muster.cli.terminal.output import json_option, print_json
+from muster.cli.client.connection import connect, url_option, uses_ros
+from muster.cli.terminal.output import echo, json_option, print_json
+from muster.client.errors import NoTeamError
 
 if TYPE_CHECKING:
-    from muster.client.ros.team_link import TeamLink
+    from muster.dashboard.views import Shown
     from muster.invariants.record import Record
+
+POLL_S = 0.5
 
 
 @click.command()
+@url_option
 @json_option
 def watch(as_json: bool) -> None:
     """Show a live view of the team in the terminal, until q or Ctrl-C.
 
     The view has the robots, the tasks and the latest events. If the output is not a terminal, the
     command prints one line per event instead. With --json, it prints each event and alert as one
-    JSON document per line.
+    JSON document per line. With --url, the events are those of the ledger.
     """
-    from muster.cli.terminal.keyboard import Keyboard
+    if not uses_ros():
+        from muster.cli.client.polled_team import PolledTeam
+
+        with connect() as client:
+            team = PolledTeam(client)
+
+            def poll() -> list[Record]:
+                try:
+                    return team.follow(POLL_S)
+                except NoTeamError as error:
+                    echo(f'muster: the view is out of date: {error}', err=True)
+                    return []
+
+            _show(team.team.team, team, lambda: team.now, poll, as_json)
+        return
     from muster.client.ros.team_link import TeamLink, team_environment
-    from muster.dashboard.views import Board, view_of
 
     with TeamLink(team_environment()) as link:
-        team = link.find_team()
-        if as_json:
-            _tell_events(link)
-            return
-        board = Board(f'team {team.team}', link.observer, footer='q ends the view, not the team')
-        board.started_at = link.now
-        with view_of(board, is_full_screen=True) as view, Keyboard() as keyboard:
-            link.observer.hear_records(view.hear)
-            while keyboard.pressed() != 'q':
-                link.session.spin(0.1)
-                board.now = link.now
-                view.refresh()
+        name = link.find_team().team
+        heard: list[Record] = []
+        link.observer.hear_records(heard.append)
+
+        def spin() -> list[Record]:
+            link.session.spin(0.1)
+            news, heard[:] = heard[:], []
+            return news
+
+        _show(name, link.observer, lambda: link.now, spin, as_json)
 
 
-def _tell_events(link: TeamLink) -> None:
-    """For programs, until Ctrl-C."""
-    from muster.invariants.retelling import Retelling
+def _show(
+    name: str,
+    team: Shown,
+    now: Callable[[], float],
+    wait: Callable[[], list[Record]],
+    as_json: bool,
+) -> None:
+    from muster.cli.terminal.keyboard import Keyboard
+    from muster.dashboard.views import Board, view_of
 
-    retelling = Retelling()
-
-    def tell(record: Record) -> None:
-        if retelling.is_first(record):
+    board = Board(f'team {name}', team, now(), footer='q ends the view, not the team')
+    while as_json:  # until Ctrl-C
+        for record in filter(board.retelling.is_first, wait()):
             print_json(record)
-
-    link.observer.hear_records(tell)
-    while True:
-        link.session.spin(0.1)
+    with view_of(board, is_full_screen=True) as view, Keyboard() as keyboard:
+        while keyboard.pressed() != 'q':
+            for record in wait():
+                view.hear(record)
+            board.now = now()
+            view.refresh()

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from muster.cli.client.connection import connect, url_option
 from muster.cli.terminal.output import echo, json_option, print_json
 
 if TYPE_CHECKING:
@@ -71,12 +72,12 @@ def list_(as_json: bool) -> None:
 
 
 @webhook.command()
+@url_option
 @json_option
 def status(as_json: bool) -> None:
     """Ask the team how far each webhook has been served, by whom, and why not further."""
-    from muster.client import Client
 
-    with Client() as team:
+    with connect() as team:
         found = team.deliveries()
     if as_json:
         print_json(found)

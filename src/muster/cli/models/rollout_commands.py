@@ -12,9 +12,11 @@ import click
 import msgspec
 
 from muster.cli.arguments.quantities import Duration
-from muster.cli.client.order import order, order_options
+from muster.cli.client.connection import connect, url_option, uses_ros
+from muster.cli.client.order import order_options
 from muster.cli.terminal.output import echo, json_option, print_json, print_rich
-from muster.core.model_versions import Gates, RolloutAction
+from muster.core.model_versions import Gates
+from muster.runtime.preparation import prepare_at_first_use
 
 if TYPE_CHECKING:
     from muster.core.rollout.agent import LadderStatus
@@ -93,6 +95,11 @@ def rollout(ladder: str, canary: str, mbit_s: float, wait: bool, **options: Any)
     LADDER is the new ladder file. The command serves its files until the robots have them, and the
     team then continues by itself. If the command is interrupted before that, run it again.
     """
+    if not uses_ros():
+        raise click.UsageError(
+            "robots fetch the files over ROS: run this on the team's network, without --url"
+        )
+    prepare_at_first_use()
     from muster.cli.models.seeding import roll_out
 
     names = 'request_id', 'timeout', 'as_json', 'trained', 'rungs', 'tensors'
@@ -103,16 +110,16 @@ def rollout(ladder: str, canary: str, mbit_s: float, wait: bool, **options: Any)
 
 
 @click.command()
+@url_option
 @json_option
 def status(as_json: bool) -> None:
     """Show the roll-outs, and each robot's version, rung, latency and energy."""
     from rich.table import Table
     from rich.text import Text
 
-    from muster.cli.models.seeding import progress_line
-    from muster.client import Client
+    from muster.cli.terminal.listing import progress_line
 
-    with Client() as team:
+    with connect() as team:
         models = team.models()
     if as_json:
         print_json(msgspec.to_builtins(models))
@@ -139,33 +146,3 @@ def _cells(own: LadderStatus) -> tuple[str, ...]:
         f'{1e3 * own.energy_j:.3g} mJ' if own.energy_j else '',
         f'{own.phase.value} {detail}'.strip() if own.phase else '',
     )
-
-
-def _steering(action: RolloutAction, said: str, text: str) -> click.Command:
-    @click.command(action, help=f'{text}\n\nLADDER is the name in its ladder file.')
-    @click.argument('ladder')
-    @order_options
-    def command(ladder: str, **how: Any) -> None:
-        from muster.core.types import SteerRollout
-
-        order(lambda request_id: SteerRollout(request_id, ladder, action), said, **how)
-
-    return command
-
-
-COMMANDS = (
-    rollout,
-    status,
-    _steering(
-        'pause', 'paused', 'Keep a roll-out in its stage. A failed gate still rolls it back.'
-    ),
-    _steering('resume', 'resumed', 'Resume a paused roll-out.'),
-    _steering(
-        'promote', 'promoted', 'Advance to the next stage now, without waiting for the gates.'
-    ),
-    _steering(
-        'rollback',
-        'rolled back',
-        'Return to the previous version, even after the roll-out has finished.',
-    ),
-)

@@ -18,6 +18,7 @@ from rich.filesize import decimal
 from muster.cli.arguments.options import new_request_id
 from muster.cli.client.order import ask
 from muster.cli.models.trained import with_trained
+from muster.cli.terminal.listing import progress_line
 from muster.cli.terminal.output import echo, print_json
 from muster.client import Client
 from muster.client.errors import LeftAloneError
@@ -82,13 +83,6 @@ def roll_out(
         print_json(msgspec.to_builtins(last))
     if last.stage is Stage.ROLLED_BACK:
         raise FailedError(progress_line(last))
-
-
-def progress_line(rollout: RolloutSummary) -> str:
-    stage = rollout.stage.value.replace('_', ' ')
-    detail = rollout.reason or ', '.join(rollout.acting)
-    paused = ', paused' if rollout.is_paused else ''
-    return f'{rollout.ladder} {rollout.version}: {stage}{paused}' + (detail and f' ({detail})')
 
 
 def _start(plan: RolloutPlan, request_id: str, timeout: float) -> tuple[str, int]:

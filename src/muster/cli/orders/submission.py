@@ -12,8 +12,8 @@ from pathlib import Path
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
+from muster.cli.client.connection import connect
 from muster.cli.terminal.output import echo, print_json
-from muster.client import Client
 from muster.client.errors import LeftAloneError, NoTeamError, OutcomeUnknownError, RefusedError
 from muster.client.orders.reading import Order, in_words, read_orders
 from muster.client.orders.sending import Outcome, Sender
@@ -28,7 +28,6 @@ def submit_orders(
     path: Path,
     *,
     batch: str,
-    urls: Sequence[str],
     ignored: Collection[str],
     is_dry_run: bool,
     as_json: bool,
@@ -43,7 +42,7 @@ def submit_orders(
         some orders may have been accepted.
     """
     orders = read_orders(path, ignored)
-    with Client(list(urls) or None) as team:
+    with connect() as team:
         sender = Sender(team, orders, batch or BATCH)
         outcome = sender.outcome
         with _progress('checked', len(orders)) as advance:

@@ -13,6 +13,7 @@ import msgspec
 from muster.core.coordinator.base.views import RobotView, TeamView
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.task import Task
+from muster.core.rollout.status import RolloutSummary
 from muster.core.types import RobotId
 from muster.core.vehicles.messages import VehicleView
 from muster.invariants.record import Record
@@ -77,3 +78,10 @@ def all_fields(value: Any) -> Any:
             return [all_fields(one) for one in value]
         case _:
             return msgspec.to_builtins(value)
+
+
+def progress_line(rollout: RolloutSummary) -> str:
+    stage = rollout.stage.value.replace('_', ' ')
+    detail = rollout.reason or ', '.join(rollout.acting)
+    paused = ', paused' if rollout.is_paused else ''
+    return f'{rollout.ladder} {rollout.version}: {stage}{paused}' + (detail and f' ({detail})')

@@ -65,6 +65,7 @@ def _alert(robot: RobotId, code: str, record: Record, told: Controls) -> Alert:
         code=code,
         text=record.detail,
         at=record.at,
+        level=record.data['level'],
         is_acknowledged=seen is not None,
         acknowledged_by=seen.by if seen is not None else '',
     )

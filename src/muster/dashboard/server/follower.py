@@ -10,20 +10,16 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable
 from typing import Any
 
 from visualization_msgs.msg import MarkerArray
 
-from muster.client.asynchronous import AsyncClient
 from muster.client.errors import FailedError, OutcomeUnknownError, RefusedError
-from muster.client.ros.body_operations import operate
 from muster.client.ros.injector import Bite, Injector
 from muster.client.ros.team_link import Job, TeamLink, until
 from muster.client.ros.transport import RosTransport
 from muster.client.transport import ANSWER_S
-from muster.core.coordinator.status.explanation import Explanation
-from muster.core.types import Request, Response, RobotId, Stop, TaskId, TaskSpec
 from muster.dashboard.markers import markers_of
 from muster.dashboard.metrics.collector import TeamMetrics
 from muster.dashboard.parcels import ParcelObserver
@@ -64,7 +60,6 @@ class Follower:
         self._audience = audience
         self._floor_of = floor_of
         self.transport = RosTransport({}, self)
-        self.client = AsyncClient(transport=self.transport)
         self._site = SiteFollower(self.transport)
         self._link: TeamLink | None = None
         self._knows_lanes = False
@@ -197,26 +192,6 @@ class Follower:
     def metrics(self) -> bytes:
         self._scraped_at = time.monotonic()
         return self._metrics.text()
-
-    async def spec_of(self, task_id: TaskId) -> TaskSpec:
-        task = await self.client.task(task_id)
-        return task.amended or task.spec
-
-    async def explain(self, task_id: TaskId) -> Explanation:
-        return await self.client.explain(task_id)
-
-    async def ask(self, request: Request) -> Response | None:
-        return (await self.client.request_all([request]))[0]
-
-    async def stop(
-        self, robots: Collection[RobotId], *, is_stopped: bool, by: str
-    ) -> Sequence[str]:
-        return (await self.transport.estop(tuple(robots), is_stopped, by)).troubles
-
-    async def operate(self, robot: RobotId, operation: str, stop: Stop | None, *, by: str) -> str:
-        return await self.transport.run(
-            lambda link: operate(link.session.node, robot, operation, by, stop)
-        )
 
     async def inject(self, failure: Failure) -> str:
         return await self.transport.run(lambda link: self._inject(failure))

@@ -20,6 +20,7 @@ from typing import Any
 import msgspec
 from aiohttp import web
 
+from muster.client.wire import PREFIX
 from muster.dashboard.web.visitor import VISITOR
 
 SIZE_BYTES = 2_000_000
@@ -63,7 +64,7 @@ class Deeds:
             at=round(self._clock(), 3),
             who=request[VISITOR].name,
             address=request.remote or '',
-            kind=request.path.strip('/'),
+            kind=request.path.removeprefix(PREFIX).strip('/'),
             wanted=wanted,
             refusal=refusal,
         )

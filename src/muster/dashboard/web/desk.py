@@ -4,7 +4,8 @@
 """Where people ask the team for something through the page, and where they say who they are.
 
 Whatever is asked is noted with who asked, also when it is refused. Emergency stops are never put
-off for being too many.
+off for being too many. The dashboard itself sends its commands to /api/v1; the routes for them
+here serve programs that were written against earlier releases.
 """
 
 from __future__ import annotations
@@ -18,7 +19,10 @@ import msgspec
 from aiohttp import web
 
 from muster.api.pace import Pace
-from muster.core.types import ConfigurationError, Request, RobotId, SetEvacuation, Submit
+from muster.client.patching import send_all
+from muster.client.transport import ANSWER_S
+from muster.core.operations.table import operation_of
+from muster.core.types import ConfigurationError, Request, RobotId, Submit
 from muster.dashboard.web.access import (
     COOKIE,
     SIGNED_IN_S,
@@ -109,11 +113,11 @@ class Desk:
         if isinstance(wanted, Submit) and not wanted.spec.requester:
             spec = msgspec.structs.replace(wanted.spec, requester=name)
             wanted = msgspec.structs.replace(wanted, spec=spec)
-        if isinstance(wanted, SetEvacuation) and wanted.is_evacuating:
+        if operation_of(wanted).role is None:
             self._check(request, wanted, reason_not_to_stop)
         else:
             self._check(request, wanted)
-        response = await self._contact.ask(wanted)
+        (response,) = await send_all(self._contact.transport, [wanted], lambda one: None, ANSWER_S)
         if response is None:
             return answer({'unknown': True}, 202)
         return answer(response)
@@ -126,8 +130,8 @@ class Desk:
         else:
             self._check(request, wanted)
         name = request[VISITOR].name
-        troubles = await self._contact.stop(wanted.robots, is_stopped=wanted.is_stopped, by=name)
-        return answer({'troubles': troubles})
+        report = await self._contact.transport.estop(wanted.robots, wanted.is_stopped, name)
+        return answer({'troubles': report.troubles})
 
     async def body(self, request: web.Request) -> web.StreamResponse:
         """Locate a robot, or have it get up."""
@@ -139,9 +143,11 @@ class Desk:
             stop = stop_of(wanted.where) if wanted.where else None
         except ValueError as error:
             raise ConfigurationError(str(error)) from None
-        name = request[VISITOR].name
-        said = await self._contact.operate(wanted.robot, wanted.operation, stop, by=name)
-        return answer({'detail': said})
+        name, team = request[VISITOR].name, self._contact.transport
+        if wanted.operation == 'get_up':
+            return answer({'detail': await team.get_up(wanted.robot, name)})
+        stop = stop if wanted.operation == 'locate' else None
+        return answer({'detail': await team.locate(wanted.robot, stop, None, name)})
 
     async def failure(self, request: web.Request) -> web.StreamResponse:
         """Have the simulator break something."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import errno
+import functools
 import hashlib
 import time
 from collections.abc import Awaitable, Callable
@@ -24,6 +25,7 @@ from muster.dashboard.web.access import (
     reason_not_to_stop,
 )
 from muster.dashboard.web.answers import RefusalError, TooOftenError, answer
+from muster.dashboard.web.api_session import HEADER, call_as_visitor
 from muster.dashboard.web.audience import Audience
 from muster.dashboard.web.contact import Contact
 from muster.dashboard.web.deeds import Deeds
@@ -54,7 +56,7 @@ def application(
     audience: Audience, contact: Contact, access: Access, deeds: Deeds
 ) -> web.Application:
     """The page's server, without a port: `aiohttp.web.AppRunner` gives it one."""
-    server = _Server(audience, contact, access)
+    server = _Server(audience, contact, access, deeds)
     desk = Desk(contact, access, deeds)
     app = web.Application(middlewares=[server.guard], client_max_size=BODY_BYTES)
     app.router.add_get('/', server.index)
@@ -78,7 +80,8 @@ async def _add_files(app: web.Application) -> None:
 
 
 class _Server:
-    def __init__(self, audience: Audience, contact: Contact, access: Access) -> None:
+    def __init__(self, audience: Audience, contact: Contact, access: Access, deeds: Deeds) -> None:
+        self._deeds = deeds
         self._audience = audience
         self._contact = contact
         self._access = access
@@ -90,7 +93,9 @@ class _Server:
     async def guard(self, request: web.Request, handler: Handler) -> web.StreamResponse:
         """See who is there, turn away other web sites, and put errors into words."""
         if request.match_info.apps[-1] is not request.match_info.apps[0]:
-            return await handler(request)  # the API takes only tokens, which no browser adds
+            if HEADER not in request.headers or request.method != 'POST':
+                return await handler(request)  # it needs a token, which no browser adds
+            handler = functools.partial(call_as_visitor, handler=handler, deeds=self._deeds)
         reason = self._access.reason_not_to_look(request)
         if reason:
             return _dressed(answer({'error': reason}, 403))
@@ -143,8 +148,11 @@ class _Server:
         if wait_s:
             raise TooOftenError(wait_s)
         task_id = request.match_info['id']
-        spec = await self._contact.spec_of(task_id)
-        return answer({'spec': spec, 'explanation': await self._contact.explain(task_id)})
+        team = self._contact.transport
+        task = await team.task(task_id, 0.0)
+        return answer(
+            {'spec': task.amended or task.spec, 'explanation': await team.explain(task_id)}
+        )
 
     async def close(self, app: web.Application) -> None:
         await asyncio.gather(*(socket.close(code=1001) for socket in self._sockets))

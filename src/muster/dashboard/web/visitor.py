@@ -7,8 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from aiohttp import web
-
+from muster.api.tokens import request_key
 from muster.runtime.access.operators import Right
 
 
@@ -23,5 +22,4 @@ class Visitor:
     """Whether at the computer that serves the page."""
 
 
-VISITOR = web.RequestKey('visitor', Visitor) if hasattr(web, 'RequestKey') else 'visitor'
-"""Where a request has it. Older aiohttp has only strings as keys; newer warns of them."""
+VISITOR = request_key('visitor', Visitor)

@@ -2,18 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """What a robot tells on /diagnostics about its squad, its share in consensus, and how much it
-talks: a level, a sentence for people and the numbers for programs.
-
-`judge` alone decides what is worth a warning, so that `muster status` says the same.
-"""
+talks: a level, a sentence for people and the numbers for programs."""
 
 from __future__ import annotations
 
-import enum
 import json
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from typing import NamedTuple
 
 import msgspec
 from diagnostic_msgs.msg import DiagnosticArray, DiagnosticStatus, KeyValue
@@ -22,11 +17,13 @@ from muster.core.coordinator.base.views import (
     DiskView,
     GroupView,
     ResourceView,
-    Role,
     SquadView,
     TalkView,
 )
 from muster.core.coordinator.peers.doorkeeper import Doorkeeper
+from muster.core.coordinator.status.consensus_health import SLOW_DISK_S as SLOW_DISK_S
+from muster.core.coordinator.status.consensus_health import Level as Level
+from muster.core.coordinator.status.consensus_health import judge as judge
 from muster.core.membership.accrual import LinkView
 from muster.core.site.roadmap import Lane
 from muster.core.trust.keyring import Refusal
@@ -34,10 +31,6 @@ from muster.core.types import UNREADABLE, Blocker, RobotId
 from muster.ros.base.conversions import group_view_to_msg, text_to_msg
 from muster.runtime.storage.log_writer import LogWriter
 
-SLOW_DISK_S = 0.1
-"""[s] A disk is slow when 1 % of its recent syncs take longer, or one is not over by then. An
-election waits for two in a row, the candidate's and a voter's: with more than this it takes longer
-than the shortest election time-out of the profile `lan`."""
 CONGESTED = 2.0
 """Talks so many times less often than usual: a few late answers in a row."""
 SUSPICIOUS = 8.0
@@ -52,36 +45,6 @@ TRUST_SUFFIX = ': trust'
 RECENT_S = 60.0
 """[s] A warning about the disk ends so long after the last slow sync, and one about refused
 envelopes so long after the last of them."""
-
-
-class Level(enum.IntEnum):
-    """The numbers are those of diagnostic_msgs/DiagnosticStatus."""
-
-    OK = 0
-    WARN = 1
-    ERROR = 2
-    STALE = 3
-
-
-class Judgement(NamedTuple):
-    """How bad it is, and what it is, in words."""
-
-    level: Level
-    message: str
-
-
-def judge(group: GroupView) -> Judgement:
-    """What an operator should think of a robot's share in a group."""
-    if group.left_because:
-        return Judgement(Level.ERROR, group.left_because)
-    if group.is_starting:
-        return Judgement(Level.STALE, 'starting: its first record is not on the disk yet')
-    worries = '; '.join(_worries(group))
-    if worries:
-        return Judgement(Level.WARN, worries)
-    if group.role is Role.LEADER:
-        return Judgement(Level.OK, f'leads term {group.term}')
-    return Judgement(Level.OK, f'follows {group.leader} in term {group.term}')
 
 
 def consensus_status(robot: RobotId, group: GroupView) -> DiagnosticStatus:
@@ -290,33 +253,6 @@ def disk_view(writer: LogWriter) -> DiskView:
         sync_p99_s=lately.p99_s,
         recent_sync_p99_s=recently.p99_s,
     )
-
-
-def _worries(group: GroupView) -> Iterator[str]:
-    if not group.leader:
-        yield (
-            f'no leader is known in term {group.term}: '
-            'a majority of the group must be able to talk to each other'
-        )
-    if group.is_handing_over:
-        yield 'hands over: another robot is to lead'
-    if group.is_forgetful:
-        yield (
-            'its log was repaired: it neither votes nor leads until the team has elected a leader '
-            'whom it follows'
-        )
-    if group.write_pending_s > SLOW_DISK_S:
-        yield f'the disk has not answered for {group.write_pending_s:.1f} s'
-    if group.disk.recent_sync_p99_s > SLOW_DISK_S:
-        yield (
-            'the disk is slow: 1 % of the syncs of the last minute took '
-            f'{_ms(group.disk.recent_sync_p99_s)} or more, which should be {_ms(SLOW_DISK_S)} '
-            'at most'
-        )
-
-
-def _ms(seconds: float) -> str:
-    return f'{1000 * seconds:.0f} ms'
 
 
 def _plain(value: object) -> str:

@@ -29,6 +29,6 @@ export function locateForm(team, name, steering) {
     where,
     element('datalist', { id: 'locate-places' }, ...places),
     element('button.button', { type: 'submit' }, 'Locate'),
-    element('button.button', { type: 'button', onclick: () => steering.operate(name, 'confirm') }, 'Confirm its pose'),
+    element('button.button', { type: 'button', onclick: () => steering.operate(name, 'confirm-pose') }, 'Confirm its pose'),
   );
 }

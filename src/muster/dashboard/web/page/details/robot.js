@@ -63,7 +63,7 @@ export function robotDetails(team, name, steering) {
 
   async function haveItGetUp() {
     const text = "It moves at once, by its maker's routine. See that nobody is near it.";
-    if (await confirm(`Have ${name} get up?`, text, 'Have it get up')) await steering.operate(name, 'get_up');
+    if (await confirm(`Have ${name} get up?`, text, 'Have it get up')) await steering.operate(name, 'get-up');
   }
 
   /** @param {boolean} is_home */

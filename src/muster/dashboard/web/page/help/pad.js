@@ -10,6 +10,7 @@
  */
 
 import { element, say } from '../parts/elements.js';
+import { post } from '../steer/post.js';
 
 /** The text, the keys and the velocity (ahead, left, counter-clockwise) of each button. */
 const MOVES = [
@@ -40,13 +41,9 @@ export function drivingPad(robot) {
 
   /** @param {Record<string, any>} command */
   async function send(command) {
-    const response = await fetch(`help/${encodeURIComponent(robot)}/drive`, {
-      method: 'POST',
-      headers: { 'Content-Type': 'application/json' },
-      body: JSON.stringify(command),
-      signal: AbortSignal.timeout(ANSWER_MS),
-    });
-    return response.json();
+    const answer = await post(`api/v1/robots/${encodeURIComponent(robot)}/drive`, command, AbortSignal.timeout(ANSWER_MS));
+    if (answer.unknown) return { error: 'the link is lost' };
+    return answer.status === 409 ? { refusal: answer.error } : answer;
   }
 
   /** @param {AbortSignal} ended */
@@ -56,7 +53,7 @@ export function drivingPad(robot) {
       const period = new Promise((resolve) => setTimeout(resolve, PERIOD_MS));
       const moves = [...new Set(held.values())].map((move) => MOVES[move].velocity);
       const [vx, vy, wz] = [0, 1, 2].map((axis) => moves.reduce((sum, one) => sum + one[axis], 0));
-      const answer = await send({ vx, vy, wz, ticket }).catch(() => ({ error: 'the link is lost' }));
+      const answer = await send({ vx, vy, wz, ticket });
       if (ended.aborted) return;
       if (answer.error) return letGo(`Stopped: ${answer.error}. Press again to go on.`);
       const isLate = ticket && !answer.is_obeyed;
@@ -80,7 +77,7 @@ export function drivingPad(robot) {
       hold.abort();
       hold = null;
       say(state, text);
-      send({}).catch(() => {});
+      send({});
     }
   }
 

@@ -26,7 +26,7 @@ function inWords({ field, name, change, detail }) {
 /**
  * @param {string} title
  * @param {string} act what is written on the button that does it
- * @param {Record<string, any>} wanted see `Change` in `muster.dashboard.web.site_desk`
+ * @param {Record<string, any>} wanted see `SiteModel` and `RollbackModel` in `muster.api.inputs`
  * @returns {Promise<boolean>} whether the team now works with the file
  */
 export async function review(title, act, wanted) {
@@ -40,7 +40,8 @@ export async function review(title, act, wanted) {
   say('The robots are reading the file …');
   dialog.showModal();
   const closed = new Promise((resolve) => dialog.addEventListener('close', () => resolve(false), { once: true }));
-  const checked = await Promise.race([closed, post('site/change', { ...wanted, dry_run: true })]);
+  const route = wanted.version ? 'api/v1/site/rollback' : 'api/v1/site';
+  const checked = await Promise.race([closed, post(route, { ...wanted, dry_run: true })]);
   if (!checked) return false;
   if (!checked.differences) {
     say(checked.error ?? 'No answer has come. Nothing has changed.', '.said.refused');
@@ -59,7 +60,7 @@ export async function review(title, act, wanted) {
   back.focus();
   say('The team is switching …');
   // Against the version that was shown, so that nobody else's change is undone unseen.
-  const { error = UNKNOWN, version, is_applied } = await post('site/change', { ...wanted, base: checked.version });
+  const { error = UNKNOWN, version, is_applied } = await post(route, { ...wanted, base: checked.version });
   if (back.isConnected) dialog.close();
   if (!version) tell(error, { isRefusal: true });
   else tell(is_applied ? `The team works with version ${version} of the site.` : 'The team has this file already.');

@@ -6,18 +6,22 @@
  *
  * @param {string} where
  * @param {Record<string, any>} what
- * @returns {Promise<any>} its answer; `unknown` where none came
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<any>} its answer, or `error`; `unknown` where none came
  */
-export async function post(where, what) {
+export async function post(where, what, signal) {
   try {
     const response = await fetch(where, {
       method: 'POST',
-      headers: { 'Content-Type': 'application/json' },
+      headers: { 'Content-Type': 'application/json', 'Muster-Dashboard': '1' },
       body: JSON.stringify(what),
+      signal,
     });
     const isJson = response.headers.get('Content-Type')?.includes('json');
     if (response.status === 413 && !isJson) return { error: 'A proxy refuses so long a request; raise its limit.' };
-    return await response.json();
+    const answer = await response.json();
+    if (response.status === 504) return { unknown: true };
+    return response.ok ? answer : { error: answer.error ?? answer.detail, status: response.status };
   } catch {
     return { unknown: true };
   }

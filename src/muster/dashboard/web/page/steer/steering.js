@@ -30,8 +30,9 @@ export class Steering {
    * @returns {Promise<Response | null>} null unless it was
    */
   async ask(request, words, id = newId()) {
-    const answer = await post('requests', { ...request, request_id: id });
-    if (answer.unknown) {
+    const batch = await post('api/v1/requests', { requests: [{ ...request, request_id: id }] });
+    const answer = batch.responses ? batch.responses[0] : batch;
+    if (!answer || answer.unknown) {
       tell('No answer: it may have been done, or not.', {
         offer: { text: 'Ask again', act: () => this.ask(request, words, id) },
       });
@@ -51,10 +52,8 @@ export class Steering {
    * @param {string[]} robots none: all
    */
   async stop(isStopped, robots = []) {
-    const { error, troubles = ['No answer: the robots may still move.'] } = await post('estop', {
-      is_stopped: isStopped,
-      robots,
-    });
+    const route = isStopped ? 'api/v1/estop' : 'api/v1/estop/release';
+    const { error, troubles = ['No answer: the robots may still move.'] } = await post(route, { robots });
     const whom = robots.length ? robots.join(', ') : 'All robots';
     if (error || troubles.length) tell(error ?? `${troubles.join('. ')}.`, { isRefusal: true });
     else tell(`${whom}: ${isStopped ? 'stopped' : 'going on'}.`);
@@ -64,11 +63,11 @@ export class Steering {
    * Locate a robot, confirm its pose, or have it get up.
    *
    * @param {string} robot
-   * @param {'locate' | 'confirm' | 'get_up'} operation
+   * @param {'locate' | 'confirm-pose' | 'get-up'} operation
    * @param {string} where a place, or x,y,yaw
    */
   async operate(robot, operation, where = '') {
-    const { error, detail } = await post('body', { robot, operation, where });
+    const { error, detail } = await post(`api/v1/robots/${encodeURIComponent(robot)}/${operation}`, { where });
     if (detail) tell(`${detail}.`);
     else tell(error ?? 'No answer: it may have been done, or not.', { isRefusal: true });
   }

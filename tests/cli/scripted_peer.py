@@ -1,10 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""A process that talks like a team: one leader's word, two robots, a ledger that takes requests.
+"""A ROS peer that misbehaves on request: it drops requests, is discovered late, has a second
+leader, or offers only the emergency stop of release 0.1. The fixture `start` runs it.
 
-It stands in for real robots where only the operator's side is tested. Started by the fixture
-`team`.
+It publishes fixed views and has no ledger. What requests do is tested on a team in virtual time.
 """
 
 from __future__ import annotations
@@ -38,22 +38,12 @@ from muster.core.coordinator.peers.doorkeeper import Doorkeeper
 from muster.core.coordinator.status.explanation import explain
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.task import Task
-from muster.core.patches import patched
 from muster.core.trust.keyring import Keyring
 from muster.core.trust.keys import SECRET_BYTES, Key, TeamKeys
 from muster.core.types import (
-    ClearFloor,
-    Leave,
-    Patch,
-    Pause,
-    Pin,
     Pose2D,
     Response,
-    SetHome,
-    SetLane,
-    SetPause,
     Submit,
-    TakeBack,
     TaskState,
 )
 from muster.ros.base import names, qos
@@ -90,7 +80,7 @@ ACCOUNT = Account(
 )
 
 
-class FakeTeam:
+class ScriptedPeer:
     """Accepts every kind but `dance`, and has each task done a moment later."""
 
     def __init__(
@@ -102,8 +92,6 @@ class FakeTeam:
         self._ends_as = ends_as
         self._tasks: dict[str, Task] = {}
         self._events = 0
-        self._pause = Pause.NONE
-        self._at_home: set[str] = set()
         publish = node.create_publisher
         self._team = publish(ros.TeamStatus, names.TEAM_STATUS, qos.STATE)
         self._array = publish(ros.TaskArray, names.TEAM_TASKS, qos.STATE)
@@ -147,12 +135,6 @@ class FakeTeam:
         response.success = True
         return response
 
-    def _has(self, task_id: str) -> bool:
-        return any(task.id == task_id for task in self._tasks.values())
-
-    def _by_id(self, task_id: str) -> Task:
-        return next(task for task in self._tasks.values() if task.id == task_id)
-
     def _explain(
         self, robot: str, request: ExplainTask.Request, response: ExplainTask.Response
     ) -> ExplainTask.Response:
@@ -173,39 +155,8 @@ class FakeTeam:
             print(f'{message.request_id} went unheard', flush=True)
             return
         request = request_from_msg(message)
-        assert not isinstance(request, str)
-        if isinstance(request, SetLane):
-            self._say('lane_closed' if request.is_closed else 'lane_opened', request.a)
-            answer = Response(request.request_id, True)
-        elif isinstance(request, Patch) and not self._has(request.task_id):
-            reason = f'there is no task {request.task_id!r}'
-            answer = Response(request.request_id, False, reason=reason)
-        elif isinstance(request, Patch):
-            known = self._by_id(request.task_id)
-            old = known.amended or known.spec
-            spec = patched(old, request.spec, request.fields, request.keeps_labels)
-            changed = msgspec.structs.replace(known, amended=spec, trouble='changed')
-            self._tasks[known.request_id] = changed
-            answer = Response(request.request_id, True, known.id)
-        elif isinstance(request, Leave):
-            self._say('robot_leaving', request.robot)
-            answer = Response(request.request_id, True)
-        elif isinstance(request, SetPause):
-            self._pause = request.pause
-            answer = Response(request.request_id, True)
-        elif isinstance(request, SetHome):
-            self._at_home = {request.robot} if request.is_home else set()
-            answer = Response(request.request_id, True)
-        elif isinstance(request, ClearFloor):
-            reason = '' if request.robot in ROBOTS else 'it holds no floor'
-            answer = Response(request.request_id, not reason, reason=reason)
-        elif isinstance(request, Pin):
-            answer = Response(request.request_id, request.name in ROBOTS, reason='no such robot')
-        elif isinstance(request, TakeBack):
-            answer = Response(request.request_id, True, request.task_id)
-        elif not isinstance(request, Submit):
-            answer = Response(request.request_id, False, reason='nothing can be cancelled here')
-        elif request.spec.kind == 'dance':
+        assert isinstance(request, Submit)
+        if request.spec.kind == 'dance':
             answer = Response(request.request_id, False, reason="no robot has a skill 'dance'")
         else:
             known = self._tasks.get(request.request_id)
@@ -272,7 +223,6 @@ class FakeTeam:
                 silent_s=0.1,
                 task_id='',
                 queued=0,
-                is_sent_home=robot in self._at_home,
             )
             for robot in ROBOTS
         )
@@ -289,7 +239,6 @@ class FakeTeam:
             tasks_done=0,
             tasks_failed=0,
             tasks_cancelled=0,
-            pause=self._pause,
         )
 
     def _robot(self, robot: str) -> RobotView:
@@ -349,7 +298,7 @@ class FakeTeam:
 class SecondTeam:
     """Two more robots of the same team, which follow a leader of their own in an older term."""
 
-    def __init__(self, node: Node, first: FakeTeam) -> None:
+    def __init__(self, node: Node, first: ScriptedPeer) -> None:
         robots, team = ('g1_3', 'g1_4'), first._view()
         rows = tuple(msgspec.structs.replace(team.robots[0], robot=one) for one in robots)
         team = msgspec.structs.replace(team, leader='g1_3', term=TERM - 1, robots=rows)
@@ -370,9 +319,11 @@ def main() -> None:
     parser.add_argument('--second-team', action='store_true')
     parser.add_argument('--late', help='a robot that seems to be discovered 2.5 s after the rest')
     arguments = parser.parse_args()
-    with RosSession('fake_team', {}) as session:
+    with RosSession('scripted_peer', {}) as session:
         ends_as = TaskState[arguments.ends_as]
-        team = FakeTeam(session.node, arguments.deaf, ends_as, arguments.explains, arguments.now)
+        team = ScriptedPeer(
+            session.node, arguments.deaf, ends_as, arguments.explains, arguments.now
+        )
         if arguments.second_team:
             SecondTeam(session.node, team)
         if arguments.late:
