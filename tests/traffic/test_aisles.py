@@ -23,11 +23,12 @@ def found(contents):
     return spots_of(World.model_validate(contents))
 
 
-@pytest.mark.parametrize(('width', 'metres'), [(0.9, 8), (1.2, 8), (1.5, 8), (1.7, 0), (3, 0)])
-def test_a_lane_is_an_aisle_where_two_bodies_cannot_pass(width, metres):
+@pytest.mark.parametrize('width', [0.9, 1.2, 1.5, 1.7, 3])
+def test_a_lane_is_an_aisle_where_two_bodies_cannot_pass(width):
     spots = found(shelves(width=width))
     inside = [x for x in range(180) if spots.is_in_aisle(Pose2D(x / 10, Y))]
-    assert len(inside) / 10 == pytest.approx(metres, abs=0.55)
+    assert inside[:1] + inside[-1:] == pytest.approx([50, 130] if width < 1.6 else [], abs=3)
+    assert all(b == a + 1 for a, b in itertools.pairwise(inside))
 
 
 def test_the_world_says_how_much_room_its_robots_need():
