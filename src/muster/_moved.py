@@ -37,7 +37,7 @@ MOVES = {
         'endurance hopeless own_costs planner present_plan private_costs'
     ),
     ('muster.core.coordinator', 'muster.core.coordinator.requests'): (
-        'amendment company intake lanes mailroom reception rescue'
+        'amendment company intake mailroom reception rescue'
     ),
     ('muster.core.coordinator', 'muster.core.coordinator.status'): (
         'explanation portrait resources'
@@ -79,7 +79,7 @@ MOVES = {
         'switch workplace'
     ),
     ('muster.cli', 'muster.cli.arguments'): ('demands options seeds stops task_options'),
-    ('muster.cli', 'muster.cli.client'): 'order self_report squad_census team_clock',
+    ('muster.cli', 'muster.cli.client'): 'order team_clock',
     ('muster.cli', 'muster.client.ros'): (
         'brakes inquiry live_runs request_desk requester team_link'
     ),
@@ -172,6 +172,8 @@ MOVES = {
     ),
     ('muster.simulation.rollouts', 'muster.simulation.operators'): ('releases'),
     ('muster_sim.scene', 'muster.simulation.bodies'): 'lifts pedestrians',
+    ('muster.core.hierarchy.base', 'muster.core.coordinator.requests'): 'together',
+    ('muster.client.ros', 'muster.client.jobs'): 'archive_reader site_change',
 }
 """Released modules by the package that they were in, and the one that they went to."""
 
@@ -195,6 +197,10 @@ RENAMES = {
     'muster.cli.play': 'muster.scenarios.play',
     'muster.cli.campaigns': 'muster.scenarios.campaigns',
     'muster.ros.skills.workplace': 'muster.ros.skills.skill_host',
+    **{
+        f'muster.cli.commands.{name}': 'muster.cli.client.table_commands'
+        for name in ('confirm', 'evacuate', 'home', 'interrupt', 'leave', 'take_back')
+    },
 }
 """Released packages that moved as a whole, and modules whose own name changed."""
 

@@ -42,6 +42,7 @@ def test_every_old_path_gives_the_moved_module_itself():
     [
         'from muster.runtime import world_file; world_file.read_world',
         'import muster.core.allocation.roadmap; muster.core.allocation.roadmap.Roadmap',
+        'from muster.cli.take_back import take_back; assert take_back.name == "take-back"',
         'from muster.skills.go_to import GoTo',
         'from muster.ros.workplace import Workplace',
         'from muster.runtime.inference.respondent import Respondent',

@@ -21,7 +21,6 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from difflib import get_close_matches
 from importlib.metadata import EntryPoint, entry_points
-from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -119,7 +118,7 @@ class Commands(click.Group):
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         name = _identifier(cmd_name)
-        if cmd_name not in COMMANDS or not find_spec(f'muster.cli.commands.{name}'):
+        if cmd_name not in COMMANDS or not _source(name).exists():
             return _declared().get(cmd_name) or _load(cmd_name)
         command: click.Command = getattr(
             importlib.import_module(f'muster.cli.commands.{name}'), name
@@ -216,11 +215,15 @@ def _identifier(command: str) -> str:
     return command.replace('-', '_') + ('_' if keyword.iskeyword(command) else '')
 
 
+def _source(name: str) -> Path:
+    return Path(__file__).with_name('commands') / f'{name}.py'
+
+
 def _outline(command: str) -> click.Command | None:
     """One of muster's commands with only its help, read from the source without importing it."""
     name = _identifier(command)
     with suppress(OSError):
-        source = Path(__file__).with_name('commands').joinpath(f'{name}.py').read_bytes()
+        source = _source(name).read_bytes()
         for node in ast.parse(source).body:
             if isinstance(node, ast.FunctionDef) and node.name == name:
                 return click.Command(command, help=ast.get_docstring(node))

@@ -33,6 +33,7 @@ uint8 ACKNOWLEDGE=28          # an operator has seen the alert of robot whose co
 uint8 NOTE_DELIVERY=29        # for the API's servers: task_id is a webhook's progress, as JSON
 uint8 ANSWER_HELP=30          # answer the request for help of robot. See docs/operations.md
 uint8 APPLY_SITE=31           # switch to the world file that task_id describes, as JSON. See docs/sites.md
+uint8 TAGGED=32               # task_id is any request as JSON, with its tag under "type"
 
 string request_id             # unique per request, chosen by the requester (e.g. a UUID)
 uint8 operation               # one of the constants

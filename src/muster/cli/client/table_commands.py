@@ -51,3 +51,11 @@ def _command(
                 click.Option([flag, key], default=one.default, metavar=metavar, help=text)
             )
     return click.command(name, help=form.help, params=parameters)(order_options(run))
+
+
+def __getattr__(name: str) -> click.Command:
+    """Give a command to programs that import it from the module that it had in a release."""
+    for command in () if name.startswith('_') else declared(''):
+        if command.name == name.replace('_', '-'):
+            return command
+    raise AttributeError(f'module {__name__!r} has no attribute {name!r}')

@@ -67,6 +67,7 @@ from muster.ros.base.wait_extras import MARK, pack_waits, unpack_waits
 
 _U8, _U32, _U64 = 0xFF, 0xFFFF_FFFF, 0xFFFF_FFFF_FFFF_FFFF
 _TAGGED = 32
+"""`TaskRequest.TAGGED`, which a muster_msgs that was built for release 0.3 lacks."""
 _BY_CONSTANT = {
     getattr(ros.TaskRequest, row.ros.constant): row
     for row in reversed([*OPERATIONS.values()])
