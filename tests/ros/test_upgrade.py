@@ -287,7 +287,10 @@ def test_a_robot_among_those_of_release_0_2_stands_and_alerts_until_all_are_upgr
     upgrade(leader)
     upgrade(last)
     work(wire, 'upgraded')
-    wire.until(lambda: 'floor_unprotected' not in wire.warnings(), 'the end of the alert')
+    wire.until(
+        lambda: any(x.code == 'floor_unprotected' and not x.is_active for x in wire.alerts),
+        'the end of the alert',
+    )
     assert not {'envelope_dropped', 'task_failed'} & set(wire.kinds())
 
 

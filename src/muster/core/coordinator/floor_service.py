@@ -21,7 +21,7 @@ from muster.core.coordinator.base.effects import Effect, GrantFloor, Warn
 from muster.core.coordinator.base.events import EnvelopeReceived
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.base.standstill import outdated
+from muster.core.coordinator.base.standstill import old_member
 from muster.core.coordinator.base.wire import PeerMessage, decode_message, unpack
 from muster.core.coordinator.machine import Coordinator
 from muster.core.coordinator.vehicles.service import VehicleService
@@ -35,7 +35,6 @@ from muster.core.ledger.features import Feature
 from muster.core.site.rules import RouteConditions
 from muster.core.types import Instant, Pose2D, ProtocolError, RobotId
 from muster.core.vehicles.relay import LinkReport, SpeakFor
-from muster.core.waits import WaitKind
 
 KINDS = 'floor.'
 """What the kinds of all its messages begin with."""
@@ -148,7 +147,8 @@ class FloorService:
         """
         self.due, self.intent = now + STANDING_S, coordinator.departure.intent
         self._report(coordinator, now)
-        self._warn_of_old_member(coordinator, now)
+        if self._grant is None or self._missing_since < math.inf:
+            self._warn_of_old_member(coordinator, now)
         for _ in range(2):  # the leader's own report and its answer
             for message in self.outbox.take_own():
                 self._deliver(self._me, (0, 0), message, coordinator, now)
@@ -236,9 +236,9 @@ class FloorService:
 
     def _warn_of_old_member(self, coordinator: Coordinator, now: float) -> None:
         """Every robot raises this alert, because the leader may be the old one."""
-        top, wait = self._top(), outdated(coordinator.config, coordinator.ledger)
+        top, wait = self._top(), old_member(coordinator.ledger)
         is_missing = bool(top and top.leader and not top.ledger.all_have(Feature.FLOOR))
-        is_missing |= wait is not None and wait.kind is WaitKind.UPGRADE
+        is_missing |= wait is not None
         self._missing_since = min(self._missing_since, now) if is_missing else math.inf
         is_due = now - self._missing_since > BLOCKED_S
         text = UNPROTECTED.format((wait and wait.blocked_by) or 'a member') if is_due else ''

@@ -14,7 +14,7 @@ from collections.abc import Hashable, Iterable
 from muster.core.allocation.capabilities import shortfall, slots, unfilled
 from muster.core.allocation.mission_profile import skill_of
 from muster.core.allocation.outline import UNKNOWN_SKILL
-from muster.core.coordinator.base.standstill import outdated
+from muster.core.coordinator.base.standstill import standstill
 from muster.core.ledger.ledger import Ledger
 from muster.core.ledger.missions import awaits_confirmation
 from muster.core.ledger.task import Task
@@ -186,7 +186,7 @@ class ProgressReferee:
             < config.auction.schedule_capacity
             and self._shared.robots[robot].body.battery.level > CHARGED_ENOUGH
             and not _is_held_up(self._shared.robots[robot])
-            and not _lacks_site(self._shared.robots[robot])
+            and not _must_stand(self._shared.robots[robot])
             and not (len(parts) > 1 and _is_promised(robot, ledger))
         ]
         able = [
@@ -244,11 +244,11 @@ def _is_barred(robot: SimulatedRobot, task: Task) -> bool:
     return bool(has_no_dock) or any(roadmap.rules_against((at, *stops)) for at in starts)
 
 
-def _lacks_site(robot: SimulatedRobot) -> bool:
+def _must_stand(robot: SimulatedRobot) -> bool:
     """A robot may not move until it has the team's version of the site."""
     machine = robot.coordinator
     return machine is not None and (
-        bool(outdated(machine.config, machine.ledger) or machine.file_check.unfit_reason)
+        bool(standstill(machine.config, machine.ledger) or machine.file_check.unfit_reason)
     )
 
 

@@ -103,7 +103,7 @@ class Performer:
         self._way_ahead = WayAhead(config, replica.incarnation, replica.ledger)
         self.room = MakeRoom(config, replica.incarnation)
         self.departure = Departure(config, self.state, self._tools)
-        self.waiting = Waiting(config, replica, self.state)
+        self.waiting = Waiting(config, replica, self.state, self.departure)
         self._description = DescribeRobot(config.me, config.profile, files=file_digests(config))
         self._claimed: tuple[object, DescribeRobot] = None, self._description
         self._described_at = -1
@@ -313,7 +313,7 @@ class Performer:
         if self._mission is not None and (end := self._mission.tick(now.steady)) is not None:
             self._end_mission(self._mission, end, now.steady)
         self._way.tick(self.state.running, self.state.is_present(), self.state.has_lease)
-        self.waiting.tick(self.departure.wait, now.node)
+        self.waiting.tick(self._way.standstill, now.node)
         self.bidding.tick(now)
         if self._described_at != self._replica.applied_index:
             self._described_at = self._replica.applied_index

@@ -55,7 +55,7 @@ class RightOfWay:
         self._cleared = ''
         self._order = 0
         """Of the newest word to the body."""
-        self._standstill: Wait | None = None
+        self.standstill: Wait | None = None
         self._must_tell = bool(ledger.duty.number)
         """The body may have been told otherwise in another squad."""
         self._asked_for = ''
@@ -93,8 +93,8 @@ class RightOfWay:
         is_present : the ledger knows this life of this robot.
         """
         wait = standstill(self._config, self._ledger)
-        if wait != self._standstill or self._must_tell:
-            self._standstill, self._must_tell = wait, False
+        if wait != self.standstill or self._must_tell:
+            self.standstill, self._must_tell = wait, False
             self._tell()
         if not (self._config.zones or self._config.site_version):
             return
@@ -148,7 +148,7 @@ class RightOfWay:
 
     def _tell(self) -> None:
         self._order += 1
-        self._outbox.clear(ClearZone(self._cleared, self._order, self._standstill))
+        self._outbox.clear(ClearZone(self._cleared, self._order, self.standstill))
 
     # Making way
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.replica import Replica
-from muster.core.coordinator.base.standstill import standstill
+from muster.core.coordinator.execution.departure import Departure
 from muster.core.coordinator.execution.work_state import WorkState
 from muster.core.ledger.state import DOCK, TOOL, ZONE
 from muster.core.waits import Wait, WaitKind
@@ -16,17 +16,20 @@ from muster.core.waits import Wait, WaitKind
 class Waiting:
     """One robot's."""
 
-    def __init__(self, config: CoordinatorConfig, replica: Replica, state: WorkState) -> None:
+    def __init__(
+        self, config: CoordinatorConfig, replica: Replica, state: WorkState, departure: Departure
+    ) -> None:
         self.wait: Wait | None = None
         self.of_body: Wait | None = None
         """From the body's newest report."""
         self._config, self._replica, self._state = config, replica, state
+        self._departure = departure
 
-    def tick(self, turn: Wait | None, now: float) -> None:
-        """Update `wait`, given the wait for a turn at a dead end and the team time."""
+    def tick(self, standstill: Wait | None, now: float) -> None:
+        """Update `wait`, given why the body must stand, and the team time."""
         running = self._state.running
-        wait = standstill(self._config, self._replica.ledger) or (
-            running.wait or self.of_body if running is not None else turn or self._while_idle()
+        wait = standstill or (
+            running.wait or self.of_body if running is not None else self._while_idle()
         )
         self.wait = wait.after(self.wait, now) if wait is not None else None
 
@@ -39,7 +42,9 @@ class Waiting:
         for one in ledger.reservations.values():
             if one.robot == me and one.is_waiting and one.kind in (DOCK, TOOL, ZONE):
                 return Wait(WaitKind(one.kind), ', '.join(one.names))
-        if state.schedule and not state.has_lease:
+        if not state.schedule:
+            return None
+        if not state.has_lease:
             return Wait(WaitKind.LEADER)
         is_ready = any(me in task.ready for task in state.schedule)
-        return Wait(WaitKind.PARTNER) if is_ready else None
+        return Wait(WaitKind.PARTNER) if is_ready else self._departure.wait

@@ -13,7 +13,7 @@ from muster.core.coordinator.base.config import CoordinatorConfig
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.replica import Replica
 from muster.core.coordinator.base.running import Errand, Running
-from muster.core.coordinator.base.standstill import outdated, standstill
+from muster.core.coordinator.base.standstill import standstill
 from muster.core.coordinator.execution.charging import Charging
 from muster.core.coordinator.execution.evacuation import Evacuation
 from muster.core.coordinator.execution.help import Help
@@ -34,6 +34,7 @@ from muster.core.types import (
     RobotReport,
     TaskId,
 )
+from muster.core.waits import WaitKind
 
 LEAVES = 'it is about to leave'
 SENT_HOME = 'an operator has sent it home'
@@ -156,10 +157,8 @@ class WorkState:
         """Why this robot takes nothing new; empty when it does."""
         if reason := self.reason_to_retire():
             return reason
-        if wait := outdated(self._config, self._replica.ledger):
-            return wait.activity
-        if self.is_paused():
-            return 'an operator has paused it'
+        if wait := standstill(self._config, self._replica.ledger):
+            return 'an operator has paused it' if wait.kind is WaitKind.PAUSE else wait.activity
         if not self.report.is_fit:
             return self.report.unfit_reason
         return self.rest.reason(now.steady)
