@@ -46,55 +46,71 @@ validation:
   anchors: warn
 nav:
   - Home: index.md
-  - Getting started:
-      - tutorial.md
-      - concepts.md
-      - guarantees.md
-  - Guides:
-      - installing.md
-      - deploying.md
-      - bodies.md
-      - humanoids.md
-      - lab.md
-      - sites.md
-      - security.md
-      - health.md
-      - missions.md
-      - vehicles.md
-      - integrations.md
-      - operations.md
-      - backup.md
-      - dashboard.md
-      - api.md
-      - extending.md
-      - simulation.md
-      - testing.md
-      - campaigns.md
-      - inference.md
-      - policies.md
-      - ladders.md
-      - rollouts.md
-      - learning.md
+  - Try it:
+      - Quick start: tutorial.md
+      - Concepts: concepts.md
+      - Simulation: simulation.md
+      - Sizing a team with campaigns: campaigns.md
+      - Guarantees and limits: guarantees.md
+      - What was tried: support.md
+      - Benchmarks: benchmarks.md
+  - Deploy:
+      - Installing: installing.md
+      - Deploying: deploying.md
+      - Real bodies: bodies.md
+      - Unitree G1 and Booster T1: humanoids.md
+      - Two G1s in a lab: lab.md
+      - Sites: sites.md
+      - Security: security.md
+      - Health monitoring: health.md
+  - Run a shift:
+      - Daily work: operations.md
+      - Dashboard and recordings: dashboard.md
+      - Missions, schedules and order lists: missions.md
+      - Troubleshooting: troubleshooting.md
+      - Maintenance: maintenance.md
+      - Backup and restore: backup.md
+      - Upgrade: upgrading.md
+  - Integrate:
+      - Python client and HTTP API: api.md
+      - Test your program: testing.md
+      - Skills and custom costs: extending.md
+      - Nav2 and Open-RMF: integrations.md
+      - Wheeled vehicles: vehicles.md
+  - Models:
+      - Inference: inference.md
+      - Policies as skills: policies.md
+      - Building a ladder: ladders.md
+      - Rolling out a model: rollouts.md
+      - Learning from work: learning.md
   - Design:
-      - architecture.md
-      - leases.md
-      - consensus.md
-      - allocation.md
-      - resources.md
-      - traffic.md
-      - membership.md
-  - benchmarks.md
+      - Architecture: architecture.md
+      - Leases: leases.md
+      - Consensus: consensus.md
+      - Allocation: allocation.md
+      - Shared resources: resources.md
+      - Traffic: traffic.md
+      - Membership and squads: membership.md
   - Reference:
-      - reference/cli.md
-      - reference/files.md
-      - reference/client.md
-      - reference/skills.md
-      - reference/limits.md
-      - reference/topics.md
-      - reference/services.md
-      - reference/events.md
-      - reference/metrics.md
-      - reference/parameters.md
-      - reference/simulation.md
-      - reference/allocation.md
-      - reference/mutants.md
+      - Command line:
+          - reference/cli.md
+          - reference/cli-simulate.md
+          - reference/cli-work.md
+          - reference/cli-control.md
+          - reference/cli-watch.md
+          - reference/cli-models.md
+          - reference/cli-maintain.md
+      - Launch files and processes: reference/processes.md
+      - Operations: reference/requests.md
+      - Files: reference/files.md
+      - Python client: reference/client.md
+      - Skill interface: reference/skills.md
+      - Limits: reference/limits.md
+      - Topics: reference/topics.md
+      - Services: reference/services.md
+      - Events and alerts: reference/events.md
+      - Metrics: reference/metrics.md
+      - Parameters: reference/parameters.md
+      - Skills, failures and scenarios: reference/simulation.md
+      - Allocation constants: reference/allocation.md
+      - Mutants: reference/mutants.md

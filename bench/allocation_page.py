@@ -9,7 +9,6 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from statistics import fmean
 
-from allocation_aims import AIMS
 from allocation_results import Measured, spelled
 from allocation_trials import Effort
 from routing.distribution import Distribution
@@ -17,7 +16,7 @@ from routing.places import KINDS
 
 BEGIN = '<!-- written by bench/allocation.py -->\n'
 END = '<!-- end -->'
-HEAD = ('figure', 'instances', 'mean', 'median', 'p90', 'worst', *KINDS, 'aim', 'met')
+HEAD = ('figure', 'instances', 'mean', 'median', 'p90', 'worst', *KINDS)
 
 
 class PageError(Exception):
@@ -60,8 +59,6 @@ def _cells(one: Measured) -> list[str]:
         str(whole.count),
         *map(spelled, spread),
         *(spelled(fmean(values)) if values else '' for values in kinds),
-        str(AIMS[one.name]),
-        'yes' if one.is_met else 'no',
     ]
 
 

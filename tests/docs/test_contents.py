@@ -31,6 +31,14 @@ def test_the_index_leads_to_every_page_of_the_site() -> None:
     assert set(DOCS.rglob('*.md')) - linked_from(DOCS / 'index.md') <= {DOCS / 'index.md'}
 
 
+@pytest.mark.parametrize('page', [ROOT / 'README.md', DOCS / 'index.md'], ids=relative)
+def test_the_contents_are_in_the_order_of_the_navigation(page: Path) -> None:
+    home, *navigation = re.findall(r'\S+\.md', (ROOT / 'mkdocs.yml').read_text())
+    rows = ''.join(re.findall(r'^\|.*', page.read_text(encoding='utf-8'), re.M))
+    assert home == 'index.md'
+    assert re.findall(r'\]\((?:docs/)?(\S+?\.md)\)', rows) == navigation
+
+
 def test_the_quality_declaration_names_every_library_that_muster_needs() -> None:
     declaration = (ROOT / 'QUALITY_DECLARATION.md').read_text(encoding='utf-8')
     needed = re.findall(r'^[\w.-]+', (ROOT / 'requirements/run.in').read_text(), re.M)

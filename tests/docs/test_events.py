@@ -72,7 +72,7 @@ def test_every_alert_is_described_with_a_remedy() -> None:
     codes = said({'Warn': 0, 'leave': 0}) | {*alerts.TEXTS, *input_watch.REMEDIES}
     assert 'storage_failed' in codes
     assert set(described('Alerts', 'code')) == codes
-    remedies = table(DOCS / 'operations.md', 'Alerts and remedies')
+    remedies = table(DOCS / 'troubleshooting.md', 'Alerts and remedies')
     assert {unquoted(row['code']) for row in remedies if row['remedy']} == codes
 
 

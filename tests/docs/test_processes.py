@@ -16,7 +16,7 @@ from muster_sim.main import cli as simulator
 
 from .pages import REFERENCE, ROOT, table, tables, unquoted
 
-PAGE = REFERENCE / 'cli.md'
+PAGE = REFERENCE / 'processes.md'
 
 
 def described(heading: str) -> set[str]:
@@ -42,7 +42,7 @@ def test_options_of_the_simulator() -> None:
 
 
 def test_exit_statuses_of_the_command_line() -> None:
-    statuses = {int(row['exit status']) for row in table(PAGE, 'Command line')}
+    statuses = {int(row['exit status']) for row in table(REFERENCE / 'cli.md', 'Command line')}
     assert statuses == set(ExitCode)
 
 

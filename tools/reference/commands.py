@@ -5,40 +5,104 @@
 
 from __future__ import annotations
 
+import functools
 import inspect
 import re
+from collections import Counter
 from collections.abc import Iterator
 
 import click
 
-from muster.cli.main import cli
+from muster.cli.main import COMMANDS, GROUPS, cli
+
+PAGES = {
+    'simulate': ('Try and simulate', 'Prepare a site'),
+    'work': ('Give work',),
+    'control': ('Control the team',),
+    'watch': ('Watch the team', 'Record and report'),
+    'models': ('Models',),
+    'maintain': ('Maintain',),
+}
+"""The groups of `muster --help` on each page. Commands of no group are on the first."""
+COMMON = ('--url', '--json', '--timeout', '--request-id')
+GATHERING = ('task', 'robot')
+"""Groups that give second names to other commands."""
 
 
-def describe_commands() -> str:
-    """Each command: usage, what it does, its arguments and options."""
-    context = click.Context(cli, info_name='muster')
-    blocks: list[str] = []
-    for name in cli.list_commands(context):
-        command = cli.get_command(context, name)
-        assert command is not None
-        blocks += _described(command, click.Context(command, info_name=name, parent=context))
-    return '\n\n'.join(blocks)
+def describe_commands(page: str) -> str:
+    """Each command of a page: usage, other names, what it does, and its options."""
+    return '\n\n'.join(
+        block for names in _commands() if _page(names[0]) == page for block in _described(*names)
+    )
 
 
-def _described(command: click.Command, context: click.Context) -> Iterator[str]:
-    yield f'### {context.command_path}'
+def describe_common_options() -> str:
+    """The options that many commands share."""
+    return _table(list(_common()))
+
+
+@functools.cache
+def _commands() -> list[list[click.Context]]:
+    """Every command under all its names, with the main name first."""
+    found: dict[str | None, list[click.Context]] = {}
+    contexts = _below(click.Context(cli, info_name='muster'))
+    for context in sorted(contexts, key=lambda one: one.command_path.split()[1] in GATHERING):
+        found.setdefault(context.command.help, []).append(context)
+    return list(found.values())
+
+
+def _below(parent: click.Context) -> Iterator[click.Context]:
+    if isinstance(group := parent.command, click.Group):
+        for name in group.list_commands(parent):
+            command = group.get_command(parent, name)
+            assert command is not None
+            context = click.Context(command, info_name=name, parent=parent)
+            yield context
+            yield from _below(context)
+
+
+def _page(context: click.Context) -> str:
+    name = context.command_path.split()[1]
+    return next(
+        page
+        for page, titles in PAGES.items()
+        if name not in COMMANDS or any(name in GROUPS[title] for title in titles)
+    )
+
+
+@functools.cache
+def _common() -> dict[tuple[str, str], str]:
+    """The usual row of each common option. A command with another one describes it itself."""
+    rows = Counter(row for names in _commands() for row in _options(names[0]))
+    return {
+        next(row for row, _ in rows.most_common() if row[0].startswith(f'`{flag}')): flag
+        for flag in COMMON
+    }
+
+
+def _options(context: click.Context) -> list[tuple[str, str]]:
+    return [_row(one, context) for one in context.command.params if isinstance(one, click.Option)]
+
+
+def _described(context: click.Context, *aliases: click.Context) -> Iterator[str]:
+    command, rows = context.command, _options(context)
+    yield f'## {context.command_path}'
     usage = ' '.join(command.collect_usage_pieces(context))
     yield f'```text\n{context.command_path} {usage}\n```'
+    if aliases:
+        yield f'Also named {", ".join(f"`{one.command_path}`" for one in aliases)}.'
     yield from map(_paragraph, re.split(r'\n\s*\n', inspect.cleandoc(command.help or '')))
-    options = [one for one in command.params if isinstance(one, click.Option)]
-    rows = [
-        f'| {names} | {meaning} |' for names, meaning in (_row(one, context) for one in options)
-    ]
-    if rows:
-        yield '\n'.join(['| option | meaning |', '|---|---|', *rows])
     if isinstance(command, click.Group):
-        for name, inner in command.commands.items():
-            yield from _described(inner, click.Context(inner, info_name=name, parent=context))
+        yield f'Commands: {", ".join(f"`{name}`" for name in command.list_commands(context))}.'
+    if own := [row for row in rows if row not in _common()]:
+        yield _table(own)
+    if shared := [f'`{flag}`' for row, flag in _common().items() if row in rows]:
+        yield f'[Common options](cli.md#common-options): {", ".join(shared)}.'
+
+
+def _table(rows: list[tuple[str, str]]) -> str:
+    lines = (f'| {names} | {meaning} |' for names, meaning in rows)
+    return '\n'.join(['| option | meaning |', '|---|---|', *lines])
 
 
 def _paragraph(text: str) -> str:

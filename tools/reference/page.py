@@ -6,15 +6,16 @@
     muster up three_squads --dashboard
     python tools/reference/page.py $(muster operators link) dashboard
 
-`dashboard_consensus`, `dashboard_events` and `dashboard_history` show one tab each.
-`dashboard_why` and `dashboard_robot` show the selected task or robot; `warehouse` has more to say
-there.
+`dashboard_consensus` and `dashboard_events` show one tab each. The others are taken of the team
+`warehouse` with `help: {when: [fallen]}`, in this order: `dashboard_why`, `dashboard_robot`,
+`dashboard_editor`, `dashboard_history`, `dashboard_help`. `report` takes a report's file URL.
 """
 
 from __future__ import annotations
 
 import os
 import shutil
+import subprocess
 import sys
 import uuid
 from io import BytesIO
@@ -36,10 +37,9 @@ TASKS = (
     ('go_to', 'pick_middle'),
 )
 WALKING_S = 9
-"""[s] of the team's clock, which is slow where the computer is."""
 PATIENCE_MS = 300_000
 CHOSEN = {
-    'dashboard_why': ('Tasks', '.task-row:has-text("carry parcel")', '.why'),
+    'dashboard_why': ('Tasks', '#task-row-task_0001', '.why'),
     'dashboard_robot': ('Robots', '.robot-row:has-text("g1_3")', '#details :text("Send home")'),
 }
 """The tab, what is chosen there, and what then appears."""
@@ -50,6 +50,39 @@ TABS = {
 }
 
 
+def edit_site(page: Page) -> None:
+    page.locator('#tab-site').click()
+    page.get_by_role('button', name='Edit the site').click()
+    page.get_by_role('button', name='Add access rule').wait_for()
+
+
+def finish_tasks(page: Page) -> None:
+    page.reload()
+    page.get_by_role('tab', name='Tasks').click()
+    page.locator('.chip', has_text='Done').click()
+    page.locator('.task-row').nth(len(TASKS) - 1).wait_for()
+
+
+def knock_over(page: Page) -> None:
+    muster = Path(sys.executable).with_name('muster')
+    for words in (
+        'submit go_to north_west south_east north_west --robot g1_2',
+        'inject g1_2 push --severity 90',
+    ):
+        subprocess.run([muster, *words.split()], check=True)
+    page.locator('.figure', has_text='to help').click()
+    page.get_by_role('button', name='Take and drive').click()
+    page.locator('.pad').wait_for()
+    page.wait_for_timeout(WALKING_S * 1000)  # The simulator lifts the robot meanwhile.
+
+
+PREPARED = {
+    'dashboard_editor': edit_site,
+    'dashboard_history': finish_tasks,
+    'dashboard_help': knock_over,
+}
+
+
 def main(address: str, *names: str) -> None:
     with sync_playwright() as tools:
         arguments = ['--no-sandbox'] if os.geteuid() == 0 else []
@@ -57,18 +90,28 @@ def main(address: str, *names: str) -> None:
         page = browser.new_page(viewport={'width': 1280, 'height': 720}, device_scale_factor=1.5)
         page.set_default_timeout(PATIENCE_MS)
         page.goto(address)
+        if names == ('report',):
+            below = page.get_by_role('heading', name='Where they walked').bounding_box()
+            page.set_viewport_size({'width': 1280, 'height': int(below['y'])})
+            save(page.screenshot(), 'report')
+            return
         page.wait_for_selector("body[data-sight='led']")
         page.locator('#who:not(:empty)').wait_for()
         for kind, *places in TASKS:
             submit(page, kind, places)
-        page.locator('.task-row', has_text='0001').get_by_text(f'{WALKING_S} s').wait_for()
+        page.wait_for_timeout(WALKING_S * 1000)
         for name in names:
+            if name in PREPARED:
+                PREPARED[name](page)
             if name in CHOSEN:
                 tab, row, has_come = CHOSEN[name]
                 page.get_by_role('tab', name=tab).click()
                 page.locator(row).last.click()
                 page.locator(has_come).wait_for()
+                page.set_viewport_size({'width': 1280, 'height': 1200})  # Nothing is cut off.
                 save(page.locator('#details').screenshot(), name)
+                page.set_viewport_size({'width': 1280, 'height': 720})
+                page.keyboard.press('Escape')
             elif name in TABS:
                 page.get_by_role('tab', name=TABS[name]).click()
                 page.get_by_role('tab', name=TABS[name], selected=True).wait_for()

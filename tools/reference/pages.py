@@ -7,11 +7,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
-from reference.commands import describe_commands
+from reference.commands import PAGES, describe_commands, describe_common_options
 from reference.failures import describe_failures
 from reference.interfaces import describe_actions, describe_messages, describe_services
+from reference.operations import describe_operations
 from reference.python_api import describe_client, describe_skill_interface
 from reference.scenarios import describe_scenarios
 from reference.skills import describe_skills, describe_troubles
@@ -23,7 +25,9 @@ PARTS: dict[str, Callable[[], str]] = {
     'messages': describe_messages,
     'services': describe_services,
     'actions': describe_actions,
-    'commands': describe_commands,
+    **{f'commands-{page}': partial(describe_commands, page) for page in PAGES},
+    'common-options': describe_common_options,
+    'operations': describe_operations,
     'client': describe_client,
     'skill-interface': describe_skill_interface,
     'task-life': describe_task_life,
