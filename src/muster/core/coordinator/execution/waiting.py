@@ -46,5 +46,7 @@ class Waiting:
             return None
         if not state.has_lease:
             return Wait(WaitKind.LEADER)
-        is_ready = any(me in task.ready for task in state.schedule)
-        return Wait(WaitKind.PARTNER) if is_ready else self._departure.wait
+        for task in state.schedule:
+            if me in task.ready:
+                return Wait(WaitKind.PARTNER)
+        return self._departure.wait
