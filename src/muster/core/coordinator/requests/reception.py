@@ -66,9 +66,30 @@ NOT_ALL_UPGRADED = (
     'this needs every robot of the team to have run a release with the feature "{}": upgrade or '
     'start the others, or have them leave; `muster estop`, `pause` and `resume` work meanwhile'
 )
+NO_ROLLOUTS = (
+    'roll-outs need every robot of the team to have run a release that knows them: upgrade or '
+    'start the others, or have them leave'
+)
+NO_FLOOR = (
+    'the team records no floor until every robot has run a release with traffic control: upgrade '
+    'or start the others, or have them leave'
+)
+NO_TIME_STEPS = (
+    'team time cannot be set until every robot has run release 0.3 or later: upgrade or start the '
+    'others, or have them leave'
+)
+NO_CONTROLS = (
+    'this needs every robot of the team to have run release 0.3 or later: upgrade or start the '
+    'others, or have them leave; `muster estop`, `pause` and `resume` work meanwhile'
+)
+NO_LEARNING = 'the team does not learn: a robot has `learning: false`, or an older release'
 _LACKING: dict[int, str] = {
     Feature.MISSIONS: NOT_UPGRADED,
-    Feature.LEARNING: 'the team does not learn: a robot has `learning: false` or an older release',
+    Feature.ROLLOUTS: NO_ROLLOUTS,
+    Feature.FLOOR: NO_FLOOR,
+    Feature.TIME_STEPS: NO_TIME_STEPS,
+    Feature.CONTROLS: NO_CONTROLS,
+    Feature.LEARNING: NO_LEARNING,
 }
 STREAM_REQUESTS, STREAM_S = 4, 0.012
 """While so many requests come within so long [s], each waits that long for others. Entries that
