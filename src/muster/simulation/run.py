@@ -343,6 +343,7 @@ class TeamRun:
         while self.agenda.now < self.seconds + extra_s and not (
             self._is_finished() and (self._releases is None or self._releases.is_finished)
         ):
+            self._locate_doubted()
             self.agenda.run(self.agenda.now + 1.0)
             if self.agenda.now > self.seconds + PATIENCE_S:
                 self._give_up_the_hopeless()
@@ -354,6 +355,17 @@ class TeamRun:
             self._jobs.check_at_end(EVERY_S)
         if self._releases is not None:
             self._releases.check_at_end()
+
+    def _locate_doubted(self) -> None:
+        """Do what the alert `pose_doubted` asks of an operator."""
+        for body in (one.body for one in self.robots.values()):
+            if (
+                isinstance(body, KinematicBody)
+                and body.executor
+                and body.executor.pose_check.problem
+            ):
+                self.bites['robots located'] += 1
+                body.locate()
 
     def _give_up_the_hopeless(self) -> None:
         """Cancel tasks whose robots have left for good, and tasks that begin much later because
