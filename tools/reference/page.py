@@ -73,7 +73,7 @@ def knock_over(page: Page) -> None:
     page.locator('.figure', has_text='to help').click()
     page.get_by_role('button', name='Take and drive').click()
     page.locator('.pad').wait_for()
-    page.wait_for_timeout(WALKING_S * 1000)  # The simulator lifts the robot meanwhile.
+    page.wait_for_timeout(WALKING_S * 1000)  # for the camera picture
 
 
 PREPARED = {
