@@ -16,7 +16,7 @@ from tests.api.served_team import WORLD, ServedTeam, wait_for
 
 from muster import Client
 from muster.cli.main import cli
-from muster.client import RefusedError
+from muster.client import OutcomeUnknownError, RefusedError
 from muster.core.operations.table import OPERATIONS
 from muster.execution.skills import ask_for_help
 from muster.testing import VirtualTeam
@@ -137,3 +137,5 @@ def test_on_real_processes_with_two_squads(tmp_path, domain, domain_id):
         operator = Operator(client, by_client(client), wait_for, served.kill, has_squads=True)
         for subject in SUBJECTS:
             operator.run(subject)
+        # r3 is off and has left, so a stop of all robots does not report it as silent.
+        assert {'r1', 'r4'} <= {*wait_for(client.estop, ignoring=[OutcomeUnknownError]).done}

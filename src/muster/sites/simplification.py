@@ -15,7 +15,7 @@ from muster.runtime.files.world_file import Point
 def bends_of(points: Array, tolerance_m: float) -> list[Point]:
     """The inner points that the Douglas-Peucker algorithm keeps of a line."""
     kept, spans = [], [(0, len(points) - 1)]
-    line = points @ (1, 1j)
+    line = np.asarray(points @ (1, 1j), np.complex128)
     while spans:
         first, last = spans.pop()
         apart = np.abs(line[first:last] - feet(line[first:last], line[first], line[last]))

@@ -144,6 +144,15 @@ class TeamObserver:
         """It subscribes when it is first used."""
         return ModelObserver(self._node)
 
+    def departed(self, silent_s: float) -> set[RobotId]:
+        """The robots that the leader no longer lists, and that have been silent for that long."""
+        if self.team is None or not self.is_current:
+            return set()
+        silent = {
+            robot for robot, at in self.heard_at.items() if at < self.team_heard_at - silent_s
+        }
+        return silent - {one.robot for one in self.team.robots}
+
     @property
     def is_current(self) -> bool:
         """The leader was heard twice in one term, so it is not the latched word of a former

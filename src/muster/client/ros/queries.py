@@ -69,10 +69,11 @@ def estop(link: TeamLink, robots: Sequence[RobotId], is_stopped: bool, by: str) 
     named = [text_to_msg(robot) for robot in robots]
     began = time.monotonic()
     discovery_s = max(link.opened_at + FIND_S - began, 0.0)
-    heard = link.observer.robots
+    heard, gone = link.observer.robots, link.observer.departed(BRAKE_S)
 
     def bodies(found: Iterable[RobotId]) -> list[RobotId]:
-        return [one for one in found if one not in heard or not heard[one].is_witness]
+        present = (one for one in found if one not in gone)
+        return [one for one in present if one not in heard or not heard[one].is_witness]
 
     pull.ask(named or bodies(heard))
 

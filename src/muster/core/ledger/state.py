@@ -420,7 +420,7 @@ class LedgerState:
 
     # What others ask
 
-    def all_have(self, feature: Feature) -> bool:
+    def all_have(self, feature: Feature | int) -> bool:
         """Whether a feature may be used: every robot of the team, in any squad, has it."""
         return not int(feature) & ~self.enabled  # arithmetic on a flag itself is slow
 

@@ -49,6 +49,6 @@ async def call_as_visitor(
 def _unpacked(wanted: dict[str, object], name: str) -> dict[str, object]:
     """A batch of one is logged as its request, under the id that the team knows."""
     match wanted:
-        case {'requests': [{'request_id': key} as only]}:
+        case {'requests': [{'request_id': key} as only]} if isinstance(only, dict):
             return {**only, 'request_id': f'{name}/{key}'}
     return wanted

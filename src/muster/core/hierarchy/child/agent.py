@@ -166,9 +166,8 @@ class Agent:
             lanes = FollowLanes(grant.lanes, now.node)
             self.unit.replica.propose(f'lanes {fingerprint(grant.lanes)}', lanes)
         ledger = self.unit.replica.ledger
-        offered = self.unit.common_features(now) | int(
-            Feature.SQUADS
-        )  # see `Directorate.requested`
+        # `Directorate.requested` may enable this feature without a lost member.
+        offered = self.unit.common_features(now) | int(Feature.SQUADS)
         if added := grant.features & offered & ~ledger.enabled:
             self.unit.replica.propose('features', EnableFeatures(added, now.node))
         if grant.blockers is not None and ledger.all_have(Feature.BLOCKERS):
