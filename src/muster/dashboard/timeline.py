@@ -33,6 +33,7 @@ from muster.runtime.charts import plain_text
 
 KIND_COLOURS = ('#4477aa', '#ccbb44', '#228833', '#aa3377', '#66ccee', '#ee6677')
 """Told apart by colour-blind people too (Paul Tol's bright scheme)."""
+ERRAND_COLOUR = '#999999'
 DOWN_COLOUR = '#dddddd'
 UNFIT_COLOUR = '#ffdcc8'
 HOLD_COLOUR = '#e3d6f2'
@@ -110,11 +111,12 @@ def _draw_executions(
     for one in stream_executions(history, COMMAND_TIMEOUT_S):
         if one.robot not in rows:
             continue
-        is_done = f'{one.task_id}/{one.attempt}' in finished
+        is_errand = '@' in one.task_id  # such as making way, whose end no ledger records
+        is_done = is_errand or f'{one.task_id}/{one.attempt}' in finished
         until = end if math.isinf(one.end) else one.end
-        colour = colours.get(kinds.get(one.task_id, ''), '#bbbbbb')
+        colour = colours.get(kinds.get(one.task_id, ''), ERRAND_COLOUR)
         _add_bar(bars[rows[one.robot], colour, is_done], one.begin, until, start, end)
-        if until - one.begin < LABELLED * (end - start):
+        if is_errand or until - one.begin < LABELLED * (end - start):
             continue
         axes.text(
             (one.begin + until) / 2 - start,
@@ -219,6 +221,7 @@ def _legend(colours: dict[str, str]) -> list[Patch | Line2D]:
     entries.append(
         Patch(facecolor='white', edgecolor='red', hatch='///', label='attempt cut short')
     )
+    entries.append(Patch(color=ERRAND_COLOUR, label='own errand'))
     entries.append(Patch(color=DOWN_COLOUR, label='process down'))
     entries.append(Patch(color=UNFIT_COLOUR, label='unfit'))
     entries.append(Patch(color=HOLD_COLOUR, label='no authority'))
