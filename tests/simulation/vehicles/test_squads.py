@@ -57,15 +57,21 @@ def test_a_hand_over_spans_squads_although_a_humanoid_dies(moment: str) -> None:
     assert yard.bites['crashes'] == 1
 
 
+TAKES_THE_NEARER = pytest.mark.xfail(
+    raises=AssertionError, strict=True, reason='`pick` takes a parcel beside its own, unnoticed'
+)
+
+
 @pytest.mark.soak
 @pytest.mark.parametrize('homes', [('nw',), ('nw', 'ne')])
-def test_two_hand_overs_take_turns_with_three_levels(homes: tuple[str, ...]) -> None:
+@pytest.mark.parametrize('at', [pytest.param(5.0, marks=TAKES_THE_NEARER), 6.0])
+def test_two_hand_overs_take_turns_with_three_levels(homes: tuple[str, ...], at: float) -> None:
     yard = HandOverYard(
         vehicles={f'cart_{home}': {'home': home} for home in homes},
         squads=3,
         team_fields={'between_squads': {'most_squads': 2}},
     )
-    yard.submit(6.0, 'second', 'hand_over', 'se', 'n', 's', 'sw')
+    yard.submit(at, 'second', 'hand_over', 'se', 'n', 's', 'sw')
     yard.play()
     yard.assert_delivered()
     yard.assert_delivered('second', 'crate', 'sw')
