@@ -140,9 +140,7 @@ def test_tasks_say_why_they_wait_and_when_they_should_end(page, stage):
 
 def test_a_task_says_that_it_waits_for_its_turn_at_a_dead_end(page, stage):
     show = waiting_tasks(stage)
-    show.team.change(
-        'g1_1', task_id='', wait=Wait(WaitKind.TURN, 'pick_north'), reports_waits=True
-    )
+    show.team.change('g1_1', task_id='', wait=Wait(WaitKind.TURN, 'pick_north'))
     show.go_on()
     expect(page.locator('#task-row-task_0002 .outlook')).to_contain_text('turn at pick_north')
 

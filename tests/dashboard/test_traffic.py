@@ -93,7 +93,9 @@ IDLE = {'task_id': '', 'activity': ''}
         ({'wait': {'kind': 'of_a_later_release'}}, 'other'),
         ({'wait': ['damaged']}, 'other'),
         ({'wait': {'kind': 'pause'}}, None),
-        ({'wait': None, 'activity': 'waiting for gate'}, None),
+        # A skill that was written for 0.3.0 has only its words.
+        ({'wait': None, 'activity': 'waiting for gate'}, 'door'),
+        ({'wait': None, 'activity': 'walking to a'}, 'blocked'),
         # Releases up to 0.3.0 recorded no `wait`.
         ({'activity': 'waiting for an aisle'}, 'aisle'),
         ({'activity': f'waiting for {ZONE}'}, 'zone'),
@@ -224,7 +226,7 @@ def test_a_recording_without_a_map_tells_who_queued_for_a_tool():
 
 def test_a_pose_record_has_a_numeric_battery_also_when_it_is_unknown():
     view = SimpleNamespace(
-        reports_waits=False,
+        wait=None,
         pose=Pose2D(0, 0),
         battery=math.nan,
         task_id='',

@@ -32,7 +32,7 @@ def test_a_robot_behind_a_dead_one_names_it_and_keeps_the_start_of_its_wait(tmp_
     assert 5 <= robot.coordinator.time.now.node - wait.since < 17
 
     heard = robot_of(robot_view_to_msg(view()))
-    assert (heard.wait, heard.reports_waits, heard.talk) == (wait, True, ())
+    assert (heard.wait, heard.talk) == (wait, ())
     assert msgspec.to_builtins(heard)['wait']['kind'] == 'floor'
 
     _, second = site.run.ledger.tasks.values()

@@ -127,7 +127,7 @@ def pose_data(view: RobotView, queued_for: Mapping[str, str] | None = None) -> d
         'task_id': view.task_id,
         'is_fit': view.is_fit,
         'activity': view.activity,
-        **({'wait': msgspec.to_builtins(view.wait)} if view.reports_waits else {}),
+        **({'wait': msgspec.to_builtins(view.wait)} if view.wait else {}),
         **({'next_task': view.schedule[0]} if view.schedule else {}),
         **({'queued_for': dict(queued_for)} if queued_for else {}),
     }

@@ -106,7 +106,6 @@ def robot_of(message: ros.RobotStatus) -> RobotView:
             if not one.kind.startswith(MARK)
         ),
         wait=waits[0] if waits else None,
-        reports_waits=waits is not None,
         envelopes_sent=message.envelopes_sent,
         envelopes_received=message.envelopes_received,
         envelopes_dropped=message.envelopes_dropped,

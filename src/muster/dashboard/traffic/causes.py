@@ -97,7 +97,7 @@ class Classifier:
         if not status.get('is_fit', True):
             return None
         queued = status.get('queued_for', {})
-        activity = '' if 'wait' in status else status.get('activity', '')
+        activity = status.get('activity', '')
         if wait := _wait_in(status) or old_wait(activity):
             return None if wait.kind in _ORDERED else self._stated(wait, queued)
         if status.get('task_id'):

@@ -1,9 +1,10 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Converts the statuses of releases up to 0.3.0, which state a wait only in words.
+"""Reads a wait from the words of an activity, where a status has no typed one.
 
-The phrases are those releases' stored format. They never change, and apply to no newer status.
+Recordings of releases up to 0.3.0 have only these phrases, and skills that were written for those
+releases rely on them. They never change.
 """
 
 from __future__ import annotations

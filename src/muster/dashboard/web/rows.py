@@ -95,7 +95,7 @@ def robot_row(
             **_charge(view.battery),
             'task': view.task_id,
             'activity': view.activity,
-            **_wait(view.wait if view.reports_waits else old_wait(view.activity)),
+            **_wait(view.wait or old_wait(view.activity)),
             'progress': round(view.progress, 2),
             'queue': [one for one in view.schedule if one != view.task_id],
             'is_stopped': view.unfit_reason == STOPPED,

@@ -339,7 +339,7 @@ def task_to_msg(task: Task) -> ros.Task:
 
 def robot_view_to_msg(view: RobotView) -> ros.RobotStatus:
     """All but the stamp and the process, which the caller knows."""
-    wait = [ros.TalkStatus(kind=pack_waits([view.wait]))] if view.reports_waits else []
+    wait = [ros.TalkStatus(kind=pack_waits([view.wait]))] if view.wait else []
     return ros.RobotStatus(
         robot=view.robot,
         squad=view.squad,

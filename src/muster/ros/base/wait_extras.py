@@ -1,7 +1,7 @@
 # Copyright 2026 The muster maintainers
 # SPDX-License-Identifier: Apache-2.0
 
-"""Carries waits in messages that have no field for them, unseen by programs of earlier releases.
+"""Carries waits in messages that have no field for them, without changing their types.
 
 A status has its wait as a row of `talk` whose counts are zero. An explanation has its waits as a
 row of `refusals`, but only if the request puts `MARK` before the task's id.

@@ -140,8 +140,6 @@ class RobotView(msgspec.Struct, frozen=True, kw_only=True):
     bytes_received: int = 0
     wait: Wait | None = None
     """What it waits for."""
-    reports_waits: bool = False
-    """False for a robot of release 0.3.0 or older, whose `wait` is always None."""
 
     @property
     def is_witness(self) -> bool:

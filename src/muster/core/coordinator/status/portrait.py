@@ -62,7 +62,6 @@ def draw_robot(
         attempt=running.attempt if running else 0,
         activity=running.activity if running else turn.activity if turn else '',
         wait=performer.waiting.wait,
-        reports_waits=True,
         progress=running.progress if running else 0.0,
         schedule=tuple(task.id for task in performer.state.schedule),
         raft_role=_role(replica),
