@@ -198,7 +198,7 @@ def test_a_campaign_predicts_a_slow_team_from_what_that_has_learned(tmp_path, wa
         true = capacity()
     learning = of_team([one.coordinator.learning_status() for one in runs[0].robots.values()])
     team = SimpleNamespace(models=lambda: SimpleNamespace(learning=learning))
-    monkeypatch.setattr('muster.client.Client', lambda: nullcontext(team))
+    monkeypatch.setattr('muster.client.Client', lambda **_: nullcontext(team))
     monkeypatch.setattr('muster.cli.client.connection.prepare_at_first_use', lambda: None)
     (tmp_path / 'learned.json').write_text(muster('learning', 'status', '--json').stdout)
 

@@ -230,13 +230,15 @@ def test_a_draft_survives_a_refusal(page, stage, complaints):
 
 def test_the_live_page_says_which_areas_are_in_force(page, stage):
     show, sites = Show(stage), stage.contact.robots.sites
+    hour = 500_000 * 3600.0  # in 2027: a team time of 1970 is a simulator's, and has today's date
+    show.go_on(hour)
     area = "{kind: keep_out, polygon: [[0, 0], [1, 0], [1, 1]], cron: '0 * * * *', duration_s: 60}"
     sites.append(replace(sites[0], version=2, text=f'{sites[0].text}areas: {{spill: {area}}}'))
     switch(show)
     page.keyboard.press('9')
     line = page.locator('.site p', has_text='spill')
     expect(line).to_contain_text('not in force')
-    show.go_on(3610.0 - show.team.now)
+    show.go_on(hour + 3610.0 - show.team.now)
     expect(line).not_to_contain_text('not in force')
 
 
