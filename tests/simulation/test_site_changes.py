@@ -4,6 +4,7 @@
 """A working team takes other versions of its site, in the deterministic simulation."""
 
 from dataclasses import replace
+from functools import partial
 
 import pytest
 
@@ -75,6 +76,7 @@ class Changing:
         groups = upper_groups(self.team)
         given = GivenTeam(configs, groups, starts, world=self.first, skills=REAL_SKILLS)
         self.run = GivenTeamRun(replace(given, has_neighbours=False), 1, seconds, faults)
+        self.lost = set()
         self.run.agenda.at(0.5, self._deliver)
 
     def apply(self, at, request_id, world, **fields):
@@ -93,6 +95,8 @@ class Changing:
         for name, robot in self.run.robots.items():
             if robot.host is not None and name not in self.cut_off:
                 for file in robot.host.needed_sites(robot.now().steady):
+                    if file in self.lost:
+                        continue
                     parts = self.team, self.first, name, file, self.worlds[file]
                     robot.prepared(prepare_version(*parts))
 
@@ -181,6 +185,22 @@ def test_a_robot_that_was_away_stands_until_it_has_the_new_site():
     assert states(run) == {(TaskState.DONE, 0)}
     assert max(one['r2'][0].y for one in seen.values()) > 7
     assert separation(run.robots['r0'].body.pose, Pose2D(0, 8)) < 0.5
+
+
+@pytest.mark.parametrize('is_lost', [False, True])
+def test_a_leader_that_lacks_the_present_site_loses_no_closed_lane(is_lost):
+    team = Changing(45.0, faults=[Crash(10.0, 2.0, ('r0', 'r1', 'r2'))])
+    ask(team.run, 4.0, SetLane('close', 'b', 'c', True))
+    team.apply(6.0, 'first', ring(names={'b': 'lobby'}))
+    team.run.agenda.at(10.0, partial(team.lost.update, [*team.worlds]))
+    if not is_lost:
+        team.run.agenda.at(20.0, team.lost.clear)
+        team.apply(13.0, 'without the lane', ring(names={'b': 'lobby'}, without=['b c']))
+    team.apply(14.0, 'second', ring(names={'b': 'foyer'}))
+    run = team.play(-1)
+    assert run.bites['crashes'] == 3
+    assert run.ledger.duty.sites.current.number == 3
+    assert run.ledger.closed_lanes == {('c', 'foyer')}
 
 
 @pytest.mark.parametrize('ms', range(0, 60, 10))

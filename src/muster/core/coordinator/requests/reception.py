@@ -206,9 +206,11 @@ class Reception:
     def _consider_site(
         self, request: ApplySite, config: CoordinatorConfig, library: SiteLibrary, now: Instant
     ) -> None:
-        """Until this robot has read the file there is no answer, and the operator asks again."""
+        """Until this robot has read the file there is no answer, and the operator asks again.
+        A new leader also waits a while for the present version, with which it must compare."""
         site, request_id = library.prepared.get(request.file.sha256), request.request_id
-        if site is None:
+        is_new = now.steady - self._replica.raft.elected_at < STARTING_S
+        if site is None or (is_new and is_behind(config, self._replica.ledger)):
             return
         command: Command | str = review(request, site, config, self._replica.ledger, now.node)
         if request.is_check:

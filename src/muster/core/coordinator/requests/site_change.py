@@ -68,6 +68,8 @@ def review(
         return changed_meanwhile(request.base, number)
     before, after = old.roadmap.places, new.roadmap.places
     former = history.former_names if history is not None else {}
+    if is_behind(old, ledger):  # the present file may be lost, but the ledger has its names
+        before = {former.get(name, name): pose for name, pose in before.items()}
     conflicts = rename_flaws(before, after, request.renames)
     if not is_behind(old, ledger) and (flaws := '\n'.join(islice(conflicts, MOST_CONFLICTS))):
         return flaws
