@@ -21,6 +21,7 @@ from muster.core.allocation.search import Plan
 from muster.core.coordinator.base.sites import SitePrepared
 from muster.core.floor.messages import FloorGrant
 from muster.core.ledger.history import Archive
+from muster.core.remedies import Remedy
 from muster.core.site.rules import RouteConditions
 from muster.core.types import GroupId, Response, RobotId, Severity, TaskId, TaskSpec
 from muster.core.vehicles.messages import VehicleCommand
@@ -134,6 +135,7 @@ class Warn(msgspec.Struct, frozen=True):
     is_active: bool
     text: str
     is_critical: bool = False
+    remedies: tuple[Remedy, ...] = ()
 
 
 class Note(msgspec.Struct, frozen=True):

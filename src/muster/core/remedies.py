@@ -1,0 +1,19 @@
+# Copyright 2026 The muster maintainers
+# SPDX-License-Identifier: Apache-2.0
+
+"""What an operator can do about an alert, as data from which a page makes a button."""
+
+from __future__ import annotations
+
+import msgspec
+
+
+class Remedy(msgspec.Struct, frozen=True):
+    """One request that ends the cause of an alert."""
+
+    label: str
+    """The text of its button, such as "I have carried g1_2 away"."""
+    operation: str
+    """The name of a row in the table of operations."""
+    arguments: dict[str, str | bool] = {}
+    """The fields of that row's request."""
