@@ -20,9 +20,11 @@ from msgspec.structs import replace
 from tests.waiting import wait_until
 
 from muster.core.coordinator.base.views import Controls
+from muster.core.remedies import Remedy
 from muster.core.types import (
     AcknowledgeAlert,
     Acknowledgement,
+    ClearFloor,
     Pause,
     PauseRobot,
     SetEvacuation,
@@ -157,3 +159,26 @@ def test_the_page_works_behind_nginx_as_the_manual_configures_it(browser, tmp_pa
         page.locator('.pad button').first.focus()
         page.keyboard.down('ArrowUp')
         expect(page.locator('.pad p')).to_contain_text('driven by owner')
+
+
+@pytest.mark.browser
+def test_floor_is_freed_from_an_alert_and_from_a_lost_robot(page, stage):
+    show = Show(stage)
+    show.team.say(ALERT_RAISED, Severity.WARNING, data={'code': 'floor_blocked', 'level': 1})
+    show.team.silent.add('g1_3')
+    show.go_on(7.0)
+    remedy = Remedy('I have carried <b>g1_2 away', 'clear_floor', {'robot': 'g1_2'})
+    show.document.hear_remedies(lambda robot, code: (remedy,))
+    show.go_on()
+    page.get_by_role('tab', name='Events').click()
+    page.get_by_role('button', name=remedy.label).click()
+    page.locator('#confirm .primary').click()
+    expect(page.locator('.message')).to_have_count(1)
+    page.get_by_role('tab', name='Robots').click()
+    page.locator('#robot-row-g1_1').click()
+    expect(page.locator('#details .remedy')).to_be_hidden()
+    page.locator('#robot-row-g1_3').click()
+    page.locator('#details .remedy').click()
+    page.locator('#confirm .primary').click()
+    expect(page.locator('.message')).to_have_count(2)
+    assert [one.robot for one in asked(stage, ClearFloor)] == ['g1_2', 'g1_3']

@@ -212,6 +212,15 @@ class EstopModel(Model):
     """Empty: all."""
 
 
+class RemedyModel(Model):
+    """One of an alert's `remedies`, as it was read."""
+
+    operation: Name
+    arguments: Annotated[dict[Name, Text | bool], Field(max_length=16)] = Field(default={})
+    """For `locate`, add `where`."""
+    label: Text = ''
+
+
 class Batch(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """Requests of any kind. Each `request_id` is an idempotency key. A `spec` has either the
     ledger's own form, or that of the single operations."""

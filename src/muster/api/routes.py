@@ -18,6 +18,7 @@ from muster.api import inputs
 from muster.api.problems import ProblemError
 from muster.client import models, wire
 from muster.client.patching import send_all
+from muster.client.remedies import apply_remedy
 from muster.client.sites import SiteChange, SiteEdit, SiteFile, rollback_edit
 from muster.client.transport import (
     CameraPicture,
@@ -35,6 +36,7 @@ from muster.core.ledger.receipts import REUSED, task_number
 from muster.core.operations.row import Http, Operation
 from muster.core.operations.table import OPERATIONS
 from muster.core.patches import STALE
+from muster.core.remedies import Remedy
 from muster.core.rollout.status import Models
 from muster.core.types import Request, Response
 from muster.runtime.access.operators import Right
@@ -100,10 +102,11 @@ def _route(
     right: Right = Right.OBSERVER,
     *,
     is_urgent: bool = False,
+    is_idempotent: bool = False,
 ) -> Callable[[Handler], None]:
     def register(handler: Handler) -> None:
         ROUTES.append(
-            Route(method, path, handler, result, query, body, right, 200, False, is_urgent)
+            Route(method, path, handler, result, query, body, right, 200, is_idempotent, is_urgent)
         )
 
     return register
@@ -120,7 +123,7 @@ def _request(
 
     def register(make: Maker) -> None:
         async def handler(call: Call) -> Response:
-            return await _send(call, make)
+            return await _send(call, await make(call, _key_of(call)))
 
         handler.__name__, handler.__doc__ = make.__name__, make.__doc__
         query = inputs.AnswerQuery
@@ -131,14 +134,17 @@ def _request(
     return register
 
 
-async def _send(call: Call, make: Maker) -> Response:
+def _key_of(call: Call) -> str:
     key = uuid.uuid4().hex if call.key is None else call.key
     if not re.fullmatch(KEY_PATTERN, key):
         raise ProblemError(
             'invalid-request', f'{KEY_HEADER} must have 1 to 64 printable ASCII characters'
         )
-    key = key.strip('"')
-    request = await make(call, key)
+    return key.strip('"')
+
+
+async def _send(call: Call, request: Request) -> Response:
+    key = request.request_id
     (response,) = await _ask(call, [request])
     if response is None:
         detail = f'no answer within {call.query.timeout_s:g} s: repeat it with {KEY_HEADER}: {key}'
@@ -303,6 +309,21 @@ async def get_time(call: Call) -> wire.Time:
 async def list_alerts(call: Call) -> wire.Alerts:
     """List the active alerts."""
     return wire.Alerts((await call.team.status()).alerts)
+
+
+@_route(
+    'POST',
+    '/remedies',
+    Response,
+    inputs.AnswerQuery,
+    inputs.RemedyModel,
+    Right.OPERATOR,
+    is_idempotent=True,
+)
+async def remedy_alert(call: Call) -> Response:
+    """Carry out one of an alert's remedies."""
+    remedy, ask = Remedy(**call.body.model_dump()), functools.partial(_send, call)
+    return await apply_remedy(call.team, remedy, _key_of(call), call.operator, ask)
 
 
 @_route('POST', '/estop', StopReport, body=inputs.EstopModel, is_urgent=True)

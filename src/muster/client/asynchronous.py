@@ -25,6 +25,7 @@ from muster.client.errors import (
 )
 from muster.client.identity import account, new_request_id
 from muster.client.patching import send_all
+from muster.client.remedies import apply_remedy
 from muster.client.sites import (
     DEFAULT_NAME,
     SiteChange,
@@ -54,6 +55,7 @@ from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
 from muster.core.model_versions import RolloutAction
 from muster.core.operations.table import OPERATIONS
+from muster.core.remedies import Remedy
 from muster.core.rollout.status import Models
 from muster.core.types import Pause, Request, Response, RobotId, Stop, TaskId, TaskState
 from muster.core.vehicles.messages import VehicleView
@@ -214,6 +216,13 @@ class AsyncClient:
         except ValueError as error:
             raise InvalidRequestError(str(error)) from None
         return await self.request(request)
+
+    async def apply_remedy(
+        self, remedy: Remedy, *, request_id: str | None = None, **arguments: str | bool
+    ) -> Response:
+        """Carry out one of an alert's `remedies`. That of `locate` needs the argument `where`."""
+        whole = msgspec.structs.replace(remedy, arguments=remedy.arguments | arguments)
+        return await apply_remedy(self._transport, whole, _id(request_id), account(), self.request)
 
     async def request_all(
         self,

@@ -182,6 +182,7 @@ class Client:
     confirm_pose = _blocking(AsyncClient.confirm_pose)
     get_up = _blocking(AsyncClient.get_up)
     perform = _blocking(AsyncClient.perform)
+    apply_remedy = _blocking(AsyncClient.apply_remedy)
     survey = _blocking(AsyncClient.survey)
     tasks = _blocking(AsyncClient.tasks)
     task = _blocking(AsyncClient.task)

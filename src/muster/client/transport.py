@@ -15,6 +15,7 @@ from muster.core.coordinator.base.views import ResourceView, RobotView, SquadVie
 from muster.core.coordinator.status.explanation import Explanation
 from muster.core.ledger.history import Action, Event
 from muster.core.ledger.task import Task
+from muster.core.remedies import Remedy
 from muster.core.rollout.status import Models
 from muster.core.types import (
     Delivery,
@@ -48,6 +49,8 @@ class Alert(msgspec.Struct, frozen=True, kw_only=True):
     acknowledged_by: str = ''
     level: int = 1
     """0: information; 1: a warning; 2: critical."""
+    remedies: tuple[Remedy, ...] = ()
+    """The requests that can end its cause; none if only work on the robot or its files can."""
 
 
 class Closure(msgspec.Struct, frozen=True):

@@ -18,6 +18,7 @@ from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.coordinator.status.expected_ends import ExpectedEnds
 from muster.core.ledger.task import Task
 from muster.core.model_versions import ModelFile
+from muster.core.remedies import Remedy
 from muster.core.types import RobotId
 from muster.invariants.record import Record
 from muster.runtime.site_listing import SiteListing
@@ -59,6 +60,8 @@ class Observer(Protocol):
 
     @property
     def tasks_are_current(self) -> bool: ...
+
+    def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]: ...
 
     def hear_records(self, listener: Callable[[Record], None]) -> None: ...
 

@@ -19,14 +19,12 @@ from muster.client.jobs.archive_reader import (
     read_events,
     read_tasks,
 )
-from muster.client.jobs.link import FIND_S, Job, Link
+from muster.client.jobs.link import FIND_S, Job, Link, Observer
 from muster.client.transport import Alert, Closure, EventPage, Status
-from muster.core.coordinator.base.views import Controls
 from muster.core.ledger.history import Action, Event, Position, position_of
 from muster.core.ledger.receipts import task_number
 from muster.core.ledger.task import Task
 from muster.core.types import RobotId, TaskId, TaskResult
-from muster.invariants.record import Record
 from muster.runtime.storage.archive import TaskFilter
 
 POLL_S = 1.0
@@ -49,7 +47,7 @@ def status(link: Link) -> Job[Status]:
         now=link.now,
         team=observer.team,
         robots=dict(observer.robots),
-        alerts=tuple(_alert(*key, one, told) for key, one in observer.alerts.items()),
+        alerts=active_alerts(observer),
         is_evacuating=told.is_evacuating,
         paused=told.paused,
         help=told.help,
@@ -58,8 +56,14 @@ def status(link: Link) -> Job[Status]:
     )
 
 
-def _alert(robot: RobotId, code: str, record: Record, told: Controls) -> Alert:
-    seen = told.acknowledgement(robot, code, record.at)
+def active_alerts(observer: Observer) -> tuple[Alert, ...]:
+    """The alerts that have been heard, with or without a leader."""
+    return tuple(_alert(observer, *key) for key in observer.alerts)
+
+
+def _alert(observer: Observer, robot: RobotId, code: str) -> Alert:
+    record = observer.alerts[robot, code]
+    seen = observer.controls.acknowledgement(robot, code, record.at)
     return Alert(
         robot=robot,
         code=code,
@@ -68,6 +72,7 @@ def _alert(robot: RobotId, code: str, record: Record, told: Controls) -> Alert:
         level=record.data['level'],
         is_acknowledged=seen is not None,
         acknowledged_by=seen.by if seen is not None else '',
+        remedies=observer.remedies(robot, code),
     )
 
 

@@ -16,8 +16,10 @@ from dataclasses import dataclass, field
 
 from msgspec.structs import replace
 
+from muster.core.remedies import Remedy
 from muster.core.types import RobotId
 from muster.invariants.record import ALERT_CLEARED, ALERT_RAISED, Record
+from muster.ros.base.remedy_lists import RemedyList
 
 SILENT_S = 10.0
 """[s] after which a robot's alerts end with it. A congested robot reports every 2 s."""
@@ -54,6 +56,7 @@ class ActiveAlerts:
     ) -> None:
         self.active: dict[tuple[RobotId, str], Record] = {}
         """By robot and code. The robot is empty for those that the client raises itself."""
+        self._remedy_lists: dict[RobotId, RemedyList] = {}
         self._tell = tell
         self._is_running = is_running
         self._sources: dict[RobotId, _Source] = {}
@@ -83,6 +86,16 @@ class ActiveAlerts:
             source.alerts.pop(code, None)
             self.show(record)
         self._note_life(source, record.steady)
+
+    def hear_remedies(self, listed: RemedyList) -> None:
+        """Take in a robot's remedies, which may arrive before or after their alerts."""
+        self._remedy_lists[listed.robot] = listed
+
+    def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]:
+        """What an operator can do about an active alert."""
+        alert, listed = self.active.get((robot, code)), self._remedy_lists.get(robot)
+        entry = listed.alerts.get(code) if listed is not None else None
+        return entry.remedies if alert and entry and entry.at == alert.at else ()
 
     def hear_status(self, robot: RobotId, process: object, at: float, steady: float) -> None:
         """Take in that a robot has reported; `process` tells its processes apart.

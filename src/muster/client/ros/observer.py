@@ -9,6 +9,7 @@ counts, and within a term the furthest ledger position.
 
 from __future__ import annotations
 
+import contextlib
 import time
 from collections.abc import Callable, Iterable
 from functools import cached_property, partial
@@ -36,10 +37,12 @@ from muster.client.ros.told_tasks import ToldTasks
 from muster.client.ros.two_teams import TwoTeams
 from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.ledger.task import Task
+from muster.core.remedies import Remedy
 from muster.core.types import UNREADABLE, GroupId, Response, RobotId, ScheduleStatus
 from muster.invariants.record import Record
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import response_from_msg, time_to_msg, warning_to_msg
+from muster.ros.base.remedy_lists import RemedyList
 from muster.ros.base.steady_timer import steady_timer
 
 CHECK_S = 0.5
@@ -123,6 +126,7 @@ class TeamObserver:
             (String, names.TEAM_SCHEDULES, self._hear_schedules, qos.STATE),
             (String, names.TEAM_CONTROLS, self._hear_controls, qos.STATE),
             (ros.Alert, names.TEAM_ALERTS, self._hear_alert, qos.EVENTS),
+            (String, names.TEAM_REMEDIES, self._hear_remedies, qos.EVENTS),
             (ros.TaskResponse, names.TASK_RESPONSES, self._hear_response, qos.REQUESTS),
         )
         for kind, topic, callback, quality in topics:
@@ -175,6 +179,10 @@ class TeamObserver:
     def tasks_have_gap(self) -> bool:
         """Some tasks are missing from `tasks` until a list arrives that is on its way."""
         return self._told_tasks.has_gap
+
+    def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]:
+        """What an operator can do about one of `alerts`."""
+        return self._alerts.remedies(robot, code)
 
     def hear_records(self, listener: Callable[[Record], None]) -> None:
         """Have every event and alert handed on, in the order of arrival."""
@@ -341,6 +349,10 @@ class TeamObserver:
         self._alerts.hear(record_of_alert(message, time.monotonic()))
         if names.ROBOT_NAME.fullmatch(message.robot):
             self._listen_to(message.robot)
+
+    def _hear_remedies(self, message: String) -> None:
+        with contextlib.suppress(*UNREADABLE):
+            self._alerts.hear_remedies(msgspec.json.decode(message.data, type=RemedyList))
 
     def _tell(self, record: Record) -> None:
         for listener in self._on_record:

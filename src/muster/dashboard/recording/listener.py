@@ -25,7 +25,7 @@ from muster.ros.base.names import TEAM_EVENTS, in_team, of_team
 
 TOLD = (
     r'/team/(status|tasks|task_changes|events|alerts|task_requests|task_responses)',
-    r'/team/signed_requests',
+    r'/team/(signed_requests|remedies)',
     r'/squads/[^/]+/(status|tasks|task_changes)',
     r'/[^/]+/(status|current_level)',
     r'/diagnostics',

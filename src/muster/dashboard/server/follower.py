@@ -150,6 +150,7 @@ class Follower:
         document, heard, steady = self._document, link.observer, time.monotonic()
         document.hear_schedules(heard.schedules)
         document.hear_controls(heard.controls)
+        document.hear_remedies(heard.remedies)
         if heard.team is not None:
             sites = heard.controls.sites
             version = (link, heard.team.team, sites.current if sites is not None else None)

@@ -18,7 +18,7 @@
     schedules  by `#` and name
     parcels    by name: where each was last seen, or else where the world file puts it
     controls   the evacuation, paused robots, acknowledgements, requests for help, site versions
-    alerts     that have not ended, by robot and code
+    alerts     that have not ended, by robot and code, with their remedies
     events     the newest, by a number of the page's own; see `EventList`
     walked     where each robot has been lately
     charge     of each robot's battery, every CHARGE_S
@@ -42,6 +42,7 @@ from muster.core.coordinator.base.views import Controls, RobotView, TeamView
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.ledger.missions import steps_done
 from muster.core.ledger.task import Task
+from muster.core.remedies import Remedy
 from muster.core.rollout.agent import LadderStatus
 from muster.core.rollout.status import Models
 from muster.core.site.roadmap import lane
@@ -190,6 +191,13 @@ class TeamDocument:
     def hear_controls(self, controls: Controls) -> None:
         """Take in what operators have set."""
         self._controls = controls
+
+    def hear_remedies(self, remedies_of: Callable[[RobotId, str], tuple[Remedy, ...]]) -> None:
+        """Take in the remedies of the active alerts, which are published apart from them."""
+        for name, record in self._alert_records.items():
+            remedies = [*msgspec.to_builtins(remedies_of(record.robot, record.data['code']))]
+            if remedies != self._alerts[name].get('remedies', []):
+                self._alerts = {**self._alerts, name: {**self._alerts[name], 'remedies': remedies}}
 
     def hear_world(self, team: str, world: World) -> None:
         """Take in the world that the team works with. It replaces that of the team file."""

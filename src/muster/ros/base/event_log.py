@@ -16,14 +16,17 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable, Iterable
 
+import msgspec
 from muster_msgs.msg import Alert, Event
 from rclpy.node import Node
+from std_msgs.msg import String
 
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED
 from muster.core.types import RobotId
 from muster.ros.base import names, qos
 from muster.ros.base.conversions import report_to_msg, time_to_msg, warning_to_msg
+from muster.ros.base.remedy_lists import AlertRemedies, RemedyList
 
 
 class EventLog:
@@ -42,7 +45,7 @@ class EventLog:
         self._node = node
         clock = node.get_clock()
         self.team_now = lambda: clock.now().nanoseconds * 1e-9
-        self._robot = robot
+        self.robot = robot
         self._events = node.create_publisher(
             Event, names.of_team(node, names.TEAM_EVENTS), qos.EVENTS
         )
@@ -52,6 +55,10 @@ class EventLog:
         self._forecasts = node.create_publisher(
             Event, names.of_team(node, names.TEAM_FORECASTS), qos.STATE
         )
+        self._remedy_lists = node.create_publisher(
+            String, names.of_team(node, names.TEAM_REMEDIES), qos.STATE
+        )
+        self._remedies: dict[str, AlertRemedies] = {}
         self._lock = threading.Lock()
         self._sequence = 0
         self._incarnation = 0
@@ -67,7 +74,7 @@ class EventLog:
 
     def tell(self, report: Report) -> None:
         message = report_to_msg(report)
-        message.robot = self._robot
+        message.robot = self.robot
         with self._lock:
             message.incarnation = self._incarnation
             self._sequence += 1
@@ -87,11 +94,12 @@ class EventLog:
         else:
             logger.warning(f'{warning.code}: {warning.text}')
         stamp = time_to_msg(self.team_now())
-        message = warning_to_msg(warning, self._robot, stamp)
+        message = warning_to_msg(warning, self.robot, stamp)
         with self._lock:
             self._active.pop(warning.code, None)
             if warning.is_active:
                 self._active[warning.code] = message
+            self._list_remedies(warning, stamp.sec + stamp.nanosec * 1e-9)
             qos.try_publish(self._alerts, message)
             self._since_list += 1
             if self._since_list + len(self._active) >= qos.ALERTS.depth // 2:
@@ -103,9 +111,18 @@ class EventLog:
             if code in self._active:
                 self.warn(Warn(code, False, why))
 
+    def _list_remedies(self, warning: Warn, at: float) -> None:
+        had_some = self._remedies.pop(warning.code, None) is not None
+        if warning.is_active and warning.remedies:
+            self._remedies[warning.code] = AlertRemedies(at, warning.remedies)
+        elif not had_some:
+            return
+        text = msgspec.json.encode(RemedyList(self.robot, self._remedies)).decode()
+        qos.try_publish(self._remedy_lists, String(data=text))
+
     def _list_alerts(self) -> None:
         """Publish the list and the active alerts again, before the latched history loses them."""
         self._since_list = 0
         stamp, codes = time_to_msg(self.team_now()), ' '.join(self._active)
-        for message in (Alert(stamp=stamp, robot=self._robot, text=codes), *self._active.values()):
+        for message in (Alert(stamp=stamp, robot=self.robot, text=codes), *self._active.values()):
             qos.try_publish(self._alerts, message)

@@ -34,6 +34,7 @@ from muster.core.coordinator.peers.applicant import Applicant
 from muster.core.hierarchy.base.plan import UpperGroup, logs_of
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.history import Archive
+from muster.core.remedies import Remedy
 from muster.core.types import GroupId, Instant, RobotId, Severity
 from muster.execution.authority import Authority
 from muster.ros.base.diagnostics import disk_view
@@ -419,7 +420,12 @@ class Driver:
                     'made: check each, then `muster interrupt TASK --resume` or `muster cancel '
                     'TASK`'
                 )
-            self._warn(effects.Warn('restored_tasks', bool(waiting), text))
+            remedies = tuple(
+                Remedy(label.format(task), operation, {'task_id': task})
+                for task in waiting[:5]
+                for label, operation in (('Do {} again', 'resume_task'), ('Cancel {}', 'cancel'))
+            )
+            self._warn(effects.Warn('restored_tasks', bool(waiting), text, remedies=remedies))
 
     def _is_leader(self) -> bool:
         return self.is_listening and self.machine is not None and self.machine.leads_team

@@ -12,6 +12,7 @@ from pathlib import Path
 from rclpy.node import Node
 
 from muster.core.coordinator.base.effects import Warn
+from muster.core.remedies import Remedy
 from muster.core.types import ConfigurationError
 from muster.models.serving.ladder_file import LadderFile
 from muster.ros.base import names
@@ -49,6 +50,9 @@ class InputWatch:
         self._started_at = math.inf
         self._since: dict[str, float] = {}
         self._told = dict.fromkeys(REMEDIES, '')
+        robot = node.get_namespace().rpartition('/')[2]
+        taken_away = Remedy('I have taken the obstacle away', 'confirm_pose', {'robot': robot})
+        self._remedies = {'obstacle_hidden': (taken_away,)}
 
     def expect_ladders(self, ladders: Iterable[str], folder: Path) -> None:
         """Impose the safe speed of each of these ladder files whenever its node is silent."""
@@ -85,5 +89,6 @@ class InputWatch:
             self._since[code] = min(self._since.get(code, now), now) if problem else math.inf
             text = REMEDIES[code].format(problem) if now - self._since[code] >= PATIENCE_S else ''
             if text != self._told[code]:
-                self._warn(Warn(code, bool(text), text or self._told[code]))
+                said = text or self._told[code]
+                self._warn(Warn(code, bool(text), said, remedies=self._remedies.get(code, ())))
                 self._told[code] = text

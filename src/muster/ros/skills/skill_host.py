@@ -20,6 +20,7 @@ from rclpy.lifecycle import LifecycleNode
 
 from muster.core.coordinator.base.effects import Report, Warn
 from muster.core.floor.config import FloorConfig
+from muster.core.remedies import Remedy
 from muster.core.site.zones import Zones
 from muster.core.types import Outcome, Pose2D, separation
 from muster.execution.authority import Authority
@@ -233,7 +234,8 @@ class SkillHost:
                 f'it is stopped, but has moved {separation(rest, here):.1f} m, to '
                 f'({here.x:.1f}, {here.y:.1f}): secure it, or release it to keep its place'
             )
-            self._event_log.warn(Warn('drifted', True, text))
+            release = Remedy('Release the stop', 'release_estop', {'robot': self._event_log.robot})
+            self._event_log.warn(Warn('drifted', True, text, remedies=(release,)))
 
     def _begin(self, goal: ExecuteTask.Goal) -> None:
         """Begin an attempt. Its event is published before it can send its first command."""

@@ -16,6 +16,7 @@ from muster.core.coordinator.base.views import Board, Controls, RobotView, TeamV
 from muster.core.coordinator.status.expected_ends import ENDS_EXPECTED, ExpectedEnds
 from muster.core.hierarchy.host import Host
 from muster.core.ledger.task import Task
+from muster.core.remedies import Remedy
 from muster.core.types import GroupId, RobotId
 from muster.invariants.record import ALERT_RAISED, Record
 from muster.simulation.given_team import GivenTeamRun
@@ -36,6 +37,7 @@ class VirtualObserver:
         self.ends = ExpectedEnds()
         self._run = run
         self._raised_by: dict[tuple[RobotId, str], object] = {}
+        self._remedies: dict[tuple[RobotId, str], tuple[Remedy, ...]] = {}
         self._listeners: list[Callable[[Record], None]] = []
 
     @property
@@ -47,6 +49,9 @@ class VirtualObserver:
     @property
     def tasks_are_current(self) -> bool:
         return self.team_heard_at == self._run.agenda.now
+
+    def remedies(self, robot: RobotId, code: str) -> tuple[Remedy, ...]:
+        return self._remedies.get((robot, code), ())
 
     def hear_records(self, listener: Callable[[Record], None]) -> None:
         self._listeners.append(listener)
@@ -64,7 +69,7 @@ class VirtualObserver:
             self.alerts[key] = Record(
                 at=at, steady=steady, kind=ALERT_RAISED, detail=told.text, data=data
             )
-            self._raised_by[key] = self._source(*key)
+            self._raised_by[key], self._remedies[key] = self._source(*key), told.remedies
         else:
             self.alerts.pop((robot, told.code), None)
 

@@ -104,6 +104,11 @@ class Outbox:
     def reply(self, response: Response) -> None:
         self._people.append(Reply(response))
 
+    @property
+    def robot(self) -> RobotId:
+        """Whose effects these are."""
+        return self._me
+
     def warn(self, effect: Warn) -> None:
         self._people.append(effect)
 

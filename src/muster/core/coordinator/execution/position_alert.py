@@ -9,6 +9,7 @@ import math
 
 from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
+from muster.core.remedies import Remedy
 from muster.core.site.roadmap import Roadmap
 from muster.core.types import RobotReport
 
@@ -46,4 +47,6 @@ class PositionAlert:
             f'{self.roadmap.access_m:g} m, and gets no work: check its localisation, or move it '
             'to a lane'
         )
-        self._outbox.warn(Warn('off_roadmap', is_off, text if is_off else 'on the roadmap again'))
+        locate = Remedy('Tell it where it stands', 'locate', {'robot': self._outbox.robot})
+        raised = Warn('off_roadmap', True, text, remedies=(locate,))
+        self._outbox.warn(raised if is_off else Warn('off_roadmap', False, 'on the roadmap again'))

@@ -12,6 +12,7 @@ from muster.core.coordinator.base.effects import Warn
 from muster.core.coordinator.base.outbox import Outbox
 from muster.core.coordinator.base.sites import SiteLibrary, is_behind
 from muster.core.ledger.ledger import Ledger
+from muster.core.remedies import Remedy
 
 PATIENCE_S = 10.0
 """[s] for which a robot may lack the ledger's version before it counts as unfit."""
@@ -41,9 +42,7 @@ class SiteAlerts:
         self._set(Warn('site_outdated', True, self.unfit_reason), "it has the team's site")
         self._set(Warn('site_file_unused', True, self._unused_file()), 'its world file is known')
         if not is_late:
-            self._set(
-                Warn('closure_unknown', True, self._unknown_closures()), 'all lanes are known'
-            )
+            self._set(self._unknown_closures(), 'all lanes are known')
 
     def _lack(self) -> str:
         site = self._library.next_for(self._config, self._ledger)
@@ -65,15 +64,20 @@ class SiteAlerts:
             '`muster site apply` with that file, or replace it by that of `muster site get`'
         )
 
-    def _unknown_closures(self) -> str:
+    def _unknown_closures(self) -> Warn:
         unknown = sorted(self._ledger.closed_lanes - self._config.roadmap.lanes)
         if not unknown:
-            return ''
+            return Warn('closure_unknown', True, '')
         listed = ', '.join(f'{a} to {b}' for a, b in unknown[:MOST_NAMED])
-        return (
+        text = (
             f'a closed lane is not in its world file, so the closure has no effect: {listed}; if '
             'a place was renamed, close the lane by its new name; then `muster lane open` the old'
         )
+        remedies = tuple(
+            Remedy(f'Drop the closure of {a} to {b}', 'open_lane', {'a': a, 'b': b})
+            for a, b in unknown[:MOST_NAMED]
+        )
+        return Warn('closure_unknown', True, text, remedies=remedies)
 
     def _set(self, alert: Warn, when_cleared: str) -> None:
         """Raise an alert, or clear it if it has no text, where that is news."""

@@ -20,6 +20,7 @@ from muster.core.floor.controller import TrafficController
 from muster.core.ledger.features import Feature
 from muster.core.membership.messages import Heartbeat
 from muster.core.membership.watch import Watch
+from muster.core.remedies import Remedy
 from muster.core.types import Instant, Outlook, Pose2D, RobotId, RobotReport
 from muster.core.vehicles import orders
 from muster.core.vehicles.messages import VehicleView
@@ -116,16 +117,22 @@ class VehicleService:
         is_cut = bool(self._guests) and now - self._spoke_at >= ALERT_S
         text = 'no member reaches the broker, so vehicles keep their floor; restore the broker'
         yield Warn('broker_unreachable', is_cut, text)
-        troubles = [
-            f'{name} {guest.trouble}{"" if guest.has_floor else NOWHERE}'
+        unfit = {
+            name: guest
             for name, guest in self._guests.items()
             if guest.trouble and (guest.trouble != SILENT or now - guest.heard_at >= ALERT_S)
-        ]
+        }
+        troubles = [f'{k} {x.trouble}{"" if x.has_floor else NOWHERE}' for k, x in unfit.items()]
+        remedies = tuple(
+            Remedy(f'I have taken {name} off the floor', 'clear_floor', {'robot': name})
+            for name, guest in unfit.items()
+            if guest.trouble == SILENT and guest.has_floor
+        )
         text = (
             f'{"; ".join(troubles)}. See to each; if one has been taken off the floor, run '
             '`muster floor clear` with its name'
         )
-        yield Warn('vehicle_unfit', bool(troubles) and not is_cut, text)
+        yield Warn('vehicle_unfit', bool(troubles) and not is_cut, text, remedies=remedies)
 
     def views(self, top: Replica) -> tuple[VehicleView, ...]:
         """The vehicles as operators see them; none unless this member leads."""

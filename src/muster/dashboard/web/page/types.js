@@ -103,6 +103,8 @@
  * @property {number} [commit_ms]
  * @property {number} [slowest_ms]
  *
+ * @typedef {{label: string, operation: string, arguments: Record<string, string | boolean>}} Remedy
+ *
  * @typedef {object} Event
  * @property {number} at
  * @property {Severity} severity
@@ -111,6 +113,7 @@
  * @property {string} [robot]
  * @property {number} [attempt]
  * @property {string} [detail]
+ * @property {Remedy[]} [remedies] of an active alert
  * @property {boolean} [has_parts] it sums up a stop or a release
  * @property {string} [part_of] the number of the event that sums it up
  *

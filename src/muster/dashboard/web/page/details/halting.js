@@ -1,10 +1,11 @@
 // Copyright 2026 The muster maintainers
 // SPDX-License-Identifier: Apache-2.0
 
-/** The buttons that stop or pause one robot or vehicle, and let it go on. */
+/** The buttons that stop or pause one robot or vehicle, let it go on, and free its floor once it is lost. */
 
 import { element } from '../parts/elements.js';
 import { confirm } from '../steer/confirm.js';
+import { clearFloorButton } from '../steer/remedy.js';
 
 const WARNING = 'It may move at once. See that nobody is near it.';
 
@@ -19,6 +20,7 @@ export function halting(team, name, steering, noun) {
   const goOn = element('button.button', { type: 'button', onclick: letGoOn }, 'Let it go on …');
   const pause = element('button.button', { type: 'button', onclick: () => setPaused(true) }, `Pause ${noun}`);
   const resume = element('button.button', { type: 'button', onclick: () => setPaused(false) }, `Resume ${noun} …`);
+  const clear = clearFloorButton(steering, name);
 
   /** @param {boolean} is_paused */
   async function setPaused(is_paused) {
@@ -32,9 +34,10 @@ export function halting(team, name, steering, noun) {
   }
 
   return {
-    buttons: [stop, goOn, pause, resume],
+    buttons: [clear, stop, goOn, pause, resume],
     /** @param {import('../types.js').Robot} robot */
     update(robot) {
+      clear.hidden = robot.mode !== 'lost';
       stop.hidden = Boolean(robot.is_stopped);
       goOn.hidden = !robot.is_stopped;
       pause.hidden = Boolean(team.now.controls.paused?.includes(name));

@@ -3,10 +3,11 @@
 
 /** What happened, the newest first, under what still calls for somebody. */
 
-import { dress, element, icon, say, show } from '../parts/elements.js';
+import { dress, element, icon, prose, say, show } from '../parts/elements.js';
 import { filter, fits } from '../parts/filter.js';
 import { Rows } from '../parts/rows.js';
 import { clock, plain } from '../parts/words.js';
+import { remedyButton } from '../steer/remedy.js';
 
 /** @typedef {import('../types.js').Event} Event */
 
@@ -111,8 +112,13 @@ export function eventsView(team, choose, steering) {
           `div.alert.${alert.severity}`,
           {},
           icon(alert.severity),
-          element('p', {}, element('b', {}, `${alert.robot || 'team'}: ${plain(alert.kind)}. `), alert.detail ?? ''),
-          acknowledgement(key),
+          element('p', {}, element('b', {}, `${alert.robot || 'team'}: ${plain(alert.kind)}. `), ...prose(alert.detail ?? '')),
+          element(
+            'div.choices',
+            {},
+            ...(steering.mayNot ? [] : (alert.remedies ?? [])).map((one) => remedyButton(steering, one, choose)),
+            acknowledgement(key),
+          ),
         ),
       ),
     );

@@ -7,13 +7,14 @@
  * @param {string} where
  * @param {Record<string, any>} what
  * @param {AbortSignal} [signal]
+ * @param {Record<string, string>} [headers]
  * @returns {Promise<any>} its answer, or `error`; `unknown` where none came
  */
-export async function post(where, what, signal) {
+export async function post(where, what, signal, headers = {}) {
   try {
     const response = await fetch(where, {
       method: 'POST',
-      headers: { 'Content-Type': 'application/json', 'Muster-Dashboard': '1' },
+      headers: { 'Content-Type': 'application/json', 'Muster-Dashboard': '1', ...headers },
       body: JSON.stringify(what),
       signal,
     });

@@ -31,11 +31,19 @@ export class Steering {
    */
   async ask(request, words, id = newId()) {
     const batch = await post('api/v1/requests', { requests: [{ ...request, request_id: id }] });
-    const answer = batch.responses ? batch.responses[0] : batch;
+    return this.#report(batch.responses ? batch.responses[0] : batch, words, () => this.ask(request, words, id));
+  }
+
+  /** @param {import('../types.js').Remedy} remedy @returns {Promise<Response | null>} */
+  async remedy(remedy, id = newId()) {
+    const answer = await post('api/v1/remedies', remedy, undefined, { 'Idempotency-Key': id });
+    return this.#report(answer, () => `Done: ${remedy.label}.`, () => this.remedy(remedy, id));
+  }
+
+  /** @param {any} answer @param {(response: Response) => string} words @param {() => void} again */
+  #report(answer, words, again) {
     if (!answer || answer.unknown) {
-      tell('No answer: it may have been done, or not.', {
-        offer: { text: 'Ask again', act: () => this.ask(request, words, id) },
-      });
+      tell('No answer: it may have been done, or not.', { offer: { text: 'Ask again', act: again } });
     } else if (answer.error || !answer.accepted) {
       tell(answer.error || answer.reason, { isRefusal: true });
     } else {

@@ -1,0 +1,39 @@
+// Copyright 2026 The muster maintainers
+// SPDX-License-Identifier: Apache-2.0
+
+/** The button that carries out the remedy of an alert, after saying what will happen. */
+
+import { element } from '../parts/elements.js';
+import { confirm } from './confirm.js';
+
+/** @typedef {import('../types.js').Remedy} Remedy */
+
+const MAY_MOVE = 'Robots may move at once. See that nobody is near them.';
+/** @type {Record<string, (given: Remedy['arguments']) => string>} */
+const WARNINGS = {
+  clear_floor: ({ robot }) => `Others will walk where ${robot} was. Do this only if its body has been taken away.`,
+  get_up: ({ robot }) => `${robot} moves at once, by its maker's routine. See that nobody is near it.`,
+  confirm_pose: ({ robot }) => `${robot} must really stand where the map shows it. ${MAY_MOVE}`,
+  cancel: () => 'A cancelled task does not come back.',
+  skip_delivery: () => 'The receiver never gets what it has refused. Later events are sent.',
+};
+
+/**
+ * @param {import('./steering.js').Steering} steering
+ * @param {Remedy} remedy
+ * @param {(choice: import('../types.js').Choice) => void} [choose] opens the form for a missing place
+ */
+export function remedyButton(steering, remedy, choose) {
+  const { label, operation, arguments: given } = remedy;
+  async function onclick() {
+    if (operation === 'locate' && !given.where) choose?.({ kind: 'robot', id: String(given.robot) });
+    else if (await confirm(label, WARNINGS[operation]?.(given) ?? MAY_MOVE, 'Confirm')) await steering.remedy(remedy);
+  }
+  return element('button.button.remedy', { type: 'button', onclick }, `${label} …`);
+}
+
+/** For a robot or vehicle that is lost. @param {import('./steering.js').Steering} steering @param {string} robot */
+export function clearFloorButton(steering, robot) {
+  const label = 'I have carried it away: free its floor';
+  return remedyButton(steering, { label, operation: 'clear_floor', arguments: { robot } });
+}
