@@ -120,12 +120,16 @@ class Rehearsal:
                 for name, body in stage.scenario.bodies.items()
             },
             spare_parcels=spare,
-            has_neighbours=not scenario.sensors.only_odometry,
-            pose_error_m=scenario.sensors.pose_error_m,
-            pose_lag_s=scenario.sensors.pose_lag_s,
             has_clients=has_clients,
             start_s=date if start_s is None else start_s,
         )
+        if 'sensors' in scenario.model_fields_set:
+            team = replace(
+                team,
+                has_neighbours=not scenario.sensors.only_odometry,
+                pose_error_m=scenario.sensors.pose_error_m,
+                pose_lag_s=scenario.sensors.pose_lag_s,
+            )
         self._run = GivenTeamRun(team, seed, stage.scenario.time_limit_s)
         self._run.is_over = self._is_over
         for name in scenario.switched_off:
